@@ -87,6 +87,8 @@ podDisruptionBudget:
 redis:
   # Serves the Redis protocol on port 6379, with the TLS and the users of the gRPC port.
   enabled: false
+  # The number of the database with the strict keys: 1 to 15, or none. Empty leaves it as it is, at first 1.
+  strictDatabase: ""
 
 metrics:
   # Serves /metrics on port 9401, without authentication.

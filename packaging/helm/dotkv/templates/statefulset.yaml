@@ -88,6 +88,9 @@ spec:
             {{- end }}
             {{- if (.Values.redis).enabled }}
             - --redis=*:6379
+            {{- with .Values.redis.strictDatabase }}
+            - --redis-strict-database={{ . }}
+            {{- end }}
             {{- end }}
             {{- with .Values.zones.nodeLabel }}
             - --kubernetes-zone-label={{ . }}

@@ -51,7 +51,7 @@ class ValkeyComparisonTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 2", "0, 3", "1, 2", "1, 3"})
+    @CsvSource({"0, 2", "0, 3", "1, 2", "1, 3", "9, 3"})
     void threeNodesInTurnReplyAsValkeyDoes(int database, int protocol, @TempDir Path directory) throws IOException {
         List<String> forms = Stream.concat(CommandForms.ONE_KEY.stream(), CommandForms.SEVERAL_KEYS.stream())
                 // The expiry of a strict key moves by the time that its write takes, so equal times do not stay equal.
@@ -73,7 +73,7 @@ class ValkeyComparisonTest {
                     RandomCommands commands = new RandomCommands(own, "{compared" + database + protocol + "}", family);
                     assertThat(new ReplyComparison(
                                             valkey,
-                                            database == 0,
+                                            database != 1,
                                             words -> ReplyComparison.ask(nodes.get(random.nextInt(3)), words))
                                     .differences(commands, Soak.size(200, 5_000)))
                             .isEmpty();

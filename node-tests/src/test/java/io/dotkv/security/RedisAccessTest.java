@@ -239,4 +239,32 @@ final class RedisAccessTest {
             assertThat(client.text("INFO", "keyspace")).isEqualTo("# Keyspace\r\n");
         }
     }
+
+    @Test
+    void aRoleHoldsOnlyInItsDatabases() throws Exception {
+        manage("user create tenant");
+        manage("role grant tenant read-write cart: --databases 3,2");
+        assertThat(manage("role list")).contains("read-write 'cart:' in databases [2, 3]");
+        try (RespClient client = connect()) {
+            client.call("HELLO", 3, "AUTH", "tenant", manage("token create tenant"));
+            for (int database : List.of(0, 1, 4)) {
+                client.call("SELECT", database);
+                assertThat(List.of(
+                                client.text("GET", "cart:1"),
+                                client.text("KEYS", "cart:*"),
+                                client.text("COPY", "cart:1", "cart:1", "DB", 2),
+                                client.text("SUBSCRIBE", "__keyspace@" + database + "__:cart:1")))
+                        .allMatch(reply -> reply.startsWith("-NOPERM"));
+            }
+            client.call("SELECT", 2);
+            assertThat(client.text("MSET", "cart:1", "a", "cart:2", "b")).isEqualTo("OK");
+            assertThat(client.text("MOVE", "cart:1", 4)).contains("lacks the role write in database 4");
+            assertThat(client.text("MOVE", "cart:1", 3)).isEqualTo("1");
+            assertThat(client.text("KEYS", "cart:*")).isEqualTo("[cart:2]");
+            assertThat(client.text("FLUSHDB")).startsWith("-NOPERM");
+            assertThat(client.text("SUBSCRIBE", "__keyspace@2__:cart:1")).doesNotContain("NOPERM");
+            awaitAudit("writes", "\"database\":3");
+        }
+        manage("role revoke tenant read-write cart: --databases 2,3");
+    }
 }

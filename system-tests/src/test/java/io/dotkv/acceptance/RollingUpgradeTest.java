@@ -2,8 +2,10 @@ package io.dotkv.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.launcher.RespClient;
 import io.dotkv.launcher.Run;
 import io.dotkv.proto.storage.v1.DescribeRequest;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -24,7 +26,7 @@ final class RollingUpgradeTest {
             Path.of(System.getProperty("dotkv.release")).toAbsolutePath().toString();
 
     @Test
-    void everyWorkloadKeepsItsPromisesWhileTheNodesAreUpgraded() {
+    void everyWorkloadKeepsItsPromisesWhileTheNodesAreUpgraded() throws IOException {
         long seed = Long.getLong("dotkv.seed", System.nanoTime());
         System.out.println("The upgrade has -Ddotkv.seed=" + seed);
         Random random = new Random(seed);
@@ -40,6 +42,8 @@ final class RollingUpgradeTest {
                     node.through().start().awaitServing();
                     awaitWhole(cluster);
                     assertStatusTellsFormats(cluster);
+                    assertNewDatabasesWaitForTheLastNode(
+                            node, node.equals(cluster.nodes().getLast()));
                     clients.awaitProgress();
                 }
             }
@@ -47,6 +51,19 @@ final class RollingUpgradeTest {
             Calls.command(cluster.endpoints(), "cluster", "converge", "--wait");
             assertThat(JsonFacts.VALUES.of(Calls.command(cluster.endpoints(), "scrub", "-o", "json")))
                     .contains("[0].damagedRows = 0", "[0].differences = 0");
+        }
+    }
+
+    private static void assertNewDatabasesWaitForTheLastNode(RunningNode upgraded, boolean isLast) throws IOException {
+        try (RespClient client = upgraded.connectRedis()) {
+            if (isLast) {
+                Calls.await("database 2 opens", () -> client.text("SELECT", 2).equals("OK"));
+                assertThat(client.text("SET", "new", "v")).isEqualTo("OK");
+            } else {
+                assertThat(client.text("SELECT", 2))
+                        .startsWith("-ERR Database 2")
+                        .contains("finish the upgrade");
+            }
         }
     }
 

@@ -123,11 +123,17 @@ final class AuditTrail implements AutoCloseable {
         }
         accesses.stream()
                 .filter(access -> access.role().writes())
-                .flatMap(access -> access.key().stream())
-                .filter(key -> prefixes.stream().anyMatch(key::startsWith))
-                .forEach(key -> {
+                .filter(access -> access.key().isPresent()
+                        && prefixes.stream().anyMatch(access.key().get()::startsWith))
+                .forEach(access -> {
                     Map<String, Object> fields = CallInfo.of(context).fields("write");
-                    fields.put("key", AuditLog.text(ByteString.copyFrom(key.array())));
+                    fields.put(
+                            "key",
+                            AuditLog.text(ByteString.copyFrom(
+                                    access.key().orElseThrow().array())));
+                    if (access.database() != 0) {
+                        fields.put("database", access.database());
+                    }
                     writes.write(fields);
                 });
     }

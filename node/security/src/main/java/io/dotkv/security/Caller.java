@@ -32,27 +32,32 @@ record Caller(Kind kind, User user) {
     }
 
     /** Whether it has this level for a key, or for all keys of a prefix; without one, for some key. */
-    boolean has(AccessLevel level, @Nullable ByteString key) {
+    private boolean has(AccessLevel level, int database, @Nullable ByteString key) {
         if (kind == Kind.NODE || level == AccessLevel.ANYONE || (kind == Kind.USER && level == AccessLevel.USER)) {
             return true;
         }
         for (Grant grant : user.getGrantsList()) {
-            if (gives(grant.getRole(), level) && (key == null || key.startsWith(grant.getPrefixBytes()))) {
+            if (gives(grant.getRole(), level) && (key == null || covers(grant, database, key))) {
                 return true;
             }
         }
         return false;
     }
 
+    private static boolean covers(Grant grant, int database, ByteString key) {
+        return key.startsWith(grant.getPrefixBytes())
+                && (grant.getDatabasesCount() == 0 || grant.getDatabasesList().contains(database));
+    }
+
     boolean has(Access access) {
         ByteString key = keyOf(access);
-        return levelsOf(access.role()).stream().allMatch(level -> has(level, key));
+        return levelsOf(access.role()).stream().allMatch(level -> has(level, access.database(), key));
     }
 
     /** Refuses unless it has the access. */
     void require(Access access) {
         ByteString key = keyOf(access);
-        levelsOf(access.role()).forEach(level -> require(level, key));
+        levelsOf(access.role()).forEach(level -> require(level, access.database(), key));
     }
 
     private static @Nullable ByteString keyOf(Access access) {
@@ -84,7 +89,11 @@ record Caller(Kind kind, User user) {
 
     /** Refuses unless it {@link #has} the level. */
     void require(AccessLevel level, @Nullable ByteString key) {
-        if (has(level, key)) {
+        require(level, 0, key);
+    }
+
+    private void require(AccessLevel level, int database, @Nullable ByteString key) {
+        if (has(level, database, key)) {
             return;
         }
         if (kind == Kind.ANONYMOUS) {
@@ -105,7 +114,8 @@ record Caller(Kind kind, User user) {
         throw new DeniedException(
                 Code.PERMISSION_DENIED,
                 "ROLE_MISSING",
-                "User " + user.getName() + " lacks the role " + level + where + ".");
+                "User " + user.getName() + " lacks the role " + level
+                        + (database == 0 ? "" : " in database " + database) + where + ".");
     }
 
     @Override

@@ -85,8 +85,10 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
 
     @Override
     public void getStatus(GetStatusRequest request, StreamObserver<GetStatusResponse> out) {
-        GetStatusResponse.Builder status =
-                GetStatusResponse.newBuilder().setProtection(protection.get()).setJwtNamesAnyUser(jwtNamesAnyUser);
+        GetStatusResponse.Builder status = GetStatusResponse.newBuilder()
+                .setProtection(protection.get())
+                .setJwtNamesAnyUser(jwtNamesAnyUser)
+                .setKnowsDatabases(register.areDatabasesKnown());
         certificates.ifPresent(own -> status.setCertificateSerial(own.serial())
                 .addAllCertificateChain(
                         own.chain().all().map(RevocationList::idOf).toList())
@@ -126,6 +128,12 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
                     .anyMatch(change -> change.getCreateToken().getUses() != 0)) {
                 requireAuthority();
             }
+            require(
+                    register.areDatabasesKnown()
+                            || request.getChangesList().stream()
+                                    .flatMap(change -> change.getGrant().getGrantsList().stream())
+                                    .allMatch(grant -> grant.getDatabasesCount() == 0),
+                    "a role for some databases needs all nodes to run format 5; finish the upgrade");
             return register.update(policy -> changed(policy, request))
                     .thenApply(revision -> UpdatePolicyResponse.newBuilder()
                             .setRevision(revision)

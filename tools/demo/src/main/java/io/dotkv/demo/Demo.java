@@ -38,6 +38,7 @@ final class Demo {
     private final Console console;
     private final Program program;
     private final Path folder;
+    private final List<String> nodeOptions;
     private final List<SupervisedNode> nodes = new CopyOnWriteArrayList<>();
     private final DemoLoad load = new DemoLoad(this::running);
     private final Optional<ProcessHandle> parent = ProcessHandle.current().parent();
@@ -45,7 +46,8 @@ final class Demo {
     private volatile @Nullable DemoCuts cuts;
     private @Nullable ControlPort port;
 
-    Demo(Console console, Program program, Path folder) {
+    Demo(Console console, Program program, Path folder, List<String> nodeOptions) {
+        this.nodeOptions = nodeOptions;
         this.console = console;
         this.program = program;
         this.folder = folder;
@@ -113,6 +115,7 @@ final class Demo {
         List<String> arguments =
                 new ArrayList<>(node.arguments(plans(), ProcessHandle.current().pid()));
         arguments.addAll(List.of("--demo-link", cuts().file().toString()));
+        arguments.addAll(nodeOptions);
         return arguments;
     }
 

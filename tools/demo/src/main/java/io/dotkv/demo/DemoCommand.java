@@ -38,6 +38,7 @@ import picocli.CommandLine.Option;
 public final class DemoCommand extends ConsoleCommand {
     private static final int USUAL_PORT = 3001;
     private static final int USUAL_REDIS_PORT = 6381;
+    private static final String STRICT_OPTION = "--redis-strict-database";
 
     @Option(
             names = "--data",
@@ -74,6 +75,12 @@ public final class DemoCommand extends ConsoleCommand {
                     + "6381 if the ports are free and --port is 3001, else none.")
     private @Nullable Integer redisPort;
 
+    @Option(
+            names = STRICT_OPTION,
+            paramLabel = "N|none",
+            description = "Number of the Redis database with the strict keys: 1 to 15, or none. Default: at first 1.")
+    private @Nullable String strictDatabase;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         refuse(
@@ -83,6 +90,9 @@ public final class DemoCommand extends ConsoleCommand {
         refuse(
                 redisPort != null && (redisPort < 0 || redisPort > 65_536 - nodes),
                 "the ports from --redis-port on must exist");
+        refuse(
+                strictDatabase != null && !strictDatabase.matches("[1-9]|1[0-5]|none"),
+                STRICT_OPTION + " is 1 to 15, or none");
         Optional<Program> program = Program.running();
         if (program.isEmpty()) {
             console.say("the demo starts more dotkv processes, and their start script was not found.");
@@ -126,7 +136,8 @@ public final class DemoCommand extends ConsoleCommand {
         List<DemoNode> plan = plan(nodes, port, folder).stream()
                 .map(node -> with(with(node, "--metrics", metricsPort), "--redis", firstRedis))
                 .toList();
-        Demo demo = new Demo(console, program, folder);
+        Demo demo = new Demo(
+                console, program, folder, strictDatabase == null ? List.of() : List.of(STRICT_OPTION, strictDatabase));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(demo, folder), "demo-end"));
         console.out()
                 .println("Starting " + nodes + (nodes == 1 ? " node" : " nodes") + "; data in " + folder

@@ -20,11 +20,12 @@ const roleName = (role) => role.toLowerCase().replace("_", "-");
 const hasPrefix = (role) => role !== "OPERATE" && role !== "ADMIN";
 
 /** @param {Grant} grant */
-export function grantText({ role, prefix }) {
+export function grantText({ role, prefix, databases }) {
   return span(
     { class: "row" },
     badge(hasPrefix(role) ? "info" : "warn", roleName(role)),
     hasPrefix(role) && (prefix ? span(inline(prefix), "…") : "all keys"),
+    databases.length > 0 && `in databases ${databases.join(", ")}`,
   );
 }
 

@@ -1,5 +1,5 @@
 /**
- * The two databases. {@link io.dotkv.redis.database.Databases} has both, and tells
+ * The databases. {@link io.dotkv.redis.database.Databases} has them all, and tells
  * {@link io.dotkv.redis.database.ChangeListener listeners} what commands have changed. A
  * {@link io.dotkv.redis.database.Database} runs commands on one key, and
  * {@link io.dotkv.redis.database.KeyProgram programs}, which see it as a {@link io.dotkv.redis.database.Keyspace}. All

@@ -1,5 +1,6 @@
 package io.dotkv.redis.keys;
 
+import com.google.common.collect.Sets;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
@@ -15,6 +16,9 @@ import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.Scope;
+import io.dotkv.redis.keys.DatabaseCopy.Location;
+import io.dotkv.redis.keys.DatabaseCopy.Mode;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
@@ -26,6 +30,7 @@ import io.dotkv.replication.api.Access;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -37,9 +42,8 @@ final class CopyCommands {
 
     private static final KeyPositions TWO = KeyPositions.range(1, 2, 1);
 
-    private static final StepEvents RENAMING = (step, executed) -> step.verb().equals(Verbs.DEL)
-            ? List.of(new KeyEvent(EventClass.GENERIC, "rename_from"))
-            : StepEvents.storing(EventClass.GENERIC, "rename_to").of(step, executed);
+    private static final StepEvents RENAMING = fromAndTo("rename");
+    private static final String SAME = "ERR source and destination objects are the same";
 
     private CopyCommands() {}
 
@@ -59,12 +63,31 @@ final class CopyCommands {
                 RENAMING);
         table.add(CommandSpec.program("smove", 4, TWO, moving(CopyCommands::moveMember), Flag.WRITE));
         table.add(
-                CommandSpec.program("copy", -3, TWO, CopyCommands::copy, Flag.WRITE),
+                new CommandSpec(
+                        "copy",
+                        -3,
+                        Set.of(Flag.WRITE),
+                        TWO,
+                        new Handler.TwoWays(CopyCommands::copyAlone, CopyCommands::copy)),
                 StepEvents.storing(EventClass.GENERIC, "copy_to"));
+        table.add(
+                new CommandSpec(
+                        "move",
+                        3,
+                        Sets.immutableEnumSet(Flag.WRITE, Flag.NO_MULTI, Flag.NO_SCRIPT),
+                        KeyPositions.FIRST,
+                        (Handler.Local) CopyCommands::move),
+                fromAndTo("move"));
         table.add(
                 CommandSpec.program(
                         "zrangestore", -5, TWO, (_, request, keyspace) -> storeRange(request, keyspace), Flag.WRITE),
                 StepEvents.storing(EventClass.ZSET, "zrangestore"));
+    }
+
+    private static StepEvents fromAndTo(String name) {
+        return (step, executed) -> step.verb().equals(Verbs.DEL)
+                ? List.of(new KeyEvent(EventClass.GENERIC, name + "_from"))
+                : StepEvents.storing(EventClass.GENERIC, name + "_to").of(step, executed);
     }
 
     private static Handler.OnKeys moving(BiFunction<List<Bytes>, Keyspace, CompletionStage<Reply>> move) {
@@ -82,7 +105,7 @@ final class CopyCommands {
                 return ReplyParts.done(0);
             }
             return requireOneKind(source, keyspace)
-                    .thenCompose(_ -> copyAll(source, both.getLast().key(), keyspace))
+                    .thenCompose(_ -> copyAll(source, keyspace, both.getLast().key(), keyspace))
                     .thenCompose(_ -> keyspace.barrier())
                     .thenCompose(_ -> keyspace.require(Command.of(Verbs.DEL, source.key())))
                     .thenApply(_ -> Reply.of(1));
@@ -93,7 +116,7 @@ final class CopyCommands {
      * Concurrent writes can leave several kinds. Only one is copied, and the delete would take all. A replica of format
      * 4 ignores {@code ALONE}, so each kind that it knows is asked for.
      */
-    private static CompletionStage<Void> requireOneKind(Described source, Keyspace keyspace) {
+    static CompletionStage<Void> requireOneKind(Described source, Keyspace keyspace) {
         List<Command> others = Stream.of(Kind.values())
                 .filter(kind -> kind != source.kind() && kind != Kind.STREAM)
                 .map(kind -> Command.of(Verbs.DESCRIBE, source.key(), Bytes.utf8(kind.name()), Bytes.utf8("ALONE")))
@@ -108,34 +131,65 @@ final class CopyCommands {
         });
     }
 
-    private static CompletionStage<Reply> copy(Session session, Request request, Keyspace keyspace) {
-        boolean replaces = false;
-        for (Iterator<Bytes> rest = request.after(2).iterator(); rest.hasNext(); ) {
-            switch (Argument.option(rest.next())) {
-                case "replace" -> replaces = true;
-                case "db" ->
-                    CommandException.unless(
-                            DataCommands.databaseOf(session, Argument.next(rest)) == keyspace.database(),
-                            "ERR Copying to another database is not supported");
-                default -> throw CommandException.syntax();
+    private record CopyOptions(int database, boolean replaces) {
+        static CopyOptions of(Session session, Request request) {
+            int database = session.database();
+            boolean replaces = false;
+            for (Iterator<Bytes> rest = request.after(2).iterator(); rest.hasNext(); ) {
+                switch (Argument.option(rest.next())) {
+                    case "replace" -> replaces = true;
+                    case "db" -> database = DataCommands.databaseOf(session, Argument.next(rest));
+                    default -> throw CommandException.syntax();
+                }
             }
+            return new CopyOptions(database, replaces);
         }
-        List<Bytes> keys = TWO.in(request);
+    }
+
+    private static CompletionStage<Reply> move(Session session, Request request) {
+        int database = DataCommands.databaseOf(session, request.words().get(2));
+        CommandException.unless(database != session.database(), SAME);
+        Key key = KeyNames.checked(request.words().get(1));
+        return new DatabaseCopy(session, new Location(session.database(), key), new Location(database, key), Mode.MOVE)
+                .run();
+    }
+
+    private static CompletionStage<Reply> copyAlone(Session session, Request request) {
+        Location source = new Location(
+                session.database(), KeyNames.checked(request.words().get(1)));
+        CopyOptions options = CopyOptions.of(session, request);
+        Location target =
+                new Location(options.database, KeyNames.checked(request.words().get(2)));
+        if (source.database() != target.database()) {
+            return new DatabaseCopy(session, source, target, options.replaces ? Mode.REPLACE : Mode.COPY).run();
+        }
+        return session.databases()
+                .get(source.database())
+                .run(session.caller(), new Scope(TWO.in(request), false, true), keyspace -> {
+                    keyspace.stepsOf("copy");
+                    return copy(session, request, keyspace);
+                });
+    }
+
+    private static CompletionStage<Reply> copy(Session session, Request request, Keyspace keyspace) {
+        CopyOptions options = CopyOptions.of(session, request);
         CommandException.unless(
-                !keys.getFirst().equals(keys.getLast()), "ERR source and destination objects are the same");
-        boolean mayExist = replaces;
+                options.database == keyspace.database(),
+                "ERR Copying to another database is not supported in a transaction or script");
+        List<Bytes> keys = TWO.in(request);
+        CommandException.unless(!keys.getFirst().equals(keys.getLast()), SAME);
         return Described.all(keys, keyspace)
                 .thenCompose(both -> both.getFirst().kind() == null
-                                || (!mayExist && both.getLast().kind() != null)
+                                || (!options.replaces && both.getLast().kind() != null)
                         ? ReplyParts.done(0)
-                        : copyAll(both.getFirst(), both.getLast().key(), keyspace)
+                        : copyAll(both.getFirst(), keyspace, both.getLast().key(), keyspace)
                                 .thenApply(_ -> Reply.of(1)));
     }
 
-    private static CompletionStage<Reply> copyAll(Described source, Key target, Keyspace keyspace) {
+    static CompletionStage<Reply> copyAll(Described source, Keyspace from, Key target, Keyspace keyspace) {
         Destination destination =
                 new Destination(keyspace, target, Objects.requireNonNull(source.kind()), source.expiresMillis());
-        return source.read(keyspace, destination::write).thenCompose(_ -> destination.finish(List.of()));
+        return source.read(from, destination::write).thenCompose(_ -> destination.finish(List.of()));
     }
 
     private static CompletionStage<Reply> moveMember(List<Bytes> words, Keyspace keyspace) {

@@ -4,6 +4,7 @@ import static io.dotkv.tls.DeniedException.require;
 
 import com.google.protobuf.util.Timestamps;
 import com.google.rpc.Code;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.proto.security.v1.CertificateId;
 import io.dotkv.proto.security.v1.Change;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
@@ -83,11 +85,11 @@ public final class PolicyChanges {
             case GRANT ->
                 change.getGrant()
                         .getGrantsList()
-                        .forEach(grant -> grant(user(change.getGrant().getName()), grant));
+                        .forEach(grant -> grant(user(change.getGrant().getName()), canonical(grant)));
             case REVOKE ->
                 change.getRevoke()
                         .getGrantsList()
-                        .forEach(grant -> revoke(user(change.getRevoke().getName()), grant));
+                        .forEach(grant -> revoke(user(change.getRevoke().getName()), canonical(grant)));
             case SET_LIMITS -> {
                 Limits limits = change.getSetLimits().getLimits();
                 require(
@@ -122,6 +124,20 @@ public final class PolicyChanges {
     private User.Builder user(String name) {
         require(users.containsKey(checked(name)), "there is no user " + name);
         return Objects.requireNonNull(users.get(name));
+    }
+
+    /** With its databases in order, so that equal grants compare equal. */
+    private static Grant canonical(Grant grant) {
+        require(
+                grant.getDatabasesList().stream().allMatch(number -> number >= 0 && number < DatabaseKeys.COUNT),
+                "a database has a number from 0 to 15");
+        require(
+                grant.getDatabasesCount() == 0 || (grant.getRole() != Role.ADMIN && grant.getRole() != Role.OPERATE),
+                "the roles admin and operate are for all databases");
+        return grant.toBuilder()
+                .clearDatabases()
+                .addAllDatabases(new TreeSet<>(grant.getDatabasesList()))
+                .build();
     }
 
     private static void grant(User.Builder user, Grant grant) {

@@ -10,6 +10,7 @@ import io.dotkv.cluster.api.NotAgreedException;
 import io.dotkv.cluster.api.state.AccessChange;
 import io.dotkv.cluster.api.state.AccessRecord;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.proto.security.v1.Policy;
 import io.dotkv.tls.DeniedException;
@@ -30,6 +31,7 @@ public final class PolicyRegister {
     private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
     private volatile @Nullable PolicyView newest;
+    private volatile int format;
     private volatile Runnable onChange = () -> {};
 
     private record PolicyView(Cluster cluster, Agreement agreement, AccessPolicy policy) {}
@@ -41,7 +43,10 @@ public final class PolicyRegister {
 
     /** Begins to follow. */
     public void follow(Cluster cluster) {
-        var _ = cluster.watch(view -> view.agreement().ifPresent(agreement -> take(cluster, agreement)));
+        var _ = cluster.watch(view -> {
+            format = view.format();
+            view.agreement().ifPresent(agreement -> take(cluster, agreement));
+        });
     }
 
     private void take(Cluster cluster, Agreement agreement) {
@@ -68,6 +73,11 @@ public final class PolicyRegister {
     /** The same, or a refusal that can be retried. */
     public AccessPolicy current() {
         return view().policy;
+    }
+
+    /** Whether all members know the databases of a grant. An older one would apply the grant to database 0. */
+    public boolean areDatabasesKnown() {
+        return Feature.REDIS_FAMILIES.isIn(format);
     }
 
     public boolean isMember(NodeId node) {

@@ -7,11 +7,13 @@ import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.client.admin.security.RoleGrant;
 import io.dotkv.client.admin.security.RoleGrant.Role;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The arguments that name a role of a user. */
@@ -29,6 +31,13 @@ final class RoleArguments {
             description = "For read, write and read-write: the beginning of the keys; '' for all keys.")
     private @Nullable String prefix;
 
+    @Option(
+            names = "--databases",
+            paramLabel = "N",
+            split = ",",
+            description = "For read, write and read-write: the Redis databases of the keys. Default: all.")
+    private List<Integer> databases = new ArrayList<>();
+
     String user() {
         return user;
     }
@@ -41,7 +50,7 @@ final class RoleArguments {
                 .orElseThrow(() -> new UsageException(
                         "ROLE is one of: admin, operate, read, write, read-write; not '" + role + "'"));
         refuse(hasPrefix(named) && prefix == null, "the role " + role + " needs a prefix; write '' for all keys");
-        return new RoleGrant(named, Strings.nullToEmpty(prefix));
+        return new RoleGrant(named, Strings.nullToEmpty(prefix), databases);
     }
 
     private static boolean hasPrefix(Role role) {
@@ -57,7 +66,8 @@ final class RoleArguments {
                 ? "-"
                 : grants.stream()
                         .map(grant -> name(grant.role())
-                                + (hasPrefix(grant.role()) ? " '" + DisplayText.line(grant.prefix()) + "'" : ""))
+                                + (hasPrefix(grant.role()) ? " '" + DisplayText.line(grant.prefix()) + "'" : "")
+                                + (grant.databases().isEmpty() ? "" : " in databases " + grant.databases()))
                         .collect(Collectors.joining(", "));
     }
 }

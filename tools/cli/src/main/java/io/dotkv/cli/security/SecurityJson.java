@@ -7,6 +7,7 @@ import io.dotkv.client.admin.security.RoleGrant;
 import io.dotkv.client.admin.security.SecurityPolicy;
 import io.dotkv.client.admin.security.SecurityStatus;
 import java.util.List;
+import java.util.Optional;
 
 /** The answers of the security service as JSON, with the names and the order of the fields of their messages. */
 final class SecurityJson {
@@ -54,7 +55,8 @@ final class SecurityJson {
         return grants.stream()
                 .map(grant -> new Fields()
                         .with("role", Fields.constant(grant.role(), "ROLE"))
-                        .with("prefix", grant.prefix()))
+                        .with("prefix", grant.prefix())
+                        .with("databases", Optional.of(grant.databases()).filter(some -> !some.isEmpty())))
                 .toList();
     }
 

@@ -22,6 +22,7 @@ import io.dotkv.proto.security.v1.JoinResponse;
 import io.dotkv.proto.security.v1.Policy;
 import io.dotkv.proto.security.v1.SecurityServiceGrpc;
 import io.dotkv.proto.security.v1.Token;
+import io.dotkv.proto.security.v1.UpdatePolicyRequest;
 import io.dotkv.proto.security.v1.UpdatePolicyResponse;
 import io.dotkv.proto.security.v1.WhoAmIRequest;
 import java.nio.charset.StandardCharsets;
@@ -193,8 +194,27 @@ public final class AsyncSecurityAdmin {
     }
 
     private CompletableFuture<Long> send(List<PolicyChange> changes) {
+        UpdatePolicyRequest request = PolicyChange.request(changes);
+        if (request.getChangesList().stream()
+                .flatMap(change -> change.getGrant().getGrantsList().stream())
+                .allMatch(grant -> grant.getDatabasesCount() == 0)) {
+            return send(request);
+        }
+        return Stages.then(caller.call(SecuritySurvey.STATUS), status -> {
+            if (!status.getKnowsDatabases()) {
+                throw new RefusedException(
+                        "Nothing was changed: a role for some databases needs all nodes to run format 5; finish the upgrade.",
+                        ErrorCode.FAILED_PRECONDITION,
+                        "UPGRADE_UNFINISHED",
+                        null);
+            }
+            return send(request);
+        });
+    }
+
+    private CompletableFuture<Long> send(UpdatePolicyRequest request) {
         return Stages.map(
-                caller.call(Call.write(SecurityServiceGrpc.getUpdatePolicyMethod(), PolicyChange.request(changes), "")),
+                caller.call(Call.write(SecurityServiceGrpc.getUpdatePolicyMethod(), request, "")),
                 UpdatePolicyResponse::getRevision);
     }
 

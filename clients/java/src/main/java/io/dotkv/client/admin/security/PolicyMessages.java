@@ -45,7 +45,8 @@ final class PolicyMessages {
                 .map(grant -> new RoleGrant(
                         Enums.getIfPresent(RoleGrant.Role.class, grant.getRole().name())
                                 .or(RoleGrant.Role.UNKNOWN),
-                        grant.getPrefix()))
+                        grant.getPrefix(),
+                        grant.getDatabasesList()))
                 .toList();
     }
 
@@ -103,7 +104,8 @@ final class PolicyMessages {
                 .addGrants(Grant.newBuilder()
                         .setRole(Enums.getIfPresent(Role.class, grant.role().name())
                                 .or(Role.ROLE_UNSPECIFIED))
-                        .setPrefix(grant.prefix()))
+                        .setPrefix(grant.prefix())
+                        .addAllDatabases(grant.databases()))
                 .build();
     }
 

@@ -16,7 +16,7 @@ import java.util.function.Function;
 
 /** Asks every process of every member how it is protected. */
 final class SecuritySurvey {
-    private static final Call<GetStatusRequest, GetStatusResponse> STATUS =
+    static final Call<GetStatusRequest, GetStatusResponse> STATUS =
             Call.read(SecurityServiceGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance());
 
     /** By the ending of the name of the process. The address is empty if a layer has no process of its own. */

@@ -1,0 +1,30 @@
+package io.dotkv.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.launcher.RespClient;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("integration")
+class StrictNumberTest {
+    @Test
+    void aNewClusterServesBothNumbersAsSoonAsItIsReady() {
+        try (RedisNodes nodes = RedisNodes.start(2, "--redis-strict-database=15");
+                RespClient client = nodes.client(1);
+                RespClient listener = nodes.client(0)) {
+            client.call("SELECT", 1);
+            assertThat(client.text("MSETNX", "a", 1, "b", 2)).isEqualTo("1");
+            client.call("CONFIG", "SET", "notify-keyspace-events", "Egx");
+            listener.call("PSUBSCRIBE", "__keyevent@*");
+            assertThat(client.text("MOVE", "a", 15)).isEqualTo("1");
+            client.call("PEXPIRE", "b", 50);
+            assertThat(Stream.generate(listener::read).limit(4).toList().toString())
+                    .contains("@15__:move_to, a", "@1__:move_from, a", "@1__:expired, b");
+            client.call("SELECT", 15);
+            assertThat(client.text("KEYS", "*")).isEqualTo("[a]");
+            assertThat(client.text("MSETNX", "a", 1, "b", 2)).startsWith("-CROSSSLOT");
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.dotkv.redis.keys;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Key;
+import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.database.KeyProgram;
+import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.Requester;
+import io.dotkv.redis.database.Scope;
+import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.Access;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * One {@code COPY} or {@code MOVE} between two databases, as a program within a program. The outer one latches its key
+ * in an available database. If both are available it has the lower number, so two moves never wait for each other in a
+ * cycle. The inner one can be strict, and then runs again after a conflict, while the latch hides what it has copied.
+ *
+ * <p>The copy is durable before the source is deleted, so a fault can leave both, and never neither.
+ */
+final class DatabaseCopy {
+    private static final Reply DONE = Reply.of(1);
+
+    enum Mode {
+        COPY,
+        REPLACE,
+        MOVE
+    }
+
+    record Location(int database, Key key) {}
+
+    private final Session session;
+    private final Location source;
+    private final Location target;
+    private final Mode mode;
+    private boolean hasWritten;
+
+    DatabaseCopy(Session session, Location source, Location target, Mode mode) {
+        this.session = session;
+        this.source = source;
+        this.target = target;
+        this.mode = mode;
+    }
+
+    CompletionStage<Reply> run() {
+        Requester caller = session.caller();
+        boolean isSourceOuter = !caller.isStrict(source.database)
+                && (caller.isStrict(target.database) || source.database < target.database);
+        return caller.require(
+                        mode == Mode.MOVE ? Access.Role.READ_WRITE : Access.Role.READ,
+                        source.database,
+                        List.of(source.key.bytes()))
+                .thenCompose(_ -> caller.require(Access.Role.READ_WRITE, target.database, List.of(target.key.bytes())))
+                .thenCompose(_ -> isSourceOuter
+                        ? in(source, from -> in(target, to -> copy(from, to)).thenCompose(reply -> finish(reply, from)))
+                        : in(
+                                target,
+                                to -> in(source, from -> copy(from, to).thenCompose(reply -> finish(reply, from)))))
+                .thenApply(reply -> hasWritten ? Errors.partly(reply) : reply);
+    }
+
+    private CompletionStage<Reply> in(Location location, KeyProgram program) {
+        Scope scope = new Scope(List.of(location.key.bytes()), false, mode == Mode.MOVE || location.equals(target));
+        return session.databases().get(location.database).run(session.caller(), scope, keyspace -> {
+            keyspace.stepsOf(mode == Mode.MOVE ? "move" : "copy");
+            return program.run(keyspace);
+        });
+    }
+
+    private CompletionStage<Reply> copy(Keyspace from, Keyspace to) {
+        boolean holdsOwnCopy = hasWritten && from.isTentative();
+        return describe(source, from)
+                .thenCompose(original -> describe(target, to).thenCompose(present -> {
+                    if (original.kind() == null && holdsOwnCopy) {
+                        return to.require(Command.of(Verbs.DEL, target.key)).thenApply(_ -> Reply.of(0));
+                    } else if (original.kind() == null
+                            || (present.kind() != null && mode != Mode.REPLACE && !holdsOwnCopy)) {
+                        return ReplyParts.done(0);
+                    }
+                    CompletionStage<Void> checked = mode == Mode.MOVE
+                            ? CopyCommands.requireOneKind(original, from)
+                            : CompletableFuture.completedFuture(null);
+                    return checked.thenCompose(_ -> {
+                                hasWritten = true;
+                                return CopyCommands.copyAll(original, from, target.key, to);
+                            })
+                            .thenCompose(_ -> to.settle())
+                            .thenApply(_ -> DONE);
+                }));
+    }
+
+    private static CompletionStage<Described> describe(Location location, Keyspace keyspace) {
+        return Described.all(List.of(location.key.bytes()), keyspace).thenApply(List::getFirst);
+    }
+
+    private CompletionStage<Reply> finish(Reply copied, Keyspace from) {
+        return mode == Mode.MOVE && copied.equals(DONE)
+                ? from.require(Command.of(Verbs.DEL, source.key)).thenApply(_ -> DONE)
+                : CompletableFuture.completedFuture(copied);
+    }
+}
