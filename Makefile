@@ -124,6 +124,7 @@ soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, a
 	PAGES=docs/operate/backup.md .ci/readme-check
 	.ci/soak/security-check
 	.ci/soak/openapi-check
+	.ci/soak/cache-check || [ $$? = 77 ]
 	.ci/clients-check
 	.ci/python-check --long
 	.ci/peers-check

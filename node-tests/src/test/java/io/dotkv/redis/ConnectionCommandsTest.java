@@ -83,7 +83,7 @@ class ConnectionCommandsTest {
     void whatIsNotDoneIsAnError() {
         assertThat(client.text("CLIENT", "PAUSE", 1)).startsWith("-ERR unknown subcommand 'PAUSE'");
         assertThat(client.text("CLIENT", "ID", 1)).isEqualTo("-ERR wrong number of arguments for 'client|id' command");
-        assertThat(client.text("CONFIG", "SET", "maxmemory", 1)).contains("can't set immutable config");
+        assertThat(client.text("CONFIG", "SET", "databases", 1)).contains("can't set immutable config");
         assertThat(client.text("CONFIG", "SET", "dir", "/")).startsWith("-ERR Unknown option");
     }
 

@@ -155,6 +155,9 @@ final class RedisAccessTest {
             assertThat(List.of(client.reply(), client.reply())).containsOnly(Reply.OK);
 
             assertThat(client.text("GET", "salary:1")).startsWith("-NOPERM");
+            assertThat(client.text("MEMORY", "USAGE", "salary:1")).startsWith("-NOPERM");
+            assertThat(client.text("CONFIG", "SET", "maxmemory-policy", "allkeys-lru"))
+                    .startsWith("-NOPERM");
             awaitAudit("writes", "cart:1");
             assertThat(client.call("RESET")).isEqualTo("RESET");
             assertThat(client.text("GET", "cart:1")).startsWith("-NOAUTH");

@@ -6,6 +6,7 @@ import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.history.Violation;
 import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.simulation.workload.BurstClients;
+import io.dotkv.simulation.workload.CacheClients;
 import io.dotkv.simulation.workload.CheckedClients;
 import io.dotkv.simulation.workload.ClientPorts;
 import io.dotkv.simulation.workload.DeletingClient;
@@ -49,7 +50,7 @@ public final class Run {
         this.others = switch (options.workload()) {
             case BASIC -> DeletingClient.takesPart(seed) ? List.of(new DeletingClient(clientPorts())) : List.of();
             case STRICT -> List.of(new StrictClients(clientPorts()), new BurstClients(clientPorts()));
-            case REDIS -> List.of(new RedisClients(clientPorts()));
+            case REDIS -> List.of(new RedisClients(clientPorts()), new CacheClients(clientPorts()));
             case FEEDS ->
                 List.of(
                         new ExpiryClient(clientPorts()),

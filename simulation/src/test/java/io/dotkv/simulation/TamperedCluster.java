@@ -9,10 +9,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** A cluster layer that passes everything on; a planted fault overrides what it breaks. */
-abstract class TamperedCluster implements Cluster {
+public abstract class TamperedCluster implements Cluster {
     final Cluster real;
 
-    TamperedCluster(Cluster real) {
+    public TamperedCluster(Cluster real) {
         this.real = real;
     }
 

@@ -5,6 +5,7 @@ public record KeyEvent(EventClass eventClass, String name) {
 
     public static final KeyEvent DEL = new KeyEvent(EventClass.GENERIC, "del");
     public static final KeyEvent EXPIRED = new KeyEvent(EventClass.EXPIRED, "expired");
+    public static final KeyEvent EVICTED = new KeyEvent(EventClass.EVICTED, "evicted");
 
     /** A whole value was stored. The command that has computed the value puts its own event in this place. */
     public static final KeyEvent RESTORE = new KeyEvent(EventClass.GENERIC, "restore");

@@ -18,9 +18,9 @@ public final class KeyVerbs {
     static final List<Verb> ALL = List.of(
             writer("del", 2, CHANGES, DELETION, KeyVerbs::delete),
             writer("unlink", 2, CHANGES, DELETION, KeyVerbs::delete),
-            reader("exists", 2, (_, slot) -> Reply.of(slot.exists())),
+            Verb.inspector("exists", 2, (_, slot) -> Reply.of(slot.exists())),
             reader("touch", 2, (_, slot) -> Reply.of(slot.exists())),
-            reader(
+            Verb.inspector(
                     "type",
                     2,
                     (_, slot) -> new Reply.Status(typeName(slot.state().kind()))),
@@ -106,7 +106,7 @@ public final class KeyVerbs {
     }
 
     private static Verb expiry(String name, ExpiryUnit unit) {
-        return reader(name, 2, (_, slot) -> {
+        return Verb.inspector(name, 2, (_, slot) -> {
             if (!slot.exists()) {
                 return Reply.of(-2);
             }

@@ -45,6 +45,7 @@ public final class Verb {
     private final Events events;
     private final Handler handler;
     private @Nullable Latching latching;
+    private boolean inspects;
 
     private Verb(String name, int arity, Function<List<Bytes>, Behavior> behavior, Events events, Handler handler) {
         this.name = name;
@@ -57,6 +58,13 @@ public final class Verb {
 
     static Verb reader(String name, int arity, Handler handler) {
         return new Verb(name, arity, _ -> Behavior.READS, Events.NONE, handler);
+    }
+
+    /** A reader that only asks about its key, as {@code TTL} does, and so does not keep the key in a cache. */
+    static Verb inspector(String name, int arity, Handler handler) {
+        Verb verb = reader(name, arity, handler);
+        verb.inspects = true;
+        return verb;
     }
 
     static Verb writer(String name, int arity, Behavior behavior, Events events, Handler handler) {
@@ -93,6 +101,11 @@ public final class Verb {
 
     public boolean writes() {
         return writes;
+    }
+
+    /** Whether a cache counts it as a use of its key. */
+    public boolean isUse() {
+        return !inspects && latching == null;
     }
 
     Behavior behavior(List<Bytes> arguments) {

@@ -57,7 +57,7 @@ public final class Verbs {
      * changes that were undone.
      */
     public static final Verb VERSION =
-            Verb.reader(".version", 2, (_, slot) -> Reply.of(slot.state().version()));
+            Verb.inspector(".version", 2, (_, slot) -> Reply.of(slot.state().version()));
 
     private static final LinkedHashMap<String, Verb> BY_NAME = new LinkedHashMap<>();
 
@@ -85,6 +85,7 @@ public final class Verbs {
         // A new family goes here, with NEW.addAll.
         NEW.addAll(FieldExpiryVerbs.ALL);
         Stream.of(BitVerbs.ALL, HyperLogLogVerbs.ALL, GeoVerbs.ALL).forEach(NEW::addAll);
+        NEW.addAll(ObjectVerbs.ALL);
         Stream.of(StreamVerbs.ALL, StreamGroupVerbs.ALL, StreamPendingVerbs.ALL, StreamInfoVerbs.ALL)
                 .forEach(NEW::addAll);
         NEW.forEach(verb -> BY_NAME.put(verb.name(), verb));

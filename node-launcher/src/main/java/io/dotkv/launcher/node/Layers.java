@@ -23,6 +23,7 @@ import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kubernetes.PodSupervisor;
 import io.dotkv.node.NodeAssembly;
 import io.dotkv.redis.pubsub.ExpiryEvents;
+import io.dotkv.redis.pubsub.KeyspaceEvents;
 import io.dotkv.redis.tracking.Invalidations;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.feed.ConsumerGroup;
@@ -337,6 +338,7 @@ final class Layers {
                 members, own, peers, new GrpcPullPrompt(channels::replication), settings.replication());
         replication = local;
         metrics.observeReplication(local::status, local::streams);
+        metrics.observeCaches(local.evictions());
         if (settings.metrics().hasCanary()) {
             assembly.onStart(
                     new Canary(local, ports.clock(), ports.scheduler(), ports.random(), metrics.canary())::start);
@@ -353,6 +355,7 @@ final class Layers {
         clientApi = offered.api();
         services.addAll(offered.services());
         buildBus(members);
+        local.evictions().onEviction(new KeyspaceEvents(bus())::evicted);
     }
 
     /** Also without the Redis port: keys expire here that clients of other nodes want to hear of. */

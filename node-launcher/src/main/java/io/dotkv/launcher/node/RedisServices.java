@@ -3,6 +3,7 @@ package io.dotkv.launcher.node;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.blocking.WaitingLines;
+import io.dotkv.redis.connection.CacheParameters;
 import io.dotkv.redis.connection.ConfigParameter;
 import io.dotkv.redis.connection.ConnectionCommands;
 import io.dotkv.redis.connection.NodeFacts;
@@ -94,7 +95,9 @@ final class RedisServices {
                 this::port,
                 Connections.bound(FileLimits.ofProcess(), settings.memory()),
                 () -> Node.isServing(layers.replication()) && isReady(),
-                keysOf(layers.storage(), () -> 0));
+                keysOf(
+                        layers.storage(),
+                        Objects.requireNonNull(layers.replication()).evictions()::evictedKeys));
         DataCommands.addTo(sessions, lines, layers.bus().bookmarks(), layers::replicas);
         ScriptCommands.addTo(commands, ScriptLimits.of(settings.memory().scriptBytes()), choice.runsScripts());
         new PubSubCommands(layers.bus(), settings.memory().inboxBytes()).addTo(commands);
@@ -127,8 +130,8 @@ final class RedisServices {
                 ConfigParameter.fixed("databases", DatabaseKeys.COUNT),
                 ConfigParameter.fixed("cluster-enabled", "no"),
                 ConfigParameter.fixed("maxclients", facts.maxConnections()),
-                ConfigParameter.fixed("maxmemory", 0),
-                ConfigParameter.fixed("maxmemory-policy", "noeviction"),
+                new CacheParameters(register).size(),
+                new CacheParameters(register).policy(),
                 ConfigParameter.fixed("proto-max-bulk-len", settings.requests().maxValueBytes()),
                 ConfigParameter.fixed("timeout", 0));
     }

@@ -152,6 +152,8 @@ final class AccessTable {
                 StorageServiceGrpc.getKeepHintMethod(),
                 StorageServiceGrpc.getNextHintsMethod(),
                 StorageServiceGrpc.getFenceHintsMethod(),
+                StorageServiceGrpc.getGetFullnessMethod(),
+                StorageServiceGrpc.getChooseVictimsMethod(),
                 StorageServiceGrpc.getExchangeMethod(),
                 StorageServiceGrpc.getPaxosMethod(),
                 StorageServiceGrpc.getTakeDueGroupsMethod(),

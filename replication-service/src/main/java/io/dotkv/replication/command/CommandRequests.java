@@ -44,8 +44,12 @@ public final class CommandRequests {
     private final SequenceRunner runner;
 
     public CommandRequests(RequestPorts port, LagCheck.OwnLag ownLag) {
+        this(port, new LagCheck(port, ownLag));
+    }
+
+    private CommandRequests(RequestPorts port, LagCheck lag) {
         this.port = port;
-        this.lag = new LagCheck(port, ownLag);
+        this.lag = lag;
         this.runner = sequence -> PendingCommands.start(sequence, port, lag);
     }
 
@@ -88,6 +92,27 @@ public final class CommandRequests {
         }
         TopologyTargets targets = new TopologyTargets(topology, operation.level(), lag);
         return commands.getFirst().isLatchOperation() ? onLatches(operation, targets) : onKeys(operation, targets);
+    }
+
+    /** The same under another admission. */
+    public CommandRequests through(RequestPorts other) {
+        return new CommandRequests(other, lag);
+    }
+
+    /** Runs commands on valid keys at all their shards side by side, without latches, and gives the result of each. */
+    public CompletionStage<List<Result<Executed>>> runInAnyOrder(RunCommands operation) {
+        TopologyTargets targets =
+                new TopologyTargets(Objects.requireNonNull(port.topology().get()), operation.level(), lag);
+        List<Command> commands = operation.commands();
+        CommandSplit split = new CommandSplit(commands.stream()
+                .map(each -> targets.shardOf(targets.partitionOf(each.key()), targets.homeOf(each.key())))
+                .toList());
+        return runner.runShares(split, number -> {
+                    List<Command> share = split.share(number, commands);
+                    return new CommandSequence(
+                            operation.with(share, operation.id().plus(number * commands.size()), 0), share.size());
+                })
+                .thenApply(results -> split.join(results, commands.size()));
     }
 
     public CompletionStage<Result<Integer>> commit(CommitCommands commit) {

@@ -10,6 +10,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Subscription;
 import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.CommitCommands;
+import io.dotkv.replication.api.Evictions;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.KeyContent;
 import io.dotkv.replication.api.Operation;
@@ -40,6 +41,7 @@ import io.dotkv.replication.coordinate.PendingWrite;
 import io.dotkv.replication.coordinate.RequestAdmission;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.coordinate.Timers;
+import io.dotkv.replication.evict.Evictor;
 import io.dotkv.replication.feed.Feeds;
 import io.dotkv.replication.move.FallbackProposer;
 import io.dotkv.replication.route.FailureMessages;
@@ -80,6 +82,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     private final LocalReplicationAdmin admin;
     private final FallbackProposer fallbacks;
     private final CommandRequests commands;
+    private final Evictor evictor;
     private final StrictKeys strict;
     private final Feeds feeds;
     private final Subscription watch;
@@ -119,6 +122,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         this.own = own.isEmpty() ? null : new OwnStorage(own.get(), cluster, ports, requests);
         this.admin = new LocalReplicationAdmin(ports, prompt, this.own);
         this.commands = new CommandRequests(requests, this.own == null ? (_, _, _) -> false : this.own::mayLag);
+        this.evictor = new Evictor(cluster, requests, ports, commands);
         this.fallbacks = new FallbackProposer(cluster);
         this.strict = new StrictKeys(requests, ports.random().fork());
         this.feeds = new Feeds(requests, ports.watches(), strict);
@@ -149,6 +153,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         admin.viewed(view, topology);
         if (own != null) {
             own.viewed(view, newer);
+            evictor.viewed();
         }
     }
 
@@ -177,6 +182,11 @@ public final class LocalReplication implements Replication, AutoCloseable {
     /** Backups and restores. */
     public Backups backups() {
         return new Backups(requests, strict);
+    }
+
+    /** What this node evicts. */
+    public Evictions evictions() {
+        return evictor;
     }
 
     /** The change feeds. */
@@ -242,6 +252,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
 
     /** @param view what the client gets of a row */
     private <T> CompletionStage<Result<T>> read(Operation.Read read, BiFunction<JoinedRow, Topology, Result<T>> view) {
+        evictor.used(read.key());
         return serve(read, requests, current -> {
             DotSet session = read.session().isPresent()
                     ? current.tokens().context(read.session().get(), current.partitionOf(read.key()))
@@ -363,6 +374,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     public CompletionStage<Void> drain() {
         return CompletableFuture.allOf(
                 requests.admission().close().toCompletableFuture(),
+                evictor.drain().toCompletableFuture(),
                 scans.admission().close().toCompletableFuture());
     }
 

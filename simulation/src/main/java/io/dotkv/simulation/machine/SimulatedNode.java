@@ -1,8 +1,12 @@
 package io.dotkv.simulation.machine;
 
+import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.state.AcceptorId;
 import io.dotkv.cluster.api.state.DepartedMember;
+import io.dotkv.cluster.api.state.KeyspaceSettings;
+import io.dotkv.cluster.api.state.SettingsChange;
+import io.dotkv.cluster.api.state.SettingsRecord;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
@@ -21,6 +25,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -178,6 +185,19 @@ public final class SimulatedNode {
 
     public LocalReplication replication() {
         return living().replication();
+    }
+
+    /** Proposes a change of the settings that this node knows, and tells whether the cluster has agreed. */
+    public CompletionStage<Boolean> changeSettings(UnaryOperator<KeyspaceSettings> change) {
+        Agreement known = view().flatMap(ClusterView::agreement).orElse(null);
+        if (known == null) {
+            return CompletableFuture.completedFuture(false);
+        }
+        SettingsRecord before = known.state().settings();
+        SettingsRecord wanted = new SettingsRecord(before.revision() + 1, change.apply(before.value()));
+        return living().cluster()
+                .agreeOn(known.clusterId(), new SettingsChange(wanted))
+                .handle((_, refusal) -> refusal == null);
     }
 
     public NodeProcess endpoint() {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 
 /**
  * The requests of the storage layer. Each of the data path carries the placement number, the version of the layout that
@@ -293,6 +294,18 @@ public final class Requests {
 
     /** Asks for the keys whose rows are known to be damaged and wait to be replaced, a thousand at most. */
     public record Damaged() implements StorageCall<List<Key>> {}
+
+    /** Asks how many percent of its memory or disk the storage uses, whichever is more. */
+    public record Fullness() implements StorageCall<Integer> {}
+
+    /**
+     * Replaces the limits of all databases, and asks for the next keys to evict.
+     *
+     * @param partitions those in which this storage chooses. They get their share of each limit
+     * @param fullness the highest {@link Fullness} among the storages that hold them
+     */
+    public record ChooseVictims(List<CacheRule> limits, SortedSet<PartitionId> partitions, int fullness)
+            implements StorageCall<Victims> {}
 
     /** Asks how much space the storage uses and has. */
     public record Usage() implements StorageCall<StorageUse> {}

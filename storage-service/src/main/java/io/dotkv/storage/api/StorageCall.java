@@ -19,6 +19,8 @@ public sealed interface StorageCall<R>
                 Requests.NextHints,
                 Requests.FenceHints,
                 Requests.Usage,
+                Requests.Fullness,
+                Requests.ChooseVictims,
                 Requests.Describe {
     /**
      * The answer to this call, for a case of a switch over a {@code StorageCall<T>}. There {@code T} is {@code R},

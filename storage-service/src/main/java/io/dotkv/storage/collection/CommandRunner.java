@@ -98,6 +98,11 @@ public final class CommandRunner {
         return isStaged(key) || ports.indexes().isChanged();
     }
 
+    /** The row of a key, with what is staged. */
+    public Row row(Key key) {
+        return ports.row(key);
+    }
+
     /** Whether the next batch changes the key. */
     public boolean isStaged(Key key) {
         return ports.rows().staging().keys().contains(key);

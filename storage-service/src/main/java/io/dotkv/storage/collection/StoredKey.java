@@ -8,10 +8,9 @@ import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.KeyState;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
-import io.dotkv.kernel.encoding.ByteWriter;
-import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.storage.api.Victims;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Iterator;
@@ -166,16 +165,7 @@ public final class StoredKey implements KeyState, AutoCloseable {
     /** A change writes or removes a leaf, or renews one. That of an element row writes the head. */
     @Override
     public Bytes version() {
-        if (kind() == null) {
-            return Bytes.EMPTY;
-        }
-        ByteWriter writer = new ByteWriter(16 * live().size());
-        for (Leaf leaf : live()) {
-            Encoding.writeDot(writer, leaf.dot());
-            Encoding.writeDot(
-                    writer, leaf.renewal() == null ? leaf.dot() : leaf.renewal().dot());
-        }
-        return Element.digestOf(Bytes.wrap(writer.toByteArray()));
+        return kind() == null ? Bytes.EMPTY : Victims.versionOf(live());
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.dotkv.proto.storage.v1.AbsorbRequest;
 import io.dotkv.proto.storage.v1.DescribeRequest;
 import io.dotkv.proto.storage.v1.FenceHintsResponse;
 import io.dotkv.proto.storage.v1.GetDamagedRequest;
+import io.dotkv.proto.storage.v1.GetFullnessRequest;
+import io.dotkv.proto.storage.v1.GetFullnessResponse;
 import io.dotkv.proto.storage.v1.GetUsageRequest;
 import io.dotkv.proto.storage.v1.KeepHintResponse;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
@@ -17,6 +19,7 @@ import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
+import io.dotkv.storage.grpc.codec.CacheCodec;
 import io.dotkv.storage.grpc.codec.DamageCodec;
 import io.dotkv.storage.grpc.codec.FeedCodec;
 import io.dotkv.storage.grpc.codec.HintCodec;
@@ -149,6 +152,14 @@ public final class RemoteStorage implements Storage {
                 changing(it, StorageServiceStub::fenceHints, HintCodec.encode(it), FenceHintsResponse::getKept);
             case Requests.NextHints it ->
                 changing(it, StorageServiceStub::nextHints, HintCodec.encode(it), HintCodec::decode);
+            case Requests.Fullness it ->
+                reading(
+                        it,
+                        StorageServiceStub::getFullness,
+                        GetFullnessRequest.getDefaultInstance(),
+                        GetFullnessResponse::getPercent);
+            case Requests.ChooseVictims it ->
+                changing(it, StorageServiceStub::chooseVictims, CacheCodec.encode(it), CacheCodec::decode);
             case Requests.Usage it ->
                 reading(it, StorageServiceStub::getUsage, GetUsageRequest.getDefaultInstance(), UsageCodec::decode);
             case Requests.Describe it ->

@@ -10,6 +10,7 @@ import io.dotkv.proto.storage.v1.DigestResponse;
 import io.dotkv.proto.storage.v1.ExchangeRequest;
 import io.dotkv.proto.storage.v1.ExchangeResponse;
 import io.dotkv.proto.storage.v1.FenceHintsResponse;
+import io.dotkv.proto.storage.v1.GetFullnessResponse;
 import io.dotkv.proto.storage.v1.KeepHintResponse;
 import io.dotkv.proto.storage.v1.MendResponse;
 import io.dotkv.proto.storage.v1.MutateRequest;
@@ -23,6 +24,7 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.StorageDescription;
+import io.dotkv.storage.grpc.codec.CacheCodec;
 import io.dotkv.storage.grpc.codec.DamageCodec;
 import io.dotkv.storage.grpc.codec.FeedCodec;
 import io.dotkv.storage.grpc.codec.HintCodec;
@@ -154,6 +156,13 @@ public final class StorageGrpcService implements BindableService {
                         StorageServiceGrpc.getFenceHintsMethod(),
                         HintCodec::decode,
                         kept -> FenceHintsResponse.newBuilder().setKept(kept).build()))
+                .addMethod(rpc(
+                        StorageServiceGrpc.getGetFullnessMethod(),
+                        _ -> new Requests.Fullness(),
+                        percent -> GetFullnessResponse.newBuilder()
+                                .setPercent(percent)
+                                .build()))
+                .addMethod(rpc(StorageServiceGrpc.getChooseVictimsMethod(), CacheCodec::decode, CacheCodec::encode))
                 .addMethod(rpc(StorageServiceGrpc.getGetUsageMethod(), _ -> new Requests.Usage(), UsageCodec::encode))
                 .addMethod(rpc(StorageServiceGrpc.getDescribeMethod(), _ -> new Requests.Describe(), this::described))
                 .build();

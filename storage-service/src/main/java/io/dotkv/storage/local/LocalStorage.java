@@ -11,6 +11,7 @@ import io.dotkv.storage.api.ExpiryListener;
 import io.dotkv.storage.api.HintPage;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
@@ -26,6 +27,7 @@ import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.feed.FeedPage;
 import io.dotkv.storage.assigned.ReplicaWrites;
 import io.dotkv.storage.assigned.StorageState;
+import io.dotkv.storage.cache.Caches;
 import io.dotkv.storage.collection.calls.CommandCalls;
 import io.dotkv.storage.expiry.ExpirySweep;
 import io.dotkv.storage.feed.watch.FeedReads;
@@ -78,6 +80,7 @@ public final class LocalStorage implements Storage {
     private final HintStore hints;
     private final PaxosCalls paxos;
     private final RoomCheck room;
+    private final Caches caches;
     private final CommandCalls commands;
     private final Quarantine quarantine = new Quarantine();
     private final ChangeSignal signal = new ChangeSignal();
@@ -124,7 +127,9 @@ public final class LocalStorage implements Storage {
         this.snapshotReads = new SnapshotReads(engine, readers, environment, quarantine, opener.released());
         this.paxos = new PaxosCalls(this::read, quarantine, opener.released()::contains);
         this.room = new RoomCheck(engine);
-        this.commands = new CommandCalls(quarantine, room::isLeft);
+        this.caches =
+                new Caches(engine, environment.clock(), settings.replicas().summaryBytes());
+        this.commands = new CommandCalls(quarantine, room::isLeft, caches);
         shards.forEach(Shard::start);
         this.periodic = new PeriodicWork(environment, engineHealth, assigned, loss, readers);
         periodic.start(settings, room);
@@ -141,6 +146,7 @@ public final class LocalStorage implements Storage {
             case Requests.Read it -> it.answeredBy(read(it));
             case Requests.Apply it -> {
                 copies.request();
+                caches.wrote(it.delta());
                 yield it.answeredBy(unlessClosed(state -> writes.apply(state, it)));
             }
             case Requests.Paxos it -> {
@@ -163,6 +169,10 @@ public final class LocalStorage implements Storage {
             case Requests.KeepHint it -> it.answeredBy(keepHint(it));
             case Requests.NextHints it -> it.answeredBy(nextHints(it));
             case Requests.FenceHints it -> it.answeredBy(byReader(_ -> Outcome.done(hints.fence(it.first()))));
+            case Requests.Fullness it -> it.answeredBy(byReader(_ -> Outcome.done(room.fullness())));
+            case Requests.ChooseVictims it ->
+                it.answeredBy(byReader(state -> Outcome.done(
+                        caches.choose(it, new Partitioning(state.assignment().partitions())))));
             case Requests.Usage it ->
                 it.answeredBy(byReader(state -> Outcome.done(StorageDescriber.usage(state, engine))));
             case Requests.Describe it -> it.answeredBy(describe());
@@ -230,6 +240,7 @@ public final class LocalStorage implements Storage {
                 } else if (full != null) {
                     listener.ended(Outcome.refused(full));
                 } else {
+                    caches.wrote(request.key(), request.mutation().sizeBytes());
                     found.shard().submitWrite(new MutateTask(found, actor, quarantine, request, listener));
                 }
             }

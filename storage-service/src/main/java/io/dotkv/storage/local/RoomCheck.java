@@ -7,6 +7,7 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
+import io.dotkv.storage.api.CacheRule;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
@@ -103,6 +104,16 @@ final class RoomCheck {
     /** Whether clients may add data. */
     boolean isLeft() {
         return level() == Level.ROOM;
+    }
+
+    /** Answers {@link Requests.Fullness}. The disk counts without what other programs use. This asks the system. */
+    int fullness() {
+        Room room = engine.room();
+        double diskBytes = (double) engine.diskBytes();
+        double used = Math.max(
+                (double) room.usedBytes() / room.capacityBytes(),
+                diskBytes / (diskBytes + 1 + (double) engine.freeBytes()));
+        return isLeft() ? Math.min((int) (100 * used), CacheRule.FULL_PERCENT - 1) : CacheRule.FULL_PERCENT;
     }
 
     /** Why a mutation is refused; null when it is not. */

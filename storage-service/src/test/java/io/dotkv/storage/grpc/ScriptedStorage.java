@@ -2,6 +2,7 @@ package io.dotkv.storage.grpc;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.AssignmentAck;
@@ -19,9 +20,12 @@ import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.StorageDescription;
 import io.dotkv.storage.api.StorageUse;
+import io.dotkv.storage.api.Victims;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -32,6 +36,9 @@ import java.util.function.Function;
  * answer; the others give the outcome that the test has set.
  */
 class ScriptedStorage implements Storage {
+    static final Victims VICTIMS = new Victims(
+            List.of(new Victims.Victim(Key.of("old"), Bytes.utf8("v"))), true, new TreeMap<>(Map.of(2, 7L)));
+
     /** A call that came in, with its answer to be given. */
     record Waiting<R, T>(R request, CompletableFuture<Outcome<T>> answer) {}
 
@@ -82,6 +89,8 @@ class ScriptedStorage implements Storage {
             case Requests.KeepHint it -> it.answeredBy(noted(it, kept));
             case Requests.FenceHints it -> it.answeredBy(noted(it, Outcome.done(2L)));
             case Requests.NextHints it -> it.answeredBy(noted(it, hints));
+            case Requests.Fullness it -> it.answeredBy(noted(it, Outcome.done(81)));
+            case Requests.ChooseVictims it -> it.answeredBy(noted(it, Outcome.done(VICTIMS)));
             case Requests.Usage it -> it.answeredBy(completedFuture(usage));
             case Requests.Describe it -> it.answeredBy(completedFuture(description));
         };

@@ -27,6 +27,7 @@ import io.dotkv.proto.storage.v1.ScanRequest;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
+import io.dotkv.storage.api.CacheRule;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Digests;
 import io.dotkv.storage.api.HintPage;
@@ -54,6 +55,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -182,6 +184,14 @@ class UnaryTest {
         Requests.FenceHints fence = new Requests.FenceHints(new Actor(4, 7));
         assertThat(both.remote.call(fence)).isCompletedWithValue(Outcome.done(2L));
         assertThat(both.storage.others.remove()).isEqualTo(fence);
+
+        Requests.ChooseVictims choice = new Requests.ChooseVictims(
+                List.of(new CacheRule(2, CacheRule.Ranking.TTL, true, 9)),
+                new TreeSet<>(List.of(new PartitionId(6))),
+                81);
+        assertThat(both.remote.call(choice)).isCompletedWithValue(Outcome.done(ScriptedStorage.VICTIMS));
+        assertThat(both.storage.others.remove()).isEqualTo(choice);
+        assertThat(both.remote.call(new Requests.Fullness())).isCompletedWithValue(Outcome.done(81));
 
         for (long free : new long[] {Long.MAX_VALUE, 0, 1_000_000}) {
             both.storage.usage = Outcome.done(new StorageUse(

@@ -49,6 +49,7 @@ public final class DataCommands {
         GeoCommands.addTo(table);
         DumpCommands.addTo(table);
         SortCommand.addTo(table);
+        ObjectCommands.addTo(table);
         CommonSubsequence.addTo(table);
     }
 

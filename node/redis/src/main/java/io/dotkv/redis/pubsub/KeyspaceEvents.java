@@ -5,6 +5,8 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.KeyEvent;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Key;
 import io.dotkv.redis.connection.ConfigParameter;
 import io.dotkv.redis.database.ChangeListener;
 import io.dotkv.redis.session.CommandTable;
@@ -28,6 +30,11 @@ public record KeyspaceEvents(Bus bus) implements ConfigParameter {
                         .forEach(event -> publish(database, command.key().bytes(), event));
             }
         };
+    }
+
+    /** Publishes that this node has evicted a key, which is given in its stored form. */
+    public void evicted(Key stored) {
+        publish(DatabaseKeys.databaseOf(stored), DatabaseKeys.nameOf(stored), KeyEvent.EVICTED);
     }
 
     void publish(int database, Bytes key, KeyEvent event) {

@@ -7,6 +7,7 @@ import io.dotkv.cluster.api.ClusterTransport;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.gossip.api.GossipStatistics;
 import io.dotkv.proto.security.v1.Protection;
+import io.dotkv.replication.api.Evictions;
 import io.dotkv.replication.api.ReplicationStatus;
 import io.dotkv.replication.api.ReplicationStatus.GroupStatus;
 import io.dotkv.replication.api.ReplicationStatus.StreamStatus;
@@ -116,6 +117,21 @@ public final class NodeMetrics implements AutoCloseable {
 
     public void observeReplication(Supplier<ReplicationStatus> status, Supplier<List<StreamStatus>> streams) {
         ReplicationMetrics.define(metrics, status, streams);
+    }
+
+    /** Observes the databases that have a limit or a policy. */
+    public void observeCaches(Evictions evictions) {
+        metrics.counter("dotkv.cache.evictions", "", "Keys that this node has evicted.", () ->
+                (double) evictions.evictedKeys());
+        metrics.observe(
+                "caches",
+                evictions::sizes,
+                of -> of.by("database", sizes -> sizes)
+                        .gauge(
+                                "dotkv.cache.size",
+                                "By",
+                                "Estimated size of the keys of a database that this node serves.",
+                                Long::doubleValue));
     }
 
     /** Observes how the process is protected. */

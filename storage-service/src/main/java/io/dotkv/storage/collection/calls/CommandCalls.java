@@ -12,6 +12,7 @@ import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.assigned.StorageState;
+import io.dotkv.storage.cache.Caches;
 import io.dotkv.storage.collection.CommandRunner;
 import io.dotkv.storage.collection.Latches;
 import io.dotkv.storage.collection.NotServedException;
@@ -31,12 +32,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommandCalls {
 
-    private final Quarantine quarantine;
+    private final CommandTask.Shared shared;
     private final BooleanSupplier hasRoom;
-    private final RecentExecutions recent = new RecentExecutions();
 
-    public CommandCalls(Quarantine quarantine, BooleanSupplier hasRoom) {
-        this.quarantine = quarantine;
+    public CommandCalls(Quarantine quarantine, BooleanSupplier hasRoom, Caches caches) {
+        this.shared = new CommandTask.Shared(quarantine, new RecentExecutions(), caches);
         this.hasRoom = hasRoom;
     }
 
@@ -48,27 +48,29 @@ public final class CommandCalls {
         return switch (state.find(request.commands().getFirst().key(), request.placement(), true)) {
             case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
             case StorageState.Found found -> {
-                CommandTask task = new CommandTask(found, request, quarantine, recent, hasRoom.getAsBoolean());
+                CommandTask task = new CommandTask(found, request, shared, hasRoom.getAsBoolean());
                 found.shard().submitWrite(task);
                 yield task.answer();
             }
         };
     }
 
-    private static List<Execution> runAtOnce(StorageState state, Requests.Execute request) {
+    private List<Execution> runAtOnce(StorageState state, Requests.Execute request) {
         List<Execution> done = new ArrayList<>();
         long bytes = 0;
         for (Command command : request.commands()) {
+            CommandId id = request.id().plus(done.size());
             Reply reply = bytes > CommandTask.ANSWER_BYTES
                     ? null
                     : command.isLatchOperation()
                             ? latchAtOnce(state, request, command)
-                            : readAtOnce(state, request, command, request.id().plus(done.size()));
+                            : readAtOnce(state, request, command, id);
             if (reply == null) {
                 break;
             }
             bytes += Reply.weightBytes(reply);
             done.add(Execution.unchanged(reply));
+            shared.caches().ran(command, id, done.getLast());
         }
         return done;
     }
@@ -91,6 +93,7 @@ public final class CommandCalls {
 
     private static boolean needsShard(Command command) {
         return command.verb().writes()
+                || Caches.asksForUse(command)
                 || command.verb().equals(Verbs.VERSION)
                 || command.verb().equals(Verbs.CONFIRM);
     }

@@ -2,6 +2,7 @@ package io.dotkv.storage.collection.calls;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
+import io.dotkv.commands.ObjectVerbs;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Actor;
@@ -15,6 +16,7 @@ import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.assigned.StorageState;
+import io.dotkv.storage.cache.Caches;
 import io.dotkv.storage.collection.CommandRunner;
 import io.dotkv.storage.collection.Latches;
 import io.dotkv.storage.collection.NotServedException;
@@ -44,8 +46,7 @@ final class CommandTask implements Task {
 
     private final StorageState.Found first;
     private final Requests.Execute request;
-    private final Quarantine quarantine;
-    private final RecentExecutions recent;
+    private final Shared shared;
     private final boolean mayAdd;
     private final CompletableFuture<Outcome<List<Execution>>> answer = new CompletableFuture<>();
     private final List<Execution> done = new ArrayList<>();
@@ -55,16 +56,13 @@ final class CommandTask implements Task {
     /** Those of the replica at which the next command waits for its key. */
     private @Nullable Latches awaited;
 
-    CommandTask(
-            StorageState.Found first,
-            Requests.Execute request,
-            Quarantine quarantine,
-            RecentExecutions recent,
-            boolean mayAdd) {
+    /** What all tasks of a storage use. */
+    record Shared(Quarantine quarantine, RecentExecutions recent, Caches caches) {}
+
+    CommandTask(StorageState.Found first, Requests.Execute request, Shared shared, boolean mayAdd) {
         this.first = first;
         this.request = request;
-        this.quarantine = quarantine;
-        this.recent = recent;
+        this.shared = shared;
         this.mayAdd = mayAdd;
     }
 
@@ -188,7 +186,7 @@ final class CommandTask implements Task {
             }
             return null;
         } catch (NotServedException e) {
-            e.damaged().ifPresent(quarantine::note);
+            e.damaged().ifPresent(shared.quarantine::note);
             return state.refuseHere(e.reason(), String.valueOf(e.getMessage())).because(e.refusalCause());
         } catch (DamagedDataException e) {
             return state.damaged(e);
@@ -222,6 +220,10 @@ final class CommandTask implements Task {
         Key key = command.key();
         CommandRunner runner = replica.commands();
         Latches latches = runner.latches();
+        // An eviction never waits for a latch, because the holder may be waiting for the eviction.
+        if (command.verb().equals(ObjectVerbs.EVICT) && (latches.isHeld(key) || !shared.caches.isVictim(key))) {
+            return Execution.unchanged(Reply.of(false));
+        }
         long heldNanos = request.holder() != 0
                 ? latches.take(key, request.holder(), shard.clock().monotonicNanos())
                 : latches.isHeld(key) ? Latches.TAKEN : 0;
@@ -255,7 +257,7 @@ final class CommandTask implements Task {
         Shard shard = first.shard();
         CommandRunner runner = replica.commands();
         CommandId id = request.id().plus(done.size());
-        Execution earlier = request.mode().mayBeRetry() ? recent.find(id, command) : null;
+        Execution earlier = request.mode().mayBeRetry() ? shared.recent.find(id, command) : null;
         Delta made = earlier == null ? null : earlier.delta();
         if (earlier != null && made != null && replica.has(made.events().getFirst())) {
             awaitsBatch = true;
@@ -263,7 +265,8 @@ final class CommandTask implements Task {
         }
         long wallMillis = shard.clock().wallMillis();
         shard.allowPauses(replica);
-        Execution execution = runner.run(
+        Execution execution = runInCache(
+                runner,
                 command,
                 new CommandRunner.Attempt(
                         id,
@@ -272,11 +275,27 @@ final class CommandTask implements Task {
                         shard::nextTime,
                         instantOf(request, wallMillis, TimeUnit.NANOSECONDS.toMillis(heldNanos)),
                         wallMillis,
-                        mayAdd));
+                        mayAdd && shared.caches.admits(command.key())));
         if (execution.delta() != null && request.mode().isRemembered()) {
-            recent.add(id, command, execution);
+            shared.recent.add(id, command, execution);
         }
         return execution;
+    }
+
+    /** Runs a command under the limit of its database, if that has one. */
+    private Execution runInCache(CommandRunner runner, Command command, CommandRunner.Attempt attempt) {
+        try {
+            Execution execution = runner.run(command, attempt);
+            shared.caches.ran(command, attempt.id(), execution);
+            return Caches.asksForUse(command) && !(execution.reply() instanceof Reply.Nil)
+                    ? Execution.unchanged(shared.caches.useOf(command, runner.row(command.key())))
+                    : execution;
+        } catch (NotServedException e) {
+            if (e.refusalCause() != Refusal.Cause.STORAGE_FULL) {
+                throw e;
+            }
+            return Execution.unchanged(shared.caches.refuse(command.key(), e, mayAdd));
+        }
     }
 
     @Override

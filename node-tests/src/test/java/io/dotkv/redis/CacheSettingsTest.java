@@ -1,0 +1,58 @@
+package io.dotkv.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.launcher.RespClient;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("integration")
+final class CacheSettingsTest {
+    private static final int CACHE = 13;
+
+    @AutoClose
+    private final RespClient admin = RedisNodes.shared().client(0);
+
+    @AutoClose
+    private final RespClient listener = RedisNodes.shared().client(1);
+
+    @Test
+    void theSettingsBelongToTheSelectedDatabaseAndAnEvictionIsPublished() {
+        admin.call("SELECT", CACHE);
+        admin.call("SET", "entry", 12, "EX", 600);
+        assertThat(admin.text("EVAL", "return redis.call('MEMORY', 'USAGE', 'entry')", 0))
+                .isEqualTo("31");
+        listener.call("SUBSCRIBE", "__keyspace@" + CACHE + "__:entry");
+        try {
+            assertThat(set("notify-keyspace-events", "Ke")).isEqualTo("OK");
+            assertThat(set("maxmemory", "2Mb")).isEqualTo("OK");
+            assertThat(set("maxmemory-policy", "volatile-ttl")).isEqualTo("OK");
+            assertThat(admin.text("INFO", "memory")).contains("maxmemory:2097152", "maxmemory_policy:volatile-ttl");
+            admin.call("SELECT", 0);
+            assertThat(admin.text("CONFIG", "GET", "maxmemory-policy")).contains("noeviction");
+            admin.call("SELECT", CACHE);
+
+            set("maxmemory", "1");
+            assertThat(String.valueOf(listener.read())).contains("evicted");
+            assertThat(admin.call("GET", "entry")).isNull();
+        } finally {
+            set("notify-keyspace-events", "");
+            set("maxmemory", "0");
+            set("maxmemory-policy", "noeviction");
+        }
+    }
+
+    @Test
+    void malformedValuesAndTheStrictDatabaseAreRefused() {
+        admin.call("SELECT", 1);
+        assertThat(set("maxmemory", "-1")).endsWith("must be a memory value");
+        assertThat(set("maxmemory-policy", "lru")).contains("must be one of", "allkeys-lru");
+        assertThat(set("maxmemory-policy", "allkeys-lru")).contains("the strict database is never a cache");
+        assertThat(set("maxmemory-policy", "noeviction")).isEqualTo("OK");
+    }
+
+    private String set(String name, String value) {
+        return admin.text("CONFIG", "SET", name, value);
+    }
+}

@@ -1,0 +1,117 @@
+package io.dotkv.redis.connection;
+
+import com.google.common.base.Ascii;
+import com.google.common.math.LongMath;
+import io.dotkv.cluster.api.state.EvictionPolicy;
+import io.dotkv.cluster.api.state.KeyspaceSettings.CacheLimit;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
+import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.database.SettingsRegister;
+import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.Evictions;
+import io.dotkv.replication.api.Operation;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** {@code maxmemory} and {@code maxmemory-policy}, which belong to the selected database. Any thread. */
+public record CacheParameters(SettingsRegister register) {
+    private static final String SIZE = "maxmemory";
+    private static final String POLICY = "maxmemory-policy";
+    private static final Pattern BYTES = Pattern.compile("([0-9]{1,18})([kmg]?)(b?)");
+
+    /** Without faults, the storages have new settings after so long. */
+    private static final long SPREAD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    public ConfigParameter size() {
+        return new OfDatabase(SIZE, register, CacheLimit::maxBytes, value -> {
+            long bytes = bytesOf(value);
+            return limit -> new CacheLimit(limit.policy(), bytes);
+        });
+    }
+
+    public ConfigParameter policy() {
+        return new OfDatabase(POLICY, register, CacheLimit::policy, value -> {
+            EvictionPolicy policy = EvictionPolicy.named(value)
+                    .orElseThrow(() -> refusal(
+                            POLICY,
+                            "argument(s) must be one of the following: "
+                                    + Stream.of(EvictionPolicy.values())
+                                            .map(String::valueOf)
+                                            .collect(Collectors.joining(", "))));
+            return limit -> new CacheLimit(policy, limit.maxBytes());
+        });
+    }
+
+    /** As in Redis, {@code 1k} is 1,000 bytes and {@code 1kb} is 1,024. */
+    private static long bytesOf(String value) {
+        Matcher parts = BYTES.matcher(Ascii.toLowerCase(value));
+        if (!parts.matches()) {
+            throw refusal(SIZE, "argument must be a memory value");
+        }
+        int power = List.of("", "k", "m", "g").indexOf(parts.group(2));
+        return LongMath.saturatedMultiply(
+                Long.parseLong(parts.group(1)), LongMath.pow(parts.group(3).isEmpty() ? 1_000 : 1_024, power));
+    }
+
+    private static CommandException refusal(String name, String why) {
+        return new CommandException("ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + why);
+    }
+
+    private record OfDatabase(
+            String name,
+            SettingsRegister register,
+            Function<CacheLimit, Object> part,
+            Function<String, UnaryOperator<CacheLimit>> parser)
+            implements ConfigParameter {
+        @Override
+        public String value() {
+            return part.apply(register.current().cache(0)).toString();
+        }
+
+        @Override
+        public String value(Session session) {
+            return part.apply(register.current().cache(session.database())).toString();
+        }
+
+        @Override
+        public CompletionStage<Reply> set(Session session, String value) {
+            UnaryOperator<CacheLimit> change = parser.apply(value);
+            int database = session.database();
+            AtomicLong pauseNanos = new AtomicLong();
+            return session.execute(new Operation.Authorize(List.of(Access.Role.ADMIN.anywhere())))
+                    .thenApply(Errors::orThrow)
+                    .thenCompose(_ -> register.update(settings -> {
+                        CacheLimit before = settings.cache(database);
+                        CacheLimit after = change.apply(before);
+                        if (after.equals(before)) {
+                            return settings;
+                        } else if (database == settings.strictDatabase()) {
+                            throw refusal(
+                                    name,
+                                    "the strict database is never a cache; select another one, or move it with --redis-strict-database");
+                        }
+                        pauseNanos.set(pauseNanos(before, after));
+                        return settings.withCache(database, after);
+                    }))
+                    .thenApply(Errors::orThrow)
+                    .thenApplyAsync(_ -> Reply.OK, task -> session.scheduler().schedule(task, pauseNanos.get()));
+        }
+
+        /** A client may write keys that must stay as soon as it has the reply. So the old policy must have ended. */
+        private static long pauseNanos(CacheLimit before, CacheLimit after) {
+            return before.policy() == EvictionPolicy.NOEVICTION || before.policy() == after.policy()
+                    ? SPREAD_NANOS
+                    : Evictions.LEASE_NANOS;
+        }
+    }
+}

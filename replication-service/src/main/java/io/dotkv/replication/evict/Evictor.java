@@ -1,0 +1,159 @@
+package io.dotkv.replication.evict;
+
+import com.google.common.base.Suppliers;
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.api.Evictions;
+import io.dotkv.replication.api.ReplicationPorts;
+import io.dotkv.replication.command.CommandRequests;
+import io.dotkv.replication.coordinate.RequestAdmission;
+import io.dotkv.replication.coordinate.RequestPorts;
+import io.dotkv.replication.route.GatheredAnswers;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.CacheRule;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Victims;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the own storage for victims, and has them deleted. It is idle while no database has a limit or a policy.
+ *
+ * <p>Steps begin on the scheduler, one at a time. Their requests have an admission of their own, because writers that
+ * wait for an eviction may fill that of the clients.
+ */
+public final class Evictor implements Evictions {
+    private static final Logger LOG = LoggerFactory.getLogger(Evictor.class);
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long SURVEY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int MAX_REQUESTS = 8_192;
+    private static final long MAX_REQUEST_BYTES = 16 << 20;
+
+    private final RequestPorts port;
+    private final Scheduler scheduler;
+    private final VictimDeletion deletion;
+    private final Touches touches;
+    private final LongAdder evicted = new LongAdder();
+    private volatile Consumer<Key> listener = _ -> {};
+    private volatile SortedMap<Integer, Long> sizes = Collections.emptySortedMap();
+    private volatile int fullness;
+    private long surveyedNanos;
+    private boolean isRunning;
+
+    public Evictor(Cluster cluster, RequestPorts requests, ReplicationPorts ports, CommandRequests commands) {
+        this.port = requests.admittedBy(new RequestAdmission(MAX_REQUESTS, MAX_REQUEST_BYTES), "evictions");
+        this.scheduler = ports.scheduler();
+        KeyCommands sender = new KeyCommands(commands.through(port), Suppliers.memoize(ports.random()::fork));
+        this.deletion = new VictimDeletion(port, sender, new SettingsLease(cluster, port.clock()), key -> {
+            evicted.increment();
+            listener.accept(key);
+        });
+        this.touches = new Touches(port, sender);
+        this.surveyedNanos = port.clock().monotonicNanos();
+    }
+
+    /** The topology may have changed. Called on the scheduler. */
+    public void viewed() {
+        Topology topology = port.topology().get();
+        if (!isRunning
+                && topology != null
+                && !port.admission().isClosed()
+                && topology.all().getFirst().isOwn()) {
+            List<CacheRule> rules =
+                    CacheRules.of(CacheRules.settingsOf(topology).value());
+            // The storage reports sizes until it has been told that there are no rules.
+            isRunning = !rules.isEmpty() || !sizes.isEmpty();
+            if (isRunning) {
+                step(topology, rules);
+            }
+        }
+    }
+
+    private void step(Topology topology, List<CacheRule> rules) {
+        SortedSet<PartitionId> served = CacheRules.served(topology);
+        survey(topology, served);
+        var _ = topology.all()
+                .getFirst()
+                .storage()
+                .call(new Requests.ChooseVictims(rules, served, fullness))
+                .thenCompose(outcome -> {
+                    if (!(outcome instanceof Outcome.Done<Victims>(Victims victims))) {
+                        return CompletableFuture.completedFuture(false);
+                    }
+                    sizes = victims.sizes();
+                    return deletion.delete(victims.keys(), topology).thenApply(_ -> victims.isBusy());
+                })
+                .exceptionally(thrown -> {
+                    LOG.error("A step of the eviction failed.", thrown);
+                    return false;
+                })
+                .thenAccept(isBusy -> scheduler.schedule(this::next, isBusy ? 0 : PAUSE_NANOS));
+    }
+
+    private void next() {
+        isRunning = false;
+        viewed();
+    }
+
+    /** If each node minded only its own room, the fullest would evict all of its share, and the others nothing. */
+    private void survey(Topology topology, SortedSet<PartitionId> served) {
+        long nowNanos = port.clock().monotonicNanos();
+        if (nowNanos - surveyedNanos >= SURVEY_NANOS) {
+            surveyedNanos = nowNanos;
+            List<ReplicaClient> holders = served.stream()
+                    .flatMap(partition -> topology.ranked(partition).stream())
+                    .distinct()
+                    .filter(ReplicaClient::isReachable)
+                    .toList();
+            GatheredAnswers.askWithin(
+                    SURVEY_NANOS,
+                    holders,
+                    scheduler,
+                    GatheredAnswers.calling(new Requests.Fullness()),
+                    answers -> fullness =
+                            GatheredAnswers.done(answers).values().stream().reduce(0, Math::max));
+        }
+    }
+
+    /** A client reads a key without a command. Any thread. */
+    public void used(Key key) {
+        Topology topology = port.topology().get();
+        if (topology != null
+                && CacheRules.isCached(CacheRules.settingsOf(topology).value(), key)) {
+            touches.add(key);
+        }
+    }
+
+    /** Begins nothing more. The stage completes when no request is under way. */
+    public CompletionStage<Void> drain() {
+        return port.admission().close();
+    }
+
+    @Override
+    public long evictedKeys() {
+        return evicted.sum();
+    }
+
+    @Override
+    public SortedMap<Integer, Long> sizes() {
+        return sizes;
+    }
+
+    @Override
+    public void onEviction(Consumer<Key> told) {
+        listener = told;
+    }
+}

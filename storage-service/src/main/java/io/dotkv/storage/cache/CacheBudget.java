@@ -1,0 +1,120 @@
+package io.dotkv.storage.cache;
+
+import io.dotkv.storage.api.CacheRule;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a storage measures its share of a cache, how much of it must go, and whether writers wait.
+ *
+ * <p>Puts replace rows unread, so the bytes written since a measurement are only an upper bound of the growth. They
+ * start the next measurement, and hold writers back. Only a measured size ever evicts a key or refuses a write.
+ *
+ * <p>One thread at a time measures. Any thread counts bytes and asks about writes.
+ */
+final class CacheBudget {
+    static final long UNLIMITED = Long.MAX_VALUE / 4;
+
+    private static final long MIN_SLACK_BYTES = 1 << 20;
+    private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A round frees this part of a cache beyond its excess, so that many evictions share the two walks. */
+    private static final int FREED_PART = 10;
+
+    /** After this part was written, a cache that may be too large is measured without a rest. */
+    private static final int WRITTEN_PART = 20;
+
+    /** Writers may be ahead of the eviction by this part of the limit. */
+    private static final int SLACK_PART = 8;
+
+    private final long maxBytes;
+    private final AtomicLong written = new AtomicLong();
+    private volatile @Nullable Measured last;
+    private long writtenAtBegin;
+    private long beganNanos;
+    private long endedNanos;
+    private int fullnessAtBegin;
+    private boolean shrinks;
+
+    private record Measured(long bytes, long evictableBytes, long writtenBefore, AtomicLong freed) {}
+
+    CacheBudget(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
+
+    void wrote(long bytes) {
+        written.addAndGet(bytes);
+    }
+
+    void freed(long bytes) {
+        Objects.requireNonNull(last).freed.addAndGet(bytes);
+    }
+
+    long sizeBytes() {
+        Measured known = last;
+        return known == null ? 0 : Math.max(0, known.bytes - known.freed.get());
+    }
+
+    /** Whether the keys that cannot be evicted exceed the limit by themselves. */
+    boolean isExhausted() {
+        Measured known = last;
+        return known != null && known.bytes - known.evictableBytes > maxBytes;
+    }
+
+    boolean mayHaveVictims() {
+        Measured known = last;
+        return known == null || known.evictableBytes > 0 || written.get() > known.writtenBefore;
+    }
+
+    /** Far above the limit, as after it was lowered, writers get half of what is freed. So both go on. */
+    boolean isOutrun() {
+        Measured known = last;
+        if (known == null) {
+            return false;
+        }
+        long freed = known.freed.get();
+        long room = Math.max(freed / 2, maxBytes - known.bytes + freed);
+        return written.get() - known.writtenBefore > room + Math.max(MIN_SLACK_BYTES, maxBytes / SLACK_PART);
+    }
+
+    /** Begins a measurement if one is due, and says so. */
+    boolean begins(int fullness, long nowNanos) {
+        Measured known = last;
+        if (known != null) {
+            long grown = written.get() - known.writtenBefore;
+            long restedNanos = nowNanos - endedNanos;
+            long tookNanos = endedNanos - beganNanos;
+            shrinks = mayHaveVictims() && mustShrink(fullness, grown > known.bytes / WRITTEN_PART, restedNanos);
+            boolean mayExceed = sizeBytes() + grown > maxBytes
+                    && (grown > maxBytes / WRITTEN_PART || restedNanos > Math.max(SECOND_NANOS / 4, 10 * tookNanos));
+            // Deletes, expiry and pulls are not counted.
+            boolean isOutdated = restedNanos > Math.max(10 * SECOND_NANOS, 200 * tookNanos);
+            if (!shrinks && !mayExceed && !isOutdated) {
+                return false;
+            }
+        }
+        writtenAtBegin = written.get();
+        beganNanos = nowNanos;
+        fullnessAtBegin = fullness;
+        return true;
+    }
+
+    /** Engines give space back late. A cache that shrank until they do would be emptied, so it only answers growth. */
+    private boolean mustShrink(int fullness, boolean hasGrown, long restedNanos) {
+        return (fullness >= CacheRule.TIGHT_PERCENT && (hasGrown || fullness > fullnessAtBegin))
+                || (fullness >= CacheRule.FULL_PERCENT && restedNanos > SECOND_NANOS);
+    }
+
+    /** Ends a measurement, and returns how many bytes are to be evicted. */
+    long measured(long bytes, long evictableBytes, long nowNanos) {
+        last = new Measured(bytes, evictableBytes, writtenAtBegin, new AtomicLong());
+        endedNanos = nowNanos;
+        if (bytes <= maxBytes && !shrinks) {
+            return 0;
+        }
+        return Math.min(
+                evictableBytes, Math.max(0, bytes - maxBytes) + Math.min(maxBytes, evictableBytes) / FREED_PART);
+    }
+}

@@ -1,0 +1,158 @@
+package io.dotkv.storage.cache;
+
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.types.ElementLeaves;
+import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.storage.api.CacheRule;
+import io.dotkv.storage.api.Partitioning;
+import io.dotkv.storage.api.engine.View;
+import io.dotkv.storage.cache.CacheWalk.CachedKey;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of one database in the partitions whose commands this storage runs. A round walks them to measure and rank
+ * them, and if they are too many, again to pick the lowest. One thread at a time makes the steps.
+ */
+final class CacheShare {
+    private static final int PAGE_KEYS = 1_024;
+    private static final long PAGE_BYTES = 2 << 20;
+    private static final int TIME_BITS = 48;
+
+    private final CacheRule limit;
+    private final SortedSet<PartitionId> partitions;
+    private final Partitioning partitioning;
+    private final View view;
+    private final UseTable uses;
+    private final CacheBudget budget;
+    private @Nullable Round round;
+
+    CacheShare(
+            CacheRule limit, SortedSet<PartitionId> partitions, Partitioning partitioning, View view, UseTable uses) {
+        this.limit = limit;
+        this.partitions = partitions;
+        this.partitioning = partitioning;
+        this.view = view;
+        this.uses = uses;
+        long shareBytes = (long) ((double) limit.maxBytes() * partitions.size() / partitioning.partitions());
+        this.budget = new CacheBudget(
+                limit.maxBytes() == 0 ? CacheBudget.UNLIMITED : Math.min(shareBytes, CacheBudget.UNLIMITED));
+    }
+
+    boolean isFor(CacheRule wanted, SortedSet<PartitionId> served) {
+        return limit.equals(wanted) && partitions.equals(served);
+    }
+
+    CacheRule.Ranking ranking() {
+        return limit.ranking();
+    }
+
+    CacheBudget budget() {
+        return budget;
+    }
+
+    boolean covers(Key key) {
+        return partitions.size() == partitioning.partitions() || partitions.contains(partitioning.partitionOf(key));
+    }
+
+    /** Whether a round is under way. It begins one that is due. */
+    boolean hasWork(int fullness, long nowNanos) {
+        if (round == null && budget.begins(ranking() == CacheRule.Ranking.NONE ? 0 : fullness, nowNanos)) {
+            round = new Round(nowNanos);
+        }
+        return round != null;
+    }
+
+    /** Makes the next step of the round, and returns the keys that it has picked. */
+    List<CachedKey> step(Clock clock) {
+        return Objects.requireNonNull(round).step(clock);
+    }
+
+    /** A key with a type that Redis lacks was not written as an entry of a cache. */
+    private boolean isEvictable(CachedKey found) {
+        for (Leaf leaf : found.leaves()) {
+            if ((ElementLeaves.kindOf(leaf) == null && LargeCollections.headOf(leaf) == null)
+                    || (limit.needsExpiry() && leaf.expiresMillis() == 0)) {
+                return false;
+            }
+        }
+        return ranking() != CacheRule.Ranking.NONE && ElementRows.mayOwn(found.key());
+    }
+
+    private final class Round {
+        private final long seed;
+        private final RankHistogram ranks = new RankHistogram();
+        private CacheWalk walk;
+        private RankHistogram.@Nullable Cutoff cutoff;
+        private long bytes;
+        private long pageBytes;
+
+        Round(long seed) {
+            this.seed = seed;
+            this.walk = newWalk();
+        }
+
+        /** Of keys with equal ranks the first are picked, so each round begins at another partition. */
+        private CacheWalk newWalk() {
+            List<PartitionId> order = new ArrayList<>(partitions);
+            Collections.rotate(order, UseTable.scramble(seed));
+            return new CacheWalk(view, limit.database(), order);
+        }
+
+        List<CachedKey> step(Clock clock) {
+            long nowMillis = clock.wallMillis();
+            if (cutoff != null) {
+                return pick(cutoff, nowMillis);
+            } else if (walk.step(nowMillis, found -> measure(found, nowMillis))) {
+                long excess = budget.measured(bytes, ranks.totalBytes(), clock.monotonicNanos());
+                cutoff = ranks.lowest(excess);
+                walk = newWalk();
+                round = excess > 0 ? this : null;
+            }
+            return List.of();
+        }
+
+        private boolean measure(CachedKey found, long nowMillis) {
+            bytes += found.bytes();
+            if (isEvictable(found)) {
+                ranks.add(rankOf(found, nowMillis), found.bytes());
+            }
+            return true;
+        }
+
+        private List<CachedKey> pick(RankHistogram.Cutoff lowest, long nowMillis) {
+            List<CachedKey> picked = new ArrayList<>();
+            pageBytes = 0;
+            boolean hasEnded = walk.step(nowMillis, found -> {
+                if (isEvictable(found) && lowest.takes(rankOf(found, nowMillis), found.bytes())) {
+                    picked.add(found);
+                    pageBytes += found.key().bytes().length() + Leaf.sizeBytes(found.leaves());
+                }
+                return picked.size() < PAGE_KEYS && pageBytes < PAGE_BYTES;
+            });
+            round = hasEnded ? null : this;
+            return picked;
+        }
+
+        private long rankOf(CachedKey found, long nowMillis) {
+            return switch (ranking()) {
+                case LRU -> uses.of(found.key(), found.leaves(), nowMillis).millis();
+                case LFU -> {
+                    UseTable.LastUse use = uses.of(found.key(), found.leaves(), nowMillis);
+                    yield ((long) use.count() << TIME_BITS) | use.millis();
+                }
+                case TTL ->
+                    found.leaves().stream().mapToLong(Leaf::expiresMillis).max().orElseThrow();
+                case RANDOM, NONE -> UseTable.scramble(UseTable.hashOf(found.key()) + seed);
+            };
+        }
+    }
+}

@@ -1,0 +1,206 @@
+package io.dotkv.storage.cache;
+
+import com.google.common.base.Suppliers;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.ObjectVerbs;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.storage.api.CacheRule;
+import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.Partitioning;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Victims;
+import io.dotkv.storage.api.engine.View;
+import io.dotkv.storage.cache.CacheWalk.CachedKey;
+import io.dotkv.storage.collection.NotServedException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The databases with a limit at one storage. It is told of commands and writes, and chooses victims when the
+ * replication layer asks. Without a limit it does nothing, and holds no memory. Any thread.
+ */
+public final class Caches {
+    /** The limits hold no writer back when nobody has asked for victims for so long. */
+    private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private static final Reply OOM = new Reply.Failed("OOM command not allowed when used memory > 'maxmemory'.");
+
+    private final View view;
+    private final Clock clock;
+    private final Supplier<UseTable> uses;
+
+    /** By database. Replaced as a whole, and empty if there is no limit. */
+    private volatile Map<Integer, CacheShare> shares = Map.of();
+
+    private volatile Map<Key, Picked> victims = Map.of();
+    private volatile long askedNanos;
+
+    /** Whether a client has asked for an idle time. From then on, uses are noted in all databases. */
+    private volatile boolean notesAll;
+
+    private int turn;
+
+    private record Picked(CacheBudget budget, long bytes) {}
+
+    /** @param tableBytes the memory for the last uses of keys, eight bytes each */
+    public Caches(View view, Clock clock, long tableBytes) {
+        this.view = view;
+        this.clock = clock;
+        this.uses = Suppliers.memoize(() -> new UseTable(tableBytes, clock.wallMillis()));
+    }
+
+    /** Takes the limits, and makes one step for one of the databases that have work. Waits for the disk. */
+    public synchronized Victims choose(Requests.ChooseVictims request, Partitioning partitioning) {
+        askedNanos = clock.monotonicNanos();
+        victims = Map.of();
+        Map<Integer, CacheShare> wanted = new LinkedHashMap<>();
+        SortedMap<Integer, Long> sizes = new TreeMap<>();
+        List<CacheShare> busy = new ArrayList<>();
+        for (CacheRule limit : request.limits()) {
+            CacheShare share = shares.get(limit.database());
+            if (share == null || !share.isFor(limit, request.partitions())) {
+                share = new CacheShare(limit, request.partitions(), partitioning, view, uses.get());
+            }
+            wanted.put(limit.database(), share);
+            sizes.put(limit.database(), share.budget().sizeBytes());
+            if (share.hasWork(request.fullness(), askedNanos)) {
+                busy.add(share);
+            }
+        }
+        shares = wanted;
+        return new Victims(
+                busy.isEmpty() ? List.of() : step(busy.get(Math.floorMod(turn++, busy.size()))),
+                !busy.isEmpty(),
+                sizes);
+    }
+
+    private List<Victims.Victim> step(CacheShare share) {
+        List<CachedKey> keys = share.step(clock);
+        Map<Key, Picked> picked = new LinkedHashMap<>();
+        keys.forEach(each -> picked.put(each.key(), new Picked(share.budget(), each.bytes())));
+        victims = picked;
+        return keys.stream()
+                .map(each -> new Victims.Victim(each.key(), Victims.versionOf(each.leaves())))
+                .toList();
+    }
+
+    /** Whether the last choice has this key. No other key may be evicted. */
+    public boolean isVictim(Key key) {
+        return victims.containsKey(key);
+    }
+
+    private @Nullable CacheShare shareOf(Key key) {
+        Map<Integer, CacheShare> all = shares;
+        return all.isEmpty() || key.isInternal() ? null : all.get(DatabaseKeys.databaseOf(key));
+    }
+
+    /** Whether the limit of its database lets a command add to a key now. */
+    public boolean admits(Key key) {
+        CacheShare share = shareOf(key);
+        return share == null || !(share.budget().isExhausted() || share.budget().isOutrun()) || isAbandoned();
+    }
+
+    private boolean isAbandoned() {
+        return clock.monotonicNanos() - askedNanos > LEASE_NANOS;
+    }
+
+    /**
+     * The reply to a command that has found no room.
+     *
+     * @param hasRoom whether the engine had room, so that it was the limit which stopped the command
+     * @throws NotServedException if the command is to wait for an eviction, or if none can help a full engine
+     */
+    public Reply refuse(Key key, NotServedException full, boolean hasRoom) {
+        CacheShare share = isAbandoned() ? null : shareOf(key);
+        if (share != null && share.budget().isExhausted()) {
+            return OOM;
+        } else if (hasRoom
+                || (share != null
+                        && share.ranking() != CacheRule.Ranking.NONE
+                        && share.budget().mayHaveVictims())) {
+            throw new NotServedException(Refusal.Reason.OVERLOADED, "the cache is full, and keys are being evicted");
+        }
+        throw full;
+    }
+
+    /** A command has run. A {@code GET} that misses gets no slot, nor does a write whose row tells as much. */
+    public void ran(Command command, CommandId id, Execution execution) {
+        Key key = command.key();
+        CacheShare share = shareOf(key);
+        if (share == null && !notesAll) {
+            return;
+        }
+        Delta delta = execution.delta();
+        if (delta != null) {
+            wrote(delta);
+        }
+        boolean counts = share != null && share.ranking() == CacheRule.Ranking.LFU;
+        if (execution.effect() == Executed.Effect.DELETED) {
+            uses.get().forget(key);
+            Picked picked = victims.get(key);
+            if (picked != null && command.verb().equals(ObjectVerbs.EVICT)) {
+                picked.budget.freed(picked.bytes);
+            }
+        } else if (command.verb().isUse()
+                && (counts || command.readsOldValue())
+                && !(command.verb().equals(Verbs.GET) && execution.reply() instanceof Reply.Nil)) {
+            uses.get().note(key, clock.wallMillis(), counts, id.high() ^ id.low());
+        }
+    }
+
+    /** A change is applied here. */
+    public void wrote(Delta delta) {
+        if (!shares.isEmpty() && !delta.leaves().isEmpty()) {
+            long bytes = Leaf.sizeBytes(delta.leaves()) + (delta.leaves().size() - 1L) * ObjectVerbs.OVERHEAD_BYTES;
+            for (Delta part : delta.parts()) {
+                bytes += part.key().bytes().length() + Leaf.sizeBytes(part.leaves()) + ObjectVerbs.OVERHEAD_BYTES;
+            }
+            wrote(delta.key(), bytes);
+        }
+    }
+
+    /** So many bytes are written to a key here. */
+    public void wrote(Key key, long bytes) {
+        CacheShare share = shareOf(key);
+        if (share != null && share.covers(key)) {
+            share.budget().wrote(key.bytes().length() + bytes + ObjectVerbs.OVERHEAD_BYTES);
+        }
+    }
+
+    /** Whether {@link #useOf} has the reply of a command whose key exists. */
+    public static boolean asksForUse(Command command) {
+        return command.verb().equals(ObjectVerbs.IDLE_TIME) || command.verb().equals(ObjectVerbs.FREQUENCY);
+    }
+
+    /** The reply of {@code OBJECT IDLETIME} or {@code OBJECT FREQ} for a key with this row. */
+    public Reply useOf(Command command, Row row) {
+        CacheShare share = shareOf(command.key());
+        boolean asksForTime = command.verb().equals(ObjectVerbs.IDLE_TIME);
+        if (!asksForTime && (share == null || share.ranking() != CacheRule.Ranking.LFU)) {
+            return new Reply.Failed("ERR An LFU maxmemory policy is not selected, access frequency not tracked.");
+        } else if (share == null) {
+            notesAll = true;
+        }
+        long nowMillis = clock.wallMillis();
+        UseTable.LastUse use = uses.get().of(command.key(), row.leaves(), nowMillis);
+        return Reply.of(
+                asksForTime ? TimeUnit.MILLISECONDS.toSeconds(Math.max(0, nowMillis - use.millis())) : use.count());
+    }
+}
