@@ -65,6 +65,11 @@ public final class MemoryValue implements KeyState {
         return value;
     }
 
+    /** Whether a node without {@link io.dotkv.kernel.Feature#REDIS_FAMILIES} would take a stored value for a string. */
+    public static boolean isNew(Bytes stored) {
+        return ValueFormat.isNew(stored);
+    }
+
     /** What it holds, without the expiry: a string as it is, a collection as one value. Null if it is absent. */
     public @Nullable Bytes encode() {
         return kind == null ? null : ValueFormat.write(kind, this);

@@ -69,6 +69,11 @@ final class ValueFormat {
         return Bytes.wrap(out.toByteArray());
     }
 
+    static boolean isNew(Bytes stored) {
+        int letter = stored.startsWith(MARK) && stored.length() > MARK.length() ? stored.array()[MARK.length()] : 0;
+        return letter == EXPIRING_HASH || letter == Kind.STREAM.letter();
+    }
+
     private static void writePart(ByteArrayOutputStream out, Bytes part) {
         int length = part.length();
         for (; length > 0x7f; length >>>= 7) {

@@ -52,14 +52,25 @@ public sealed interface BackupOperation<R> extends Operation<R> {
         }
     }
 
-    /** A complete snapshot, which has what was acknowledged before this wall time. */
-    record Snapshot(NodeId node, long wallMillis, DotSet clock, boolean hasLargeCollections) {}
+    /**
+     * A complete snapshot, which has what was acknowledged before this wall time.
+     *
+     * @param format of backups, the lowest that holds its rows
+     */
+    record Snapshot(NodeId node, long wallMillis, DotSet clock, boolean hasLargeCollections, int format) {}
 
     /** Notes a complete backup of this cluster. Returns whether it is the newest. */
     record RecordBackup(String clusterId, long startedMillis, long deadlineNanos) implements BackupOperation<Boolean> {}
 
-    /** Registers a restore, and raises the fencing tokens above those of its source. Returns the id of this cluster. */
-    record BeginRestore(RestoreJob job, long deadlineNanos) implements BackupOperation<String> {}
+    /** Registers a restore, and raises the fencing tokens above those of its source.  */
+    record BeginRestore(RestoreJob job, long deadlineNanos) implements BackupOperation<RestoreTarget> {}
+
+    /**
+     * The cluster that a restore writes.
+     *
+     * @param maxFormat of backups, the highest that all its nodes take
+     */
+    record RestoreTarget(String clusterId, int maxFormat) {}
 
     /**
      * Restores the next rows of a partition of the backup, at least one and ascending.

@@ -2,6 +2,7 @@ package io.dotkv.replication.api;
 
 import com.google.common.hash.Hashing;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.storage.api.strict.Group;
@@ -44,6 +45,25 @@ public record RestoreJob(
                     "with the new prefix it is empty, reserved or longer than " + maxBytes + " bytes");
         }
         return renamed;
+    }
+
+    /** Whether the name of an ordinary key of any database has the prefix. */
+    public boolean selects(Key stored) {
+        return DatabaseKeys.nameOf(stored).startsWith(prefix);
+    }
+
+    /** The new form of a selected key, which stays in its database. */
+    public Key rename(Key stored, int maxNameBytes) throws MalformedException {
+        int database = DatabaseKeys.databaseOf(stored);
+        if (database != 0
+                && prefix.equals(target)
+                && DatabaseKeys.nameOf(stored).length() <= maxNameBytes) {
+            // Behind the prefix of a database, a name can begin with the reserved bytes.
+            return stored;
+        }
+        int room = Math.min(
+                maxNameBytes, Key.MAX_BYTES - DatabaseKeys.prefix(database).length());
+        return new Key(DatabaseKeys.stored(database, rename(DatabaseKeys.nameOf(stored), room)));
     }
 
     /** The row with the last restored key of a partition of the backup. */

@@ -1,6 +1,7 @@
 package io.dotkv.replication.backup;
 
 import io.dotkv.cluster.api.Agreement;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.BackupOperation;
 import io.dotkv.replication.api.BackupOperation.Restored;
@@ -8,6 +9,7 @@ import io.dotkv.replication.api.BackupOperation.Source;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.RestoreJob;
 import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.UpgradeGate;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.Topology;
@@ -76,11 +78,11 @@ public final class Backups {
                 topologyOf(clusterId), topology -> groups.raise(BackupOperation.LAST_BACKUP, millis, deadlineNanos));
     }
 
-    /** Registers a restore, and raises the fencing tokens above those of its source. Returns the id of this cluster. */
-    public CompletionStage<Result<String>> begin(RestoreJob job, long deadlineNanos) {
+    /** Registers a restore, and raises the fencing tokens above those of its source. */
+    public CompletionStage<Result<BackupOperation.RestoreTarget>> begin(RestoreJob job, long deadlineNanos) {
         return Result.then(keys.read(job.registry(), deadlineNanos), earlier -> {
-            String clusterId =
-                    Objects.requireNonNull(port.topology().get()).agreement().clusterId();
+            Topology topology = Objects.requireNonNull(port.topology().get());
+            String clusterId = topology.agreement().clusterId();
             Optional<String> risk = job.riskOfUndoingDeletes(clusterId, earlier.group());
             if (risk.isPresent()) {
                 return Result.refused(
@@ -94,7 +96,8 @@ public final class Backups {
                     groups.raise(Locks.TOKEN_OFFSET, bound, deadlineNanos),
                     raised -> Result.then(
                             groups.change(job.registry(), job::registration, deadlineNanos),
-                            registered -> Result.done(clusterId)));
+                            registered ->
+                                    Result.done(new BackupOperation.RestoreTarget(clusterId, maxFormat(topology)))));
         });
     }
 
@@ -102,7 +105,15 @@ public final class Backups {
      * Restores the next rows of a partition of the backup, at least one and ascending, and then records the last key.
      */
     public CompletionStage<Result<Restored>> restore(BackupOperation.RestoreRows next) {
-        return Result.then(topologyOf(next.clusterId()), _ -> new RestoreCall(next, port, keys).start());
+        return Result.then(
+                topologyOf(next.clusterId()),
+                topology -> BackupFormat.of(next.rows()) > maxFormat(topology)
+                        ? Result.refused(UpgradeGate.refusal("The restore of these rows"))
+                        : new RestoreCall(next, port, keys).start());
+    }
+
+    private static int maxFormat(Topology topology) {
+        return topology.supports(Feature.REDIS_FAMILIES) ? BackupFormat.REDIS_FAMILIES : BackupFormat.COLLECTIONS;
     }
 
     private CompletionStage<Result<Topology>> topologyOf(String clusterId) {

@@ -1,6 +1,5 @@
 package io.dotkv.replication.backup;
 
-import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
@@ -54,11 +53,11 @@ final class RowRestorer {
     CompletionStage<Result<RestoreResult>> restoreKey(KeyedRow saved, Supplier<CompletionStage<Result<Boolean>>> open)
             throws MalformedException {
         Key owner = ElementRows.ownerOf(saved.key());
-        Bytes name = (owner == null ? saved.key() : owner).bytes();
-        if (!name.startsWith(job.prefix())) {
+        Key stored = owner == null ? saved.key() : owner;
+        if (!job.selects(stored)) {
             return Result.done(RestoreResult.NOT_SELECTED);
         }
-        Key key = new Key(job.rename(name, owner == null ? Key.MAX_BYTES : ElementRows.MAX_OWNER_BYTES));
+        Key key = job.rename(stored, owner == null ? Key.MAX_BYTES : ElementRows.MAX_OWNER_BYTES);
         SavedRows.check(saved);
         List<Leaf> wanted = withoutClocks(saved.row().liveAt(rows.wallMillis()).leaves());
         if (wanted.isEmpty()) {
@@ -110,7 +109,7 @@ final class RowRestorer {
     /** @param heads those of its key in the backup; none if the key is not being written */
     CompletionStage<Result<RestoreResult>> restoreElement(KeyedRow saved, List<Leaf> heads) throws MalformedException {
         ElementRows source = Objects.requireNonNull(ElementRows.of(saved.key()));
-        if (!source.owner().bytes().startsWith(job.prefix())) {
+        if (!job.selects(source.owner())) {
             return Result.done(RestoreResult.NOT_SELECTED);
         }
         SavedRows.check(saved);
@@ -121,8 +120,7 @@ final class RowRestorer {
         } else if (wanted.isEmpty() || own.stream().allMatch(head -> head.isExpiredAt(rows.wallMillis()))) {
             return Result.done(RestoreResult.EXPIRED);
         }
-        ElementRows target = new ElementRows(
-                new Key(job.rename(source.owner().bytes(), ElementRows.MAX_OWNER_BYTES)), source.kind());
+        ElementRows target = new ElementRows(job.rename(source.owner(), ElementRows.MAX_OWNER_BYTES), source.kind());
         Key key = target.withDigest(source.digestIn(saved.key()));
         return Result.then(
                 opened.computeIfAbsent(target, _ -> new Opened(own, live(target))).live,

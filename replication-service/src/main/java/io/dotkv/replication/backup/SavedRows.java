@@ -4,11 +4,14 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.StreamRecords;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Content;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.storage.api.RowPage.KeyedRow;
+import java.util.List;
 
 /** Tells the rows of a backup apart, and checks those of ordinary keys and their elements. */
 public final class SavedRows {
@@ -31,6 +34,10 @@ public final class SavedRows {
                 && element.name().length() <= Element.MAX_SORTED_NAME_BYTES;
     }
 
+    private static boolean isRecord(Element element) {
+        return element.name().length() <= Kind.STREAM.maxNameBytes() && StreamRecords.isValid(element);
+    }
+
     /** Refuses a row that would fail the reads of its key, or that they would not find. */
     public static void check(KeyedRow saved) throws MalformedException {
         Content content = Content.of(saved.row().leaves());
@@ -39,6 +46,12 @@ public final class SavedRows {
             throw new MalformedException("an element of a list or sorted set has no valid rank, or too long a name");
         }
         ElementRows rows = ElementRows.of(saved.key());
+        for (Leaf leaf : saved.row().leaves()) {
+            if (ElementLeaves.kindOf(leaf) == Kind.STREAM
+                    && (rows == null || !isRecord(ElementLeaves.element(Kind.STREAM, List.of(leaf))))) {
+                throw new MalformedException("a record of a stream is not valid, or out of place");
+            }
+        }
         if (rows == null) {
             if (LargeCollections.hasHead(saved.row()) != isOwner(saved.key())) {
                 throw new MalformedException("the head of a large collection is missing or out of place");

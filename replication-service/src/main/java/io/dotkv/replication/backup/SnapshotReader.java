@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ public final class SnapshotReader {
     private final long startMillis;
     private volatile @Nullable PullMessage last;
     private volatile boolean hasLargeCollections;
+    private final AtomicInteger format = new AtomicInteger(BackupFormat.COLLECTIONS);
 
     private record Voter(ReplicaClient replica, DotSet clock) {}
 
@@ -125,7 +127,8 @@ public final class SnapshotReader {
                                     && end.full()
                                     && end.voting()
                                     && end.clock().containsAll(required)
-                            ? Result.done(new Snapshot(replica.node(), startMillis, end.clock(), hasLargeCollections))
+                            ? Result.done(new Snapshot(
+                                    replica.node(), startMillis, end.clock(), hasLargeCollections, format.get()))
                             : unavailable(replica.node() + " has sent no complete snapshot");
                 });
     }
@@ -142,14 +145,16 @@ public final class SnapshotReader {
         if (rows.deltas().stream().anyMatch(delta -> ElementRows.ownerOf(delta.key()) != null)) {
             hasLargeCollections = true;
         }
-        return taker.apply(rows.deltas().stream()
+        List<KeyedRow> saved = rows.deltas().stream()
                 .filter(delta -> !delta.leaves().isEmpty() && isBackedUp(delta.key()))
                 .map(delta -> new KeyedRow(
                         delta.key(),
                         new Row(
                                 delta.leaves(),
                                 delta.context().minus(rows.base()).minus(Row.dotsOf(delta.leaves())))))
-                .toList());
+                .toList();
+        format.accumulateAndGet(BackupFormat.of(saved), Math::max);
+        return taker.apply(saved);
     }
 
     /** All but the history, the progress of restores and the pages of receipts. */

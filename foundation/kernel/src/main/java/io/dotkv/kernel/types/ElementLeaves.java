@@ -104,7 +104,7 @@ public final class ElementLeaves {
     }
 
     /** Whether the leaves at a path are shares of the decimal increments of a key or a field. */
-    static boolean isDecimal(Bytes path) {
+    public static boolean isDecimal(Bytes path) {
         return !path.isEmpty()
                 && path.array()[path.length() - 1] == DECIMAL
                 && (path.length() == 1 || path.equals(decimalPath(nameIn(path))));

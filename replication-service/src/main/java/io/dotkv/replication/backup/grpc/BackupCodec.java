@@ -18,6 +18,8 @@ import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.RestoreJob;
 import io.dotkv.replication.api.RestoreResult;
+import io.dotkv.replication.backup.BackupFormat;
+import io.dotkv.replication.grpc.codec.FailureException;
 import io.dotkv.replication.grpc.codec.RequestCheck;
 import io.dotkv.storage.api.RowPage.KeyedRow;
 import io.dotkv.wire.AlgebraCodec;
@@ -59,7 +61,15 @@ final class BackupCodec {
         return message.build();
     }
 
-    static ReadSnapshotResponse encode(BackupOperation.Snapshot end) {
+    /** A client that does not know the format of the rows would write a lower one into its manifest. */
+    static ReadSnapshotResponse encode(BackupOperation.Snapshot end, int maxFormat) throws FailureException {
+        int format = end.format() > BackupFormat.COLLECTIONS ? end.format() : 0;
+        if (Integer.compareUnsigned(format, maxFormat) > 0) {
+            throw new FailureException(new Failure(
+                    Failure.Reason.CHANGE_IMPOSSIBLE,
+                    "The backup is incomplete: the cluster has data, such as streams or further databases, that needs backup format "
+                            + format + ". Create the backup with the version of DotKV that the nodes run."));
+        }
         return ReadSnapshotResponse.newBuilder()
                 .setEnd(SnapshotEnd.newBuilder()
                         .setNode(end.node().name())
@@ -67,6 +77,7 @@ final class BackupCodec {
                                 .setSeconds(Math.floorDiv(end.wallMillis(), 1000))
                                 .setNanos(Math.floorMod(end.wallMillis(), 1000) * 1_000_000))
                         .setClock(AlgebraCodec.encode(end.clock()))
+                        .setFormat(format)
                         .setHasLargeCollections(end.hasLargeCollections()))
                 .build();
     }

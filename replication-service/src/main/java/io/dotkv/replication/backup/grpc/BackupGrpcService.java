@@ -61,7 +61,7 @@ public record BackupGrpcService(Rpcs rpcs) implements BindableService {
         } catch (MalformedException e) {
             read = BackupCodec.invalid(e, Access.Role.OPERATE);
         }
-        return Decoded.read(read, BackupCodec::encode);
+        return Decoded.read(read, end -> BackupCodec.encode(end, request.getMaxFormat()));
     }
 
     /** Completes with whether further rows can be sent. The storage limits each wait. */
@@ -95,8 +95,9 @@ public record BackupGrpcService(Rpcs rpcs) implements BindableService {
         RestoreJob job = BackupCodec.decode(request.getRestore(), check);
         return Decoded.read(
                 check.passed(new BackupOperation.BeginRestore(job, deadlineNanos)),
-                clusterId -> BeginRestoreResponse.newBuilder()
-                        .setClusterId(clusterId)
+                target -> BeginRestoreResponse.newBuilder()
+                        .setClusterId(target.clusterId())
+                        .setMaxFormat(target.maxFormat())
                         .build());
     }
 

@@ -8,12 +8,14 @@ import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.call.Retry;
 import io.dotkv.client.call.UnknownOutcomeException;
 import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.DatabaseCodec;
 import io.dotkv.client.internal.Blocking;
 import io.dotkv.client.internal.Messages;
 import io.dotkv.client.internal.StrictRows;
 import io.dotkv.proto.backup.v1.BackupRow;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.backup.v1.BeginRestoreRequest;
+import io.dotkv.proto.backup.v1.BeginRestoreResponse;
 import io.dotkv.proto.backup.v1.RestoreRowsRequest;
 import io.dotkv.proto.backup.v1.RestoreRowsResponse;
 import io.dotkv.proto.backup.v1.RestoreSpec;
@@ -111,10 +113,16 @@ final class BackupRestorer {
                     chain.verify(partition, options.verifier(), this::isSelected)
                             .largestRowBytes());
         }
-        return calls.call(
-                        BackupServiceGrpc.getBeginRestoreMethod(),
-                        BeginRestoreRequest.newBuilder().setRestore(spec).build())
-                .getClusterId();
+        BeginRestoreResponse target = calls.call(
+                BackupServiceGrpc.getBeginRestoreMethod(),
+                BeginRestoreRequest.newBuilder().setRestore(spec).build());
+        int format = chain.manifest().getFormat();
+        if (format > Math.max(BackupStore.FORMAT_OF_COLLECTIONS, target.getMaxFormat())) {
+            throw new BackupException(
+                    "nothing was restored: backup " + chain.newest().number() + " has format " + format
+                            + ", which some nodes of the cluster do not know. Upgrade all nodes first.");
+        }
+        return target.getClusterId();
     }
 
     private void restoreRows(String clusterId) throws IOException {
@@ -133,10 +141,10 @@ final class BackupRestorer {
     /** The node selects among the keys inside a group of strict keys. */
     private boolean isSelected(ByteString key) {
         int ownerAt = ELEMENTS.size() + Short.BYTES;
-        if (key.size() > ownerAt && key.startsWith(ELEMENTS)) {
-            return key.substring(ownerAt).startsWith(spec.getPrefixBytes());
-        }
-        return key.startsWith(spec.getPrefixBytes()) || key.startsWith(StrictRows.RESERVED);
+        boolean isOfCollection = key.size() > ownerAt && key.startsWith(ELEMENTS);
+        Bytes stored = Messages.bytes(isOfCollection ? key.substring(ownerAt) : key);
+        return DatabaseCodec.nameOf(stored).startsWith(Messages.bytes(spec.getPrefixBytes()))
+                || (!isOfCollection && key.startsWith(StrictRows.RESERVED) && DatabaseCodec.databaseOf(stored) == 0);
     }
 
     /** Returns how many rows were not sent, because an earlier run has passed them. */

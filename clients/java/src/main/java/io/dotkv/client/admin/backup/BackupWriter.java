@@ -124,16 +124,25 @@ final class BackupWriter {
         SnapshotWriter snapshots = new SnapshotWriter(calls, source.getClusterId(), parents);
         manifest.addAllPartitions(calls.forEach(
                 source.getPartitions(), PARTITIONS_AT_ONCE, partition -> partition(snapshots, folder, partition)));
-        if (manifest.getPartitionsList().stream()
-                .anyMatch(each -> each.getSnapshot().getHasLargeCollections())) {
-            manifest.setFormat(BackupStore.FORMAT_OF_COLLECTIONS);
-        }
         policy().ifPresent(manifest::setPolicy);
+        manifest.setFormat(formatOf(manifest));
         String json = json(manifest.setFinished(Timestamps.now()));
         PendingFile.write(folder.resolve(BackupStore.CHECKSUM), BackupStore.checksumOf(json));
         PendingFile.write(folder.resolve(BackupStore.MANIFEST), json);
         delete(folder.resolve(PROGRESS));
         return new StoredBackup(number, manifest.build());
+    }
+
+    /** The lowest that holds the backup, so that as many versions as possible restore it. */
+    private static int formatOf(BackupManifest.Builder manifest) {
+        boolean namesDatabases = manifest.getPolicy().getUsersList().stream()
+                .flatMap(user -> user.getGrantsList().stream())
+                .anyMatch(grant -> grant.getDatabasesCount() > 0);
+        return manifest.getPartitionsList().stream()
+                .map(PartitionManifest::getSnapshot)
+                .mapToInt(end ->
+                        Math.max(end.getFormat(), end.getHasLargeCollections() ? BackupStore.FORMAT_OF_COLLECTIONS : 0))
+                .reduce(namesDatabases ? BackupStore.FORMAT_OF_REDIS_FAMILIES : BackupStore.FORMAT, Math::max);
     }
 
     /** Empty if no endpoint offers it. */

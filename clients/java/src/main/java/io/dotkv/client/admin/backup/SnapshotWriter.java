@@ -38,8 +38,10 @@ final class SnapshotWriter {
     }
 
     PartitionManifest write(int partition, Path path) throws IOException {
-        ReadSnapshotRequest.Builder request =
-                ReadSnapshotRequest.newBuilder().setClusterId(clusterId).setPartition(partition);
+        ReadSnapshotRequest.Builder request = ReadSnapshotRequest.newBuilder()
+                .setClusterId(clusterId)
+                .setPartition(partition)
+                .setMaxFormat(BackupStore.FORMAT_OF_REDIS_FAMILIES);
         if (parents != null) {
             request.setSince(
                     parents.manifest().getPartitions(partition).getSnapshot().getClock());

@@ -1,0 +1,52 @@
+package io.dotkv.replication.backup;
+
+import io.dotkv.commands.MemoryValue;
+import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.types.ElementLeaves;
+import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.storage.api.RowPage.KeyedRow;
+import io.dotkv.storage.api.strict.KeySpace;
+import io.dotkv.storage.api.strict.Proposal;
+import java.util.List;
+import java.util.Objects;
+
+/** The lowest format of backups that holds some rows. A program refuses a backup whose format it does not know. */
+public final class BackupFormat {
+    /** All nodes of a cluster take this one. */
+    public static final int COLLECTIONS = 2;
+
+    /** Adds further databases, streams, functions, float increments, and strict hashes whose fields expire. */
+    public static final int REDIS_FAMILIES = 3;
+
+    private BackupFormat() {}
+
+    static int of(List<KeyedRow> rows) {
+        return rows.stream().anyMatch(BackupFormat::isNew) ? REDIS_FAMILIES : COLLECTIONS;
+    }
+
+    private static boolean isNew(KeyedRow saved) {
+        if (SavedRows.isGroup(saved.key())) {
+            return isNewGroup(saved);
+        }
+        return DatabaseKeys.databaseOf(Objects.requireNonNullElse(ElementRows.ownerOf(saved.key()), saved.key())) != 0
+                || saved.row().leaves().stream()
+                        .anyMatch(leaf -> ElementLeaves.kindOf(leaf) == Kind.STREAM
+                                || LargeCollections.headOf(leaf) == Kind.STREAM
+                                || ElementLeaves.isDecimal(leaf.path()));
+    }
+
+    private static boolean isNewGroup(KeyedRow saved) {
+        try {
+            return saved.key().bytes().startsWith(KeySpace.KEYS.prefix())
+                    && Proposal.newest(List.of(saved.row())).stream()
+                            .flatMap(newest -> newest.group().entries().values().stream())
+                            .anyMatch(entry -> MemoryValue.isNew(entry.value()));
+        } catch (MalformedException _) {
+            // A restore refuses the row in any format.
+            return false;
+        }
+    }
+}
