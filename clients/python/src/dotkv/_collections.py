@@ -20,6 +20,7 @@ class CollectionKind(enum.Enum):
     LIST = 4
     STRING = 5
     """No collection, but a plain value or a counter."""
+    STREAM = 6
 
 
 @dataclass(frozen=True)

@@ -34,9 +34,11 @@ class Content(Generic[V]):
     """The elements with their scores, ascending."""
     list: tuple[V, ...] = ()
     large: tuple[str, ...] = ()
-    """In a feed: the large collections, of which this has only some elements: SET, MAP, SORTED_SET or LIST."""
+    """In a feed: the large collections, of which this has only some elements: SET, MAP, SORTED_SET, LIST, STREAM."""
     positions: tuple[bytes, ...] = ()
     """One for each value of a part of a large list. The list is in their order."""
+    stream: tuple[tuple[str, tuple[tuple[bytes, V], ...]], ...] = ()
+    """The entries of a stream, ascending: the id of each, and the names and values of its fields."""
 
 
 _ON, _OFF = 1, 2
@@ -58,6 +60,10 @@ def content_of(message: pb.Content, codec: Codec[V]) -> Content[V]:
         list=tuple(codec.decode(bytes_of(value, "value")) for value in message.list.values),
         large=tuple(map(type_name, message.large)),
         positions=tuple(message.list.positions),
+        stream=tuple(
+            (entry.id, tuple((bytes_of(each, "name"), codec.decode(bytes_of(each, "value"))) for each in entry.fields))
+            for entry in message.stream.entries
+        ),
     )
 
 

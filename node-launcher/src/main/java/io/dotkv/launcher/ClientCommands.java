@@ -9,6 +9,7 @@ import io.dotkv.cli.collections.HashCommand;
 import io.dotkv.cli.collections.ListCommand;
 import io.dotkv.cli.collections.SetCommand;
 import io.dotkv.cli.collections.SortedSetCommand;
+import io.dotkv.cli.collections.StreamCommand;
 import io.dotkv.cli.context.ContextCommand;
 import io.dotkv.cli.feed.HistoryCommand;
 import io.dotkv.cli.feed.WatchCommand;
@@ -57,6 +58,7 @@ final class ClientCommands {
             HashCommand.class,
             SortedSetCommand.class,
             ListCommand.class,
+            StreamCommand.class,
             CollectionCommand.class,
             TtlCommand.class,
             ExpireCommand.Change.class,

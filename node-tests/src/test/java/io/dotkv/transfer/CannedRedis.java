@@ -28,6 +28,11 @@ final class CannedRedis implements AutoCloseable {
         return this;
     }
 
+    /** The same with one bulk string of ASCII. */
+    void onText(String words, String text) {
+        replies.put(words, "$" + text.length() + "\r\n" + text + "\r\n");
+    }
+
     /** Closes the connection that first sends exactly this command, after it has run the action. */
     CannedRedis breakAt(String command, Runnable action) {
         breaks.put(command, action);

@@ -115,7 +115,7 @@ final class ImportTest extends CommandTest {
         canned.on("AUTH me p@ss+", "+OK")
                 .on("SCAN", "*2 $1 0 *5 $1 x $1 h $1 b $1 g $1 s")
                 .on("PTTL", ":-1")
-                .on("TYPE x", "+stream")
+                .on("TYPE x", "+ReJSON-RL")
                 .on("TYPE g", "+none")
                 .on("TYPE b", "+string")
                 .on("STRLEN b", ":99999999")
@@ -124,16 +124,17 @@ final class ImportTest extends CommandTest {
                 .on("TYPE h", "+hash")
                 .on("HSCAN h 0", "*2 $1 7 *2 $4 kept $1 v")
                 .on("HPTTL h FIELDS 1 kept", "*1 :-1")
-                .on("HSCAN h 7", "*2 $1 0 *2 $5 brief $1 v")
-                .on("HPTTL h FIELDS 1 brief", "*1 :500")
+                .on("HSCAN h 7", "*2 $1 0 *4 $5 brief $1 v $4 gone $1 v")
+                .on("HPTTL h FIELDS 2 brief gone", "*2 :5000000 :-2")
                 .on("TYPE s", "+set")
                 .on("SSCAN s", "*2 $1 0 *1 $1 m");
         Run run = expect(6, "import -o json", "redis://me:p%40ss+@" + canned.address());
-        assertThat(json(run).get("skippedByReason").toString())
-                .isEqualTo("{\"TYPE\":1,\"FIELD_EXPIRY\":1,\"TOO_LARGE\":1}");
+        assertThat(json(run).get("skippedByReason").toString()).isEqualTo("{\"TYPE\":1,\"TOO_LARGE\":1}");
         assertThat(json(run).get("vanished").getAsInt()).isEqualTo(1);
-        assertThat(run.err()).contains("key x was not imported: DotKV has no type stream");
-        assertThat(redis.call("KEYS", "*")).isEqualTo(List.of("s"));
+        assertThat(run.err()).contains("key x was not imported: DotKV has no type ReJSON-RL");
+        assertThat(redis.call("KEYS", "*")).isEqualTo(List.of("h", "s"));
+        assertThat(redis.call("HPERSIST", "h", "FIELDS", 3, "kept", "brief", "gone"))
+                .isEqualTo(List.of(-1L, 1L, -2L));
     }
 
     @ParameterizedTest
@@ -168,6 +169,25 @@ final class ImportTest extends CommandTest {
                 .breakAt(broken, () -> canned.on("INFO", after));
         Run run = expect(code, "import --in-flight 1 -o json", "redis://" + canned.address());
         assertThat(json(run).get("complete").getAsBoolean()).isEqualTo(code == 0);
+    }
+
+    @Test
+    void eachDatabaseGoesToItsNumber() {
+        canned.on("SELECT", "+OK")
+                .on("SCAN", "*2 $1 0 *1 $1 s")
+                .on("PTTL", ":-1")
+                .on("TYPE", "+set")
+                .on("SSCAN", "*2 $1 0 *1 $1 m");
+        String url = "redis://" + canned.address();
+        assertThat(expect(6, "import --all-databases", url).err()).contains("does not tell its databases");
+        canned.onText("INFO", "# Keyspace\ndb16:keys=1");
+        assertThat(expect(6, "import --all-databases", url).err()).contains("only 0 to 15");
+
+        canned.onText("INFO", "# Keyspace\ndb0:keys=1\ndb1:keys=1\ndb7:keys=1");
+        assertThat(expect(0, "import --all-databases", url).err())
+                .contains("database 1 is the strict one")
+                .doesNotContain("database 7");
+        assertThat(expect(0, "dump").out()).hasLineCount(3).contains("\"database\":1,", "\"database\":7,");
     }
 
     @Test

@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
  * .load KIND REPLACE EXPIRY element...     the new size. REPLACE is 0 or 1; EXPIRY is a time, 0 for none, -1 to keep it
  * </pre>
  *
- * <p>The options are for sorted sets and lists: {@code REV}, {@code SKIP} with a number of elements, and {@code FROM}
+ * <p>The size of a stream counts all its records, and {@code .describe} adds the number of its entries.
+ *
+ * <p>The options are for ordered kinds: {@code REV}, {@code SKIP} with a number of elements, and {@code FROM}
  * and {@code TO} with the bounds of a {@link Range}.
  */
 final class TransferVerbs {
@@ -119,13 +121,17 @@ final class TransferVerbs {
                         || Stream.of(Kind.values()).filter(slot.state()::has).count() < 2,
                 CommandException.SEVERAL_KINDS);
         Kind kind = words.isEmpty() ? slot.state().kind() : kindOf(words.getFirst());
-        return Reply.array(
-                kind == null || !slot.holds(kind)
-                        ? List.of(Reply.NIL, Reply.of(0), Reply.of(0))
-                        : List.of(
-                                Reply.text(kind.name()),
-                                sizeOf(kind, slot),
-                                Reply.of(slot.state().expiresMillis())));
+        if (kind == null || !slot.holds(kind)) {
+            return Reply.array(List.of(Reply.NIL, Reply.of(0), Reply.of(0)));
+        }
+        List<Reply> facts = new ArrayList<>(List.of(
+                Reply.text(kind.name()),
+                sizeOf(kind, slot),
+                Reply.of(slot.state().expiresMillis())));
+        if (kind == Kind.STREAM) {
+            facts.add(Reply.of(slot.state().count(kind, StreamRecords.ENTRIES)));
+        }
+        return Reply.array(facts);
     }
 
     private static Reply page(List<Bytes> words, Slot slot) {

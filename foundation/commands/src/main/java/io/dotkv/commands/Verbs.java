@@ -105,6 +105,8 @@ public final class Verbs {
     public static final Verb HGET = named("hget");
     public static final Verb HINCRBY = named("hincrby");
     public static final Verb HMGET = named("hmget");
+    public static final Verb HPERSIST = named("hpersist");
+    public static final Verb HPEXPIREAT = named("hpexpireat");
     public static final Verb HSET = named("hset");
     public static final Verb INCRBY = named("incrby");
     public static final Verb LINDEX = named("lindex");
@@ -129,6 +131,10 @@ public final class Verbs {
     public static final Verb XREAD = named(".xread");
     public static final Verb XREADGROUP = named(".xreadgroup");
     public static final Verb XREADY = named(".xready");
+    public static final Verb XADD = named("xadd");
+    public static final Verb XDEL = named("xdel");
+    public static final Verb XINFO_GROUPS = named(".xinfo-groups");
+    public static final Verb XTRIM = named(".xtrim");
     public static final Verb ZADD = named("zadd");
     public static final Verb ZCARD = named("zcard");
     public static final Verb ZINCRBY = named("zincrby");

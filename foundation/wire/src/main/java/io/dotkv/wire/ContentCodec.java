@@ -3,6 +3,8 @@ package io.dotkv.wire;
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.StreamRecord;
+import io.dotkv.kernel.collections.StreamRecords;
 import io.dotkv.kernel.types.Content;
 import io.dotkv.proto.replication.v1.CounterValue;
 import io.dotkv.proto.replication.v1.DataType;
@@ -16,6 +18,8 @@ import io.dotkv.proto.replication.v1.RegisterValues;
 import io.dotkv.proto.replication.v1.SetValue;
 import io.dotkv.proto.replication.v1.SortedSetElement;
 import io.dotkv.proto.replication.v1.SortedSetValue;
+import io.dotkv.proto.replication.v1.StreamField;
+import io.dotkv.proto.replication.v1.StreamValue;
 import java.util.SortedSet;
 
 /** Encodes the contents of a key, for a node and for a client that reads the rows of one storage. Any thread. */
@@ -41,7 +45,7 @@ public final class ContentCodec {
                 case MAP -> message.setMap(map(content));
                 case SORTED_SET -> message.setSortedSet(sortedSet(content));
                 case LIST -> message.setList(list(content));
-                case STREAM -> {}
+                case STREAM -> message.setStream(stream(content));
             }
         }
         content.large().forEach(type -> message.addLarge(encode(type)));
@@ -99,6 +103,28 @@ public final class ContentCodec {
             }
         }
         return list.build();
+    }
+
+    private static StreamValue stream(Content content) {
+        StreamValue.Builder stream = StreamValue.newBuilder();
+        for (Element record : content.stream()) {
+            if (StreamRecords.isValid(record) && StreamRecords.decode(record) instanceof StreamRecord.Entry entry) {
+                var message = stream.addEntriesBuilder().setId(entry.id().toString());
+                for (int at = 0; at < entry.fields().size(); at += 2) {
+                    message.addFields(field(
+                            AlgebraCodec.encode(entry.fields().get(at)),
+                            AlgebraCodec.encode(entry.fields().get(at + 1))));
+                }
+            }
+        }
+        return stream.build();
+    }
+
+    private static StreamField.Builder field(ByteString name, ByteString value) {
+        StreamField.Builder named = name.isValidUtf8()
+                ? StreamField.newBuilder().setNameBytes(name)
+                : StreamField.newBuilder().setRawName(name);
+        return value.isValidUtf8() ? named.setValueBytes(value) : named.setRawValue(value);
     }
 
     private static MapValue map(Content content) {

@@ -59,7 +59,7 @@ record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, S
                         self,
                         layout,
                         new CoordinatorHeader(settings.name().name(), clock, ports.scheduler())),
-                LayerService.of(new CollectionGrpcService(rpcs, requestIds), self, layout),
+                LayerService.of(new CollectionGrpcService(rpcs, requestIds, local::strictDatabase), self, layout),
                 LayerService.of(new StrictGrpcService(pipelines), self),
                 LayerService.of(new LockGrpcService(rpcs), self),
                 LayerService.of(new BackupGrpcService(rpcs), self, unread),

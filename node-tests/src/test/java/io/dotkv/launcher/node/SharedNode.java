@@ -9,6 +9,8 @@ import com.google.common.io.RecursiveDeleteOption;
 import com.google.protobuf.ByteString;
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.Channels;
+import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.launcher.RespClient;
 import io.dotkv.proto.replication.v1.DeleteManyRequest;
@@ -29,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -49,7 +52,16 @@ public final class SharedNode implements BeforeEachCallback {
                 .getStore(ExtensionContext.Namespace.GLOBAL)
                 .computeIfAbsent(Running.class, _ -> Running.start(), Running.class);
         Until.isTrue(PATIENCE, "the node serves", SharedNode::serves);
-        for (List<ByteString> some : Lists.partition(keys(), 500)) {
+        deleteAll();
+    }
+
+    /** Deletes the ordinary keys of all databases. */
+    public static void deleteAll() {
+        List<ByteString> all = IntStream.range(0, DatabaseKeys.COUNT)
+                .mapToObj(SharedNode::keysOf)
+                .flatMap(List::stream)
+                .toList();
+        for (List<ByteString> some : Lists.partition(all, 500)) {
             DeleteManyRequest.Builder deletes = DeleteManyRequest.newBuilder();
             some.forEach(key -> deletes.addDeletesBuilder().setRawKey(key));
             assertThat(stub().deleteMany(deletes.build()).getResultsList()).allMatch(DeleteResult::hasDelete);
@@ -59,7 +71,10 @@ public final class SharedNode implements BeforeEachCallback {
     /** A node answers reads before it has the boot that it needs for writes. */
     private static boolean serves() {
         try {
-            var _ = stub().delete(DeleteRequest.newBuilder().setKey("probe").build());
+            var _ = stub().delete(DeleteRequest.newBuilder()
+                    .setRawKey(ByteString.copyFrom(
+                            DatabaseKeys.stored(2, Key.of("probe")).bytes().array()))
+                    .build());
             return true;
         } catch (StatusRuntimeException starting) {
             return false;
@@ -83,10 +98,17 @@ public final class SharedNode implements BeforeEachCallback {
         return ReplicationServiceGrpc.newBlockingStub(channel()).withDeadlineAfter(PATIENCE);
     }
 
-    /** All ordinary keys. */
+    /** All ordinary keys of database 0. */
     public static List<ByteString> keys() {
+        return keysOf(0);
+    }
+
+    private static List<ByteString> keysOf(int database) {
         List<ByteString> keys = new ArrayList<>();
-        ScanRequest.Builder request = ScanRequest.newBuilder().setKeysOnly(true).setPageSize(1000);
+        ScanRequest.Builder request = ScanRequest.newBuilder()
+                .setRawPrefix(ByteString.copyFrom(DatabaseKeys.prefix(database).array()))
+                .setKeysOnly(true)
+                .setPageSize(1000);
         do {
             ScanResponse page = stub().scan(request.build());
             page.getEntriesList().forEach(entry -> keys.add(entry.getKeyBytes().concat(entry.getRawKey())));

@@ -120,7 +120,9 @@ final class AccessTable {
                 CollectionServiceGrpc.getGetMethod(),
                 CollectionServiceGrpc.getRankMethod(),
                 CollectionServiceGrpc.getScanMethod(),
-                CollectionServiceGrpc.getDescribeMethod());
+                CollectionServiceGrpc.getDescribeMethod(),
+                CollectionServiceGrpc.getListStreamGroupsMethod(),
+                CollectionServiceGrpc.getReadRecordsMethod());
         allow(
                 WRITE,
                 CollectionServiceGrpc.getAddMethod(),
@@ -128,7 +130,11 @@ final class AccessTable {
                 CollectionServiceGrpc.getIncrementMethod(),
                 CollectionServiceGrpc.getPopMethod(),
                 CollectionServiceGrpc.getExpireMethod(),
-                CollectionServiceGrpc.getDeleteMethod());
+                CollectionServiceGrpc.getDeleteMethod(),
+                CollectionServiceGrpc.getExpireFieldsMethod(),
+                CollectionServiceGrpc.getAppendEntryMethod(),
+                CollectionServiceGrpc.getTrimEntriesMethod(),
+                CollectionServiceGrpc.getLoadRecordsMethod());
     }
 
     private void storage() {

@@ -72,7 +72,7 @@ public final class ContentRead {
                     .map(first -> first.continuing(nextKind(owner, Kind.STRING)))));
         }
         return ContentCursor.parse(token)
-                .filter(_ -> read.key().bytes().length() <= ElementRows.MAX_OWNER_BYTES)
+                .filter(_ -> ElementRows.mayOwn(read.key()))
                 .map(cursor -> withOwner(owner -> admitted(() -> pageAt(owner, cursor))))
                 .orElseGet(() -> refused(
                         Failure.Reason.MALFORMED_TOKEN, "its page token is none of a read. Pass it unchanged."));

@@ -5,6 +5,8 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.StreamRecords;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.types.Content;
@@ -143,6 +145,11 @@ final class FeedDelivery {
                     .filter(mark -> change.dot().equals(Optional.of(mark.dot())))
                     .findFirst()
                     .map(_ -> new WatchAnswer.Cleared(partition, change.dot(), collection, change.wallMillis()));
+        }
+        if (collection != null
+                && collection.kind() == Kind.STREAM
+                && !change.row().leaves().stream().map(ElementLeaves::nameOf).allMatch(StreamRecords::isEntry)) {
+            return Optional.empty();
         }
         Content content = Content.of(change.row().liveAt(atMillis).leaves());
         if (collection != null) {

@@ -337,6 +337,12 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return topology != null && !supports(Feature.REDIS_FAMILIES);
     }
 
+    /** The number under which Redis clients find the strict keys; negative for none, or before a cluster has formed. */
+    public int strictDatabase() {
+        Topology current = topology;
+        return current == null ? -1 : current.agreement().settings().strictDatabase();
+    }
+
     /** What this layer does and has done. */
     public ReplicationStatus status() {
         return counters.status(

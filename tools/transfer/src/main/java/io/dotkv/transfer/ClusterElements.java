@@ -5,7 +5,9 @@ import io.dotkv.client.DotKv;
 import io.dotkv.client.call.Consistency;
 import io.dotkv.client.collections.CollectionInfo;
 import io.dotkv.client.collections.CollectionKeys;
+import io.dotkv.client.collections.CollectionKind;
 import io.dotkv.client.collections.ElementRange;
+import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.data.Content;
@@ -30,19 +32,36 @@ record ClusterElements(DotKv db, Consistency level) implements LargeKeys {
         if (page.content().large().contains(DataType.LIST)) {
             list(key, parts);
         }
-        boolean hasOthers = page.content().large().stream().anyMatch(type -> type != DataType.LIST);
+        boolean hasStream = page.content().large().contains(DataType.STREAM);
+        boolean hasOthers =
+                page.content().large().stream().anyMatch(type -> type != DataType.LIST && type != DataType.STREAM);
         while (hasOthers && page.nextToken().isPresent()) {
             page = types.readPage(key, page.nextToken());
-            if (!page.content().has(DataType.LIST)) {
+            if (!page.content().has(DataType.LIST) && !page.content().has(DataType.STREAM)) {
                 parts.take(page.content(), page.expiresAt());
             }
+        }
+        if (hasStream) {
+            stream(key, parts);
         }
         return rest;
     }
 
+    private CollectionKeys<Bytes, Bytes> collections() {
+        return db.collections(Codec.binary(), Codec.binary()).withConsistency(level);
+    }
+
+    private void stream(Bytes key, Parts parts) throws IOException {
+        Optional<Instant> expiresAt = collections().describe(key).flatMap(CollectionInfo::expiresAt);
+        PageCursor<StoredRecord> pages =
+                new PageCursor<>(token -> collections().readRecords(key, CollectionKind.STREAM, token));
+        while (pages.hasNext()) {
+            parts.take(Contents.STREAM, pages.next(), expiresAt);
+        }
+    }
+
     private void list(Bytes key, Parts parts) throws IOException {
-        CollectionKeys<Bytes, Bytes> collections =
-                db.collections(Codec.binary(), Codec.binary()).withConsistency(level);
+        CollectionKeys<Bytes, Bytes> collections = collections();
         Optional<Instant> expiresAt = collections.describe(key).flatMap(CollectionInfo::expiresAt);
         PageCursor<Bytes> pages = PageCursor.of(ElementRange.ALL, ElementRange::after, collections.list(key)::page);
         while (pages.hasNext()) {

@@ -7,7 +7,9 @@ import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.collections.AsyncCollectionKeys;
 import io.dotkv.client.collections.AsyncStoredHash;
 import io.dotkv.client.collections.AsyncStoredList;
+import io.dotkv.client.collections.CollectionKind;
 import io.dotkv.client.collections.Scored;
+import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.data.Content;
@@ -36,7 +38,8 @@ import java.util.stream.Stream;
  */
 public final class CollectionWriter {
     /** The types that can be large. */
-    static final Set<DataType> TYPES = Set.of(DataType.SET, DataType.MAP, DataType.SORTED_SET, DataType.LIST);
+    static final Set<DataType> TYPES =
+            Set.of(DataType.SET, DataType.MAP, DataType.SORTED_SET, DataType.LIST, DataType.STREAM);
 
     private static final long CALL_BYTES = 512 << 10;
 
@@ -53,6 +56,7 @@ public final class CollectionWriter {
     static boolean isNeededFor(Content<Bytes> content) {
         return content.has(DataType.SORTED_SET)
                 || content.has(DataType.LIST)
+                || content.has(DataType.STREAM)
                 || !otherElements(content).isEmpty()
                 || !otherFields(content).isEmpty();
     }
@@ -103,6 +107,7 @@ public final class CollectionWriter {
      */
     void add(Content<Bytes> elements, DumpEntry.Part part, Predicate<Bytes> isLeftOut) {
         score(elements.sortedSet());
+        load(CollectionKind.STREAM, part.records());
         addMembers(Sets.filter(elements.set(), name -> !isLeftOut.test(name)));
         put(Maps.filterKeys(Contents.fields(elements), name -> !isLeftOut.test(name)));
         if (elements.has(DataType.LIST)) {
@@ -132,6 +137,30 @@ public final class CollectionWriter {
                 .thenCompose(popped -> popped.isEmpty()
                         ? CompletableFuture.completedFuture(true)
                         : popAll(list).thenApply(_ -> true));
+    }
+
+    public void load(CollectionKind kind, List<StoredRecord> records) {
+        inBatches(records, StoredRecord::sizeBytes, batch -> collections.loadRecords(key, kind, batch));
+    }
+
+    /** Writes fields of a hash that have an expiry, and either a value or a counter. */
+    void putExpiring(Map<Bytes, Content<Bytes>> fields) {
+        List<StoredRecord> values = new ArrayList<>();
+        Map<Bytes, Content<Bytes>> counters = new LinkedHashMap<>();
+        fields.forEach((name, field) -> {
+            if (field.has(DataType.COUNTER)) {
+                counters.put(name, field);
+            } else {
+                values.add(StoredRecord.field(
+                        name,
+                        field.lastWrite().orElseThrow(),
+                        field.expiries().getFirst().expiresAt()));
+            }
+        });
+        load(CollectionKind.HASH, values);
+        put(counters);
+        counters.forEach((name, field) -> calls.add(
+                () -> hash().expire(List.of(name), field.expiries().getFirst().expiresAt())));
     }
 
     public void addMembers(Collection<Bytes> members) {

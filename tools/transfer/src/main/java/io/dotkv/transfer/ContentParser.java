@@ -193,22 +193,22 @@ final class ContentParser {
         throw malformed("Not an " + type + " value: " + json);
     }
 
-    private static Bytes bytes(@Nullable JsonElement json) throws BadLine {
+    static Bytes bytes(@Nullable JsonElement json) throws BadLine {
         return json == null ? Bytes.EMPTY : JsonEntry.base64("content has bytes, one of which", text(json));
     }
 
-    private static String text(JsonElement json) throws BadLine {
+    static String text(JsonElement json) throws BadLine {
         if (!json.isJsonPrimitive()) {
             throw malformed("Expect text or a number but got: " + json);
         }
         return json.getAsString();
     }
 
-    private interface Item<T> {
+    interface Item<T> {
         T of(JsonElement json) throws BadLine;
     }
 
-    private static <T> List<T> list(Map<String, JsonElement> fields, String name, Item<T> item) throws BadLine {
+    static <T> List<T> list(Map<String, JsonElement> fields, String name, Item<T> item) throws BadLine {
         if (!(fields.getOrDefault(name, new JsonArray()) instanceof JsonArray array)) {
             throw malformed("Expected an array for " + name + " but found " + fields.get(name));
         }
@@ -224,7 +224,7 @@ final class ContentParser {
      *
      * @param names those that it may have, in camel case and with spaces between them
      */
-    private static Map<String, JsonElement> fields(@Nullable JsonElement json, String names) throws BadLine {
+    static Map<String, JsonElement> fields(@Nullable JsonElement json, String names) throws BadLine {
         if (json == null) {
             return Map.of();
         }

@@ -16,6 +16,10 @@ import java.util.function.Predicate;
 /** Makes and divides contents. */
 final class Contents {
 
+    /** Of a line with records of a stream. */
+    static final Content<Bytes> STREAM = new Content<>(
+            Set.of(DataType.STREAM), List.of(), Optional.empty(), 0, Set.of(), Set.of(), Map.of(), List.of());
+
     private Contents() {}
 
     static Content<Bytes> ofList(List<Bytes> values) {

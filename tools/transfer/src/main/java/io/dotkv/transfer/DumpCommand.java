@@ -9,21 +9,27 @@ import io.dotkv.cli.api.LevelOption;
 import io.dotkv.cli.format.PageCursor;
 import io.dotkv.cli.input.BadLine;
 import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.cli.option.DatabaseOption;
 import io.dotkv.cli.option.PrefixOption;
 import io.dotkv.cli.option.StrictOption;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.call.ErrorCode;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.data.Content;
+import io.dotkv.client.data.DatabaseCodec;
 import io.dotkv.client.keys.Keys;
 import io.dotkv.client.keys.Scan;
 import io.dotkv.client.strict.StrictScan;
+import io.dotkv.kernel.Key;
 import io.dotkv.transfer.csv.BadCsv;
 import io.dotkv.transfer.csv.CsvWriter;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,7 +42,8 @@ import picocli.CommandLine.Option;
         description = {
             "Writes every key with its content to standard output, in byte order of the keys, in the "
                     + "format that load reads.",
-            "jsonl holds everything: counters, sets, flags, maps, sorted sets, lists and siblings. A large collection takes several lines.",
+            "jsonl holds everything: counters, sets, flags, maps, sorted sets, lists, streams and siblings. A large collection takes several lines.",
+            "In jsonl the databases 1 to 15 follow database 0, and their lines name them. tsv and csv hold one database, and report the others that have keys.",
             "tsv holds one plain value of each key, as raw bytes. Anything else (other types, siblings, a "
                     + "tab in the key, a line break anywhere) is skipped, counted and reported.",
             "csv holds one plain value of each key, as text below the header key,value. Other types, siblings,"
@@ -80,6 +87,9 @@ public final class DumpCommand extends ConsoleCommand {
     private long typed;
     private long unwritable;
     private long expiring;
+    private boolean hasBegun;
+    private final List<Integer> otherDatabases = new ArrayList<>();
+    private final List<Integer> deniedDatabases = new ArrayList<>();
 
     /** How many elements of the present key were written. */
     private long offset;
@@ -99,6 +109,13 @@ public final class DumpCommand extends ConsoleCommand {
             description =
                     "Which siblings to write: ${COMPLETION-CANDIDATES}. Default: all with jsonl, otherwise newest.")
     private @Nullable Siblings siblings;
+
+    @Option(
+            names = "--database",
+            paramLabel = "NUMBER",
+            converter = DatabaseOption.InRange.class,
+            description = "Only this database, 0 to 15. Default: all with jsonl, otherwise 0.")
+    private @Nullable Integer database;
 
     @Mixin
     private PrefixOption prefix = new PrefixOption();
@@ -135,17 +152,9 @@ public final class DumpCommand extends ConsoleCommand {
             return ExitCode.REFUSED;
         }
         try (DotKv db = options.open()) {
-            PageCursor<DumpEntry> source = source(db);
-            LargeKeys large = local ? new LocalElements(localScan(db)) : new ClusterElements(db, level.level());
-            for (boolean isFirst = true; source.hasNext(); isFirst = false) {
-                List<DumpEntry> page = source.next();
-                if (isFirst && format == FileFormat.CSV) {
-                    console.data().writeBytes(csv.head());
-                }
-                for (DumpEntry entry : page) {
-                    entries++;
-                    write(format == FileFormat.JSONL ? entry : entry.withNumberAsValue(), large);
-                }
+            dump(db, Objects.requireNonNullElse(database, 0));
+            if (database == null && !strict.isGiven()) {
+                dumpOthers(db);
             }
             console.out().flush();
         } catch (DotKvException failure) {
@@ -155,23 +164,73 @@ public final class DumpCommand extends ConsoleCommand {
         return finish();
     }
 
-    private PageCursor<DumpEntry> source(DotKv db) {
+    private void dump(DotKv db, int number) throws IOException {
+        PageCursor<DumpEntry> source = source(db, number);
+        LargeKeys large = local ? new LocalElements(localScan(db, number)) : new ClusterElements(db, level.level());
+        while (source.hasNext()) {
+            List<DumpEntry> page = source.next();
+            if (!hasBegun && format == FileFormat.CSV) {
+                console.data().writeBytes(csv.head());
+            }
+            hasBegun = true;
+            if (format != FileFormat.JSONL && database == null && number != 0 && !page.isEmpty()) {
+                otherDatabases.add(number);
+                return;
+            }
+            for (DumpEntry entry : page) {
+                entries++;
+                write(
+                        format == FileFormat.JSONL
+                                ? entry
+                                : entry.withKey(entry.name()).withNumberAsValue(),
+                        large);
+            }
+        }
+    }
+
+    /** A node of a release without these databases takes their prefix for an invalid one. */
+    private void dumpOthers(DotKv db) throws IOException {
+        for (int number = 1; number < DatabaseCodec.COUNT && prefixIn(number).size() <= Key.MAX_BYTES; number++) {
+            long before = entries;
+            try {
+                dump(db, number);
+            } catch (DotKvException failure) {
+                if (failure.code() == ErrorCode.PERMISSION_DENIED) {
+                    deniedDatabases.add(number);
+                } else if (number == 1
+                        && entries == before
+                        && (Compatibility.needsUpgrade(failure) || failure.code() == ErrorCode.INVALID_ARGUMENT)) {
+                    console.say(
+                            "only database 0 was read: the cluster has no others until all its nodes are upgraded.");
+                    return;
+                } else {
+                    throw failure;
+                }
+            }
+        }
+    }
+
+    private Bytes prefixIn(int number) {
+        return Codec.binary().inDatabase(number).encode(Bytes.of(prefix.text()));
+    }
+
+    private PageCursor<DumpEntry> source(DotKv db, int number) {
         if (strict.isGiven()) {
             StrictScan scan = StrictScan.prefix(prefix.text()).withPageSize(Math.min(pageSize, MOST_GROUPS));
             return PageCursor.of(scan, StrictScan::after, db.strict(Codec.binary())::page)
                     .map(DumpEntry::of);
         } else if (local) {
-            return new PageCursor<>(localScan(db)::page);
+            return new PageCursor<>(localScan(db, number)::page);
         }
         Keys<Bytes, Bytes> keys = db.keys(Codec.binary(), Codec.binary()).withConsistency(level.level());
         return PageCursor.of(
-                Scan.prefix(prefix.text()).withPageSize(pageSize).withoutLargeCollections(),
+                Scan.prefix(prefixIn(number)).withPageSize(pageSize).withoutLargeCollections(),
                 Scan::after,
                 scan -> IncrementedKeys.marked(keys, keys.contentPage(scan)));
     }
 
-    private LocalScan localScan(DotKv db) {
-        return new LocalScan(db, options.only("--local looks at one node"), Bytes.of(prefix.text()), pageSize);
+    private LocalScan localScan(DotKv db, int number) {
+        return new LocalScan(db, options.only("--local looks at one node"), prefixIn(number), pageSize);
     }
 
     /** The elements of large collections go first, because their first line replaces the key. */
@@ -181,8 +240,9 @@ public final class DumpCommand extends ConsoleCommand {
             return;
         }
         offset = 0;
-        Content<Bytes> rest = large.read(entry.key(), (elements, expiresAt) -> {
-            DumpEntry part = new DumpEntry(entry.key(), elements, Optional.of(new DumpEntry.Part(offset, expiresAt)));
+        Content<Bytes> rest = large.read(entry.key(), (elements, records, expiresAt) -> {
+            DumpEntry part =
+                    new DumpEntry(entry.key(), elements, Optional.of(new DumpEntry.Part(offset, expiresAt, records)));
             offset += part.elements();
             if (part.elements() > 0) {
                 write(part);
@@ -250,13 +310,22 @@ public final class DumpCommand extends ConsoleCommand {
         if (unwritable > 0) {
             console.say(DisplayText.count(unwritable, "entry", "entries") + " skipped.");
         }
+        if (!otherDatabases.isEmpty()) {
+            console.say("the keys of the databases " + otherDatabases + " were skipped: " + format
+                    + " holds one database. Choose it with --database.");
+        }
+        if (!deniedDatabases.isEmpty()) {
+            console.say("the databases " + deniedDatabases
+                    + " were skipped: you may not read them. Choose one with --database.");
+        }
         boolean complete = typed == 0
+                && otherDatabases.isEmpty()
                 && (expiring == 0 || format != FileFormat.CSV)
                 && unwritable == 0
                 && (conflicts == 0 || siblings != null || all);
         if (!complete) {
             console.say("--format jsonl holds everything.");
         }
-        return complete ? ExitCode.OK : ExitCode.REFUSED;
+        return complete && deniedDatabases.isEmpty() ? ExitCode.OK : ExitCode.REFUSED;
     }
 }

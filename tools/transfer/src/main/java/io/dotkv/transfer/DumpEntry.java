@@ -1,9 +1,12 @@
 package io.dotkv.transfer;
 
 import io.dotkv.cli.input.BadLine;
+import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Codec;
 import io.dotkv.client.data.Content;
 import io.dotkv.client.data.DataType;
+import io.dotkv.client.data.DatabaseCodec;
 import io.dotkv.client.data.StrictEntry;
 import io.dotkv.kernel.Key;
 import java.time.Instant;
@@ -18,6 +21,7 @@ import java.util.Set;
 /**
  * A key with its contents, as one line of a dump.
  *
+ * @param key with the prefix of its database
  * @param content never empty; its register has the plain values
  * @param part present if the content is some elements of a large collection
  * @param isIncremented whether the content is only a counter that is also the plain value, as after {@code INCR}
@@ -29,8 +33,9 @@ public record DumpEntry(Bytes key, Content<Bytes> content, Optional<Part> part, 
      *
      * @param offset how many elements of the key came before. Those of a list are first. With 0, the key is replaced
      * @param expiresAt of the collection
+     * @param records of a stream, of which the content has only the type
      */
-    public record Part(long offset, Optional<Instant> expiresAt) {}
+    public record Part(long offset, Optional<Instant> expiresAt, List<StoredRecord> records) {}
 
     public DumpEntry(Bytes key, Content<Bytes> content) {
         this(key, content, Optional.empty());
@@ -38,6 +43,27 @@ public record DumpEntry(Bytes key, Content<Bytes> content, Optional<Part> part, 
 
     public DumpEntry(Bytes key, Content<Bytes> content, Optional<Part> part) {
         this(key, content, part, false);
+    }
+
+    int database() {
+        return DatabaseCodec.databaseOf(key);
+    }
+
+    /** The key within its database. */
+    Bytes name() {
+        return DatabaseCodec.nameOf(key);
+    }
+
+    /** The same for a database. Refuses an entry that names another one. */
+    DumpEntry into(int database) throws BadLine {
+        if (database() != 0 && database() != database) {
+            throw new BadLine("it is of database " + database() + ", and not of " + database);
+        }
+        return withKey(Codec.binary().inDatabase(database).encode(name()));
+    }
+
+    DumpEntry withKey(Bytes other) {
+        return new DumpEntry(other, content, part, isIncremented);
     }
 
     boolean isOnlyCounter() {
@@ -67,7 +93,8 @@ public record DumpEntry(Bytes key, Content<Bytes> content, Optional<Part> part, 
                 + content.map().size()
                 + content.rawMap().size()
                 + content.sortedSet().size()
-                + content.list().size();
+                + content.list().size()
+                + part.map(some -> some.records.size()).orElse(0);
     }
 
     /** A key with one plain value and nothing else. */
@@ -103,7 +130,9 @@ public record DumpEntry(Bytes key, Content<Bytes> content, Optional<Part> part, 
 
     /** Refuses what a strict key cannot hold. */
     void checkStrict() throws BadLine {
-        if (key.text().isEmpty() || key.size() > Key.MAX_STRICT_BYTES) {
+        if (database() != 0) {
+            throw new BadLine("a strict key has no database");
+        } else if (key.text().isEmpty() || key.size() > Key.MAX_STRICT_BYTES) {
             throw new BadLine("a strict key is text of up to " + Key.MAX_STRICT_BYTES + " bytes");
         } else if (hasTypes() || plainValues().size() != 1) {
             throw new BadLine("a strict key has one value, and no siblings or data types");

@@ -119,7 +119,7 @@ public enum Format {
     public abstract Bytes write(DumpEntry entry) throws BadLine;
 
     static DumpEntry checked(DumpEntry entry) throws BadLine {
-        if (entry.key().isEmpty()) {
+        if (entry.name().isEmpty()) {
             throw new BadLine("its key is empty");
         }
         if (entry.key().size() > Key.MAX_BYTES) {

@@ -1,5 +1,7 @@
 package io.dotkv.transfer;
 
+import com.google.common.collect.Lists;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.Strictness;
@@ -10,6 +12,7 @@ import io.dotkv.cli.api.Json;
 import io.dotkv.cli.format.ContentJson;
 import io.dotkv.cli.format.Fields;
 import io.dotkv.cli.input.BadLine;
+import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Content;
 import io.dotkv.client.data.DataType;
@@ -18,6 +21,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -34,12 +38,20 @@ final class JsonEntry {
     private @Nullable Long offset;
     private @Nullable Instant expiresAt;
     private @Nullable Boolean isIncremented;
+    private @Nullable Integer database;
+    private List<StoredRecord> records = List.of();
 
     private JsonEntry() {}
 
     static String write(DumpEntry entry) {
-        Fields line = new Fields().bytes("key", "rawKey", entry.key());
+        Fields line = new Fields()
+                .with("database", Optional.of(entry.database()).filter(number -> number != 0))
+                .bytes("key", "rawKey", entry.name());
         entry.part().ifPresent(part -> line.with("offset", part.offset()).with("expiresAt", part.expiresAt()));
+        if (entry.content().has(DataType.STREAM)) {
+            return Json.of(line.with(
+                    "stream", Lists.transform(entry.part().orElseThrow().records(), StreamJson::write)));
+        }
         Fields whole = entry.onlyValue()
                 .map(value -> line.bytes("value", "rawValue", value))
                 .orElseGet(() -> line.with("content", ContentJson.DUMP.fields(entry.content())));
@@ -71,6 +83,11 @@ final class JsonEntry {
                 case "value" -> value = once("value", value, utf8(text(name, reader)));
                 case "rawValue", "raw_value" -> value = once("value", value, base64(name, text(name, reader)));
                 case "content" -> content = once("content", content, content(reader));
+                case "stream" -> {
+                    content = once("content", content, Contents.STREAM);
+                    records = StreamJson.read(JsonParser.parseReader(reader));
+                }
+                case "database" -> database = once(name, database, database(JsonParser.parseReader(reader)));
                 case "offset" ->
                     offset = once("offset", offset, ContentParser.number(JsonParser.parseReader(reader), "offset"));
                 case "expiresAt", "expires_at" ->
@@ -79,7 +96,7 @@ final class JsonEntry {
                 default ->
                     throw new BadLine("it has \"" + name
                             + "\"; only key, rawKey, value, rawValue and content may stand in it, and offset and expiresAt with elements,"
-                            + " and incremented with a counter");
+                            + " and incremented with a counter, and database and stream");
             }
         }
         reader.endObject();
@@ -98,13 +115,14 @@ final class JsonEntry {
         }
         DumpEntry entry =
                 value == null ? new DumpEntry(key, Objects.requireNonNull(content)) : DumpEntry.plain(key, value);
+        entry = database == null ? entry : entry.into(database);
         if (Boolean.TRUE.equals(isIncremented)) {
             if (!entry.isOnlyCounter()) {
                 throw new BadLine("incremented is for a content that has a counter and nothing else");
             }
             entry = entry.incremented();
         }
-        return offset == null && expiresAt == null ? entry : part(entry);
+        return offset == null && expiresAt == null && records.isEmpty() ? entry : part(entry);
     }
 
     private DumpEntry part(DumpEntry entry) throws BadLine {
@@ -112,10 +130,12 @@ final class JsonEntry {
         if (offset == null || offset < 0 || types.size() != 1 || !CollectionWriter.TYPES.containsAll(types)) {
             throw new BadLine(
                     "offset and expiresAt are for a part of a large collection: an offset from 0, and one set, map,"
-                            + " sortedSet or list as its content. Other expiries stand in the content");
+                            + " sortedSet or list as its content, or a stream. Other expiries stand in the content");
         }
         return new DumpEntry(
-                entry.key(), entry.content(), Optional.of(new DumpEntry.Part(offset, Optional.ofNullable(expiresAt))));
+                entry.key(),
+                entry.content(),
+                Optional.of(new DumpEntry.Part(offset, Optional.ofNullable(expiresAt), records)));
     }
 
     private static Content<Bytes> content(JsonReader reader) throws BadLine {
@@ -124,6 +144,13 @@ final class JsonEntry {
             throw new BadLine("its content is empty");
         }
         return content;
+    }
+
+    private static int database(JsonElement json) throws BadLine {
+        if (!json.isJsonPrimitive() || !json.getAsString().matches("([0-9]|1[0-5])(\\.0)?")) {
+            throw new BadLine("its database is not a number from 0 to 15");
+        }
+        return (int) json.getAsDouble();
     }
 
     private static <T> T once(String what, @Nullable T before, T now) throws BadLine {

@@ -1,9 +1,11 @@
 package io.dotkv.transfer;
 
+import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Content;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** Reads a key with large collections in bounded memory. */
@@ -12,7 +14,12 @@ interface LargeKeys {
     /** Takes some elements of one collection. */
     interface Parts {
         /** @param expiresAt of the collection */
-        void take(Content<Bytes> elements, Optional<Instant> expiresAt) throws IOException;
+        default void take(Content<Bytes> elements, Optional<Instant> expiresAt) throws IOException {
+            take(elements, List.of(), expiresAt);
+        }
+
+        /** @param records of a stream, in their order */
+        void take(Content<Bytes> elements, List<StoredRecord> records, Optional<Instant> expiresAt) throws IOException;
     }
 
     /**

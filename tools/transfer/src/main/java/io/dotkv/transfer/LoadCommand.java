@@ -8,6 +8,7 @@ import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Interruption;
 import io.dotkv.cli.input.BadLine;
+import io.dotkv.cli.option.DatabaseOption;
 import io.dotkv.cli.option.StrictOption;
 import io.dotkv.client.DotKv;
 import io.dotkv.transfer.LoadReport.Why;
@@ -123,6 +124,14 @@ public final class LoadCommand extends ConsoleCommand {
     @Option(names = "--dry-run", description = "Read and check every line, and load nothing.")
     private boolean dryRun;
 
+    @Option(
+            names = "--database",
+            paramLabel = "NUMBER",
+            converter = DatabaseOption.InRange.class,
+            description =
+                    "Load into this database, 0 to 15, and refuse lines of another one but 0. Default: the database of each line.")
+    private @Nullable Integer database;
+
     @Mixin
     private StrictOption strict = new StrictOption();
 
@@ -155,7 +164,8 @@ public final class LoadCommand extends ConsoleCommand {
     }
 
     private int load(LoadFiles files, LoadInput input) throws IOException, InterruptedException {
-        LoadSettings settings = new LoadSettings(fromLine, dryRun, strict.isGiven(), to.level(), inFlight, patience);
+        LoadSettings settings = new LoadSettings(
+                fromLine, dryRun, strict.isGiven(), Optional.ofNullable(database), to.level(), inFlight, patience);
         long sizeBytes = files.sizeBytes();
         Optional<CheckedOutput> failedLines = files.openFailed();
         ProgressLine progress = new ProgressLine(console, sizeBytes, failedLines, input.head());
@@ -168,6 +178,7 @@ public final class LoadCommand extends ConsoleCommand {
             if (interruption.begun()) {
                 return ExitCode.INTERRUPTED;
             }
+            loader.keyOfEachDatabase().forEach(key -> Compatibility.warnIfHidden(db, key, console));
         } finally {
             failedLines.ifPresent(CheckedOutput::close);
         }

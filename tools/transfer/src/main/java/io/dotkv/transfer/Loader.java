@@ -9,9 +9,11 @@ import io.dotkv.transfer.LoadReport.Why;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
@@ -38,6 +40,7 @@ final class Loader {
     private final ProgressLine watcher;
     private final Map<Bytes, Long> linesInFlight = new HashMap<>();
     private final Tally<Why> failures = new Tally<>();
+    private final Map<Integer, Bytes> keyOfDatabase = new TreeMap<>();
     private long bytesInFlight;
     private long startNanos;
     private long loaded;
@@ -84,6 +87,9 @@ final class Loader {
                 throw new BadLine("it has more than " + EntryInput.MAX_LINE_BYTES + " bytes");
             }
             Optional<DumpEntry> entry = parser.entry();
+            if (entry.isPresent() && settings.database().isPresent()) {
+                entry = Optional.of(entry.get().into(settings.database().get()));
+            }
             if (entry.isPresent() && settings.isStrict()) {
                 entry.get().checkStrict();
             }
@@ -201,7 +207,13 @@ final class Loader {
                 System.nanoTime() - startNanos);
     }
 
+    /** One loaded key of each database that has got some. */
+    synchronized List<Bytes> keyOfEachDatabase() {
+        return List.copyOf(keyOfDatabase.values());
+    }
+
     private synchronized void acknowledged(Lines.Line line, DumpEntry entry) {
+        keyOfDatabase.putIfAbsent(entry.database(), entry.key());
         loaded++;
         lastLoadedNanos = System.nanoTime();
         leave(line, entry);

@@ -1,7 +1,9 @@
 package io.dotkv.transfer;
 
+import com.google.common.collect.Lists;
 import io.dotkv.cli.format.PageCursor;
 import io.dotkv.client.admin.storage.StoredRow;
+import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Content;
 import io.dotkv.kernel.Key;
@@ -17,6 +19,7 @@ import io.dotkv.kernel.types.LiveElements;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,10 +32,14 @@ record LocalElements(LocalScan scan) implements LargeKeys {
     private static final int PAGE_ROWS = 1_000;
     private static final long LINE_BYTES = 1 << 20;
 
-    /** So much of a list is sorted in one pass over its rows. */
+    /** So much of a list or stream is sorted in one pass over its rows. */
     private static final long PASS_BYTES = 32 << 20;
 
     private static final long ELEMENT_BYTES = 200;
+
+    private static final List<Kind> LIST_FIRST = ElementRows.kinds().reversed().stream()
+            .sorted(Comparator.comparing(kind -> kind != Kind.LIST))
+            .toList();
 
     /** Takes the leaves of some elements. */
     private interface Leaves {
@@ -44,13 +51,13 @@ record LocalElements(LocalScan scan) implements LargeKeys {
         long wallMillis = System.currentTimeMillis();
         Key name = new Key(io.dotkv.kernel.Bytes.wrap(key.toByteArray()));
         Row owner = row(name).liveAt(wallMillis);
-        for (Kind kind : ElementRows.kinds().reversed()) {
+        for (Kind kind : LIST_FIRST) {
             if (!LargeCollections.heads(owner, kind).isEmpty()) {
                 ElementRows rows = new ElementRows(name, kind);
                 LiveElements live = LiveElements.of(row(rows.control()), wallMillis);
 
-                if (kind == Kind.LIST) {
-                    list(rows, owner, live, parts);
+                if (kind == Kind.LIST || kind == Kind.STREAM) {
+                    inOrder(rows, owner, live, parts);
                 } else {
                     each(
                             rows,
@@ -104,31 +111,41 @@ record LocalElements(LocalScan scan) implements LargeKeys {
     }
 
     /** Each pass selects the first elements behind those of the pass before. */
-    private void list(ElementRows rows, Row owner, LiveElements live, Parts parts) throws IOException {
-        Selection first = new Selection(io.dotkv.kernel.Bytes.EMPTY);
+    private void inOrder(ElementRows rows, Row owner, LiveElements live, Parts parts) throws IOException {
+        Selection first = new Selection(rows.kind(), io.dotkv.kernel.Bytes.EMPTY);
         while (true) {
             each(rows, owner, live, first::add);
-            List<Bytes> line = new ArrayList<>();
+            List<Element> line = new ArrayList<>();
             long bytes = 0;
             for (Element element : first.elements.values()) {
-                line.add(LocalScan.bytes(element.value()));
+                line.add(element);
                 bytes += element.value().length();
                 if (line.size() == PAGE_ROWS || bytes >= LINE_BYTES) {
-                    parts.take(Contents.ofList(line), deadline(live));
+                    pass(rows.kind(), line, live, parts);
                     line = new ArrayList<>();
                     bytes = 0;
                 }
             }
-            parts.take(Contents.ofList(line), deadline(live));
+            pass(rows.kind(), line, live, parts);
             if (first.end == null) {
                 return;
             }
-            first = new Selection(first.end);
+            first = new Selection(rows.kind(), first.end);
+        }
+    }
+
+    private static void pass(Kind kind, List<Element> line, LiveElements live, Parts parts) throws IOException {
+        List<StoredRecord> records = line.stream().map(RecordCodec::of).toList();
+        if (kind == Kind.STREAM) {
+            parts.take(Contents.STREAM, records, deadline(live));
+        } else {
+            parts.take(Contents.ofList(Lists.transform(records, StoredRecord::value)), deadline(live));
         }
     }
 
     /** The first elements from a position on that fit into a pass. */
     private static final class Selection {
+        private final Kind kind;
 
         private final io.dotkv.kernel.Bytes start;
         private final TreeMap<io.dotkv.kernel.Bytes, Element> elements = new TreeMap<>();
@@ -137,13 +154,14 @@ record LocalElements(LocalScan scan) implements LargeKeys {
         /** The first position that did not fit. */
         private io.dotkv.kernel.@Nullable Bytes end;
 
-        Selection(io.dotkv.kernel.Bytes start) {
+        Selection(Kind kind, io.dotkv.kernel.Bytes start) {
+            this.kind = kind;
             this.start = start;
         }
 
         void add(List<Leaf> leaves) {
-            for (List<Leaf> some : ElementLeaves.byName(Kind.LIST, leaves).values()) {
-                Element element = ElementLeaves.element(Kind.LIST, some);
+            for (List<Leaf> some : ElementLeaves.byName(kind, leaves).values()) {
+                Element element = ElementLeaves.element(kind, some);
                 if (new Range(start, end).contains(element.order())) {
                     elements.put(element.order(), element);
                     bytes += ELEMENT_BYTES + element.sizeBytes();

@@ -1,5 +1,7 @@
 package io.dotkv.transfer;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.ErrorCode;
 import io.dotkv.client.call.RefusedException;
@@ -11,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -54,8 +57,7 @@ final class PartWriter {
                     null));
         }
         if (part.expiresAt().filter(time -> !time.isAfter(Instant.now())).isEmpty()) {
-            calls.add(() -> add(entry, part, needingUpdates(entry.content())::contains)
-                    .exceptionallyCompose(thrown -> asSecondCollection(entry, part, thrown)));
+            calls.add(() -> add(entry, part).exceptionallyCompose(thrown -> asSecondCollection(entry, part, thrown)));
         }
         return EntryWriter.inOrder(calls, Supplier::get).whenComplete((_, thrown) -> {
             if (thrown != null) {
@@ -70,13 +72,35 @@ final class PartWriter {
         return cause instanceof DotKvException failure
                         && failure.reason().equals("WRONG_KIND")
                         && !CollectionWriter.isNeededFor(entry.content())
-                ? add(entry, part, _ -> true)
+                ? add(entry, part, _ -> true, Map.of())
                 : CompletableFuture.failedFuture(thrown);
     }
 
-    private CompletionStage<Boolean> add(DumpEntry entry, DumpEntry.Part part, Predicate<Bytes> needsUpdate) {
+    /** Until all nodes know the expiry of fields, updates write the fields that expire. */
+    private CompletionStage<Boolean> add(DumpEntry entry, DumpEntry.Part part) {
+        Set<Bytes> updated = needingUpdates(entry.content());
+        Map<Bytes, Content<Bytes>> expiring =
+                Maps.filterValues(Contents.fields(entry.content()), PartWriter::isExpiringField);
+        return add(entry, part, Sets.difference(updated, expiring.keySet())::contains, expiring)
+                .exceptionallyCompose(thrown -> !expiring.isEmpty()
+                                && Compatibility.needsUpgrade(thrown)
+                                && updated.containsAll(expiring.keySet())
+                        ? add(entry, part, updated::contains, Map.of())
+                        : CompletableFuture.failedFuture(thrown));
+    }
+
+    private static boolean isExpiringField(Content<Bytes> field) {
+        return field.types().size() == 1
+                && (field.has(DataType.LAST_WRITE) || field.has(DataType.COUNTER))
+                && field.expiries().size() == 1
+                && field.has(field.expiries().getFirst().type());
+    }
+
+    private CompletionStage<Boolean> add(
+            DumpEntry entry, DumpEntry.Part part, Predicate<Bytes> needsUpdate, Map<Bytes, Content<Bytes>> expiring) {
         CollectionWriter plain = new CollectionWriter(collections, entry.key());
-        plain.add(entry.content(), part, needsUpdate);
+        plain.putExpiring(expiring);
+        plain.add(entry.content(), part, needsUpdate.or(expiring::containsKey));
         List<Supplier<CompletionStage<?>>> calls = new ArrayList<>(plain.calls());
         for (ContentChanges.Update each : ContentChanges.adding(Contents.forUpdates(entry.content(), needsUpdate))) {
             calls.add(() -> update.apply(

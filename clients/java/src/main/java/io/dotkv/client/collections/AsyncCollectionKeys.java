@@ -2,6 +2,7 @@ package io.dotkv.client.collections;
 
 import io.dotkv.client.call.Consistency;
 import io.dotkv.client.data.Codec;
+import io.dotkv.client.data.Page;
 import io.dotkv.client.internal.Caller;
 import io.dotkv.client.internal.KeySettings;
 import io.dotkv.client.internal.Stages;
@@ -13,6 +14,7 @@ import io.dotkv.proto.collection.v1.IncrementResponse;
 import io.dotkv.proto.collection.v1.Kind;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -72,6 +74,11 @@ public final class AsyncCollectionKeys<K, V> {
         return new AsyncStoredList<>(calls(key), settings.values());
     }
 
+    /** As {@link CollectionKeys#stream}. */
+    public AsyncStoredStream<V> stream(K key) {
+        return new AsyncStoredStream<>(calls(key), settings.values());
+    }
+
     /** As {@link CollectionKeys#increment}. */
     public CompletionStage<Long> increment(K key, long amount) {
         return Stages.map(
@@ -102,6 +109,21 @@ public final class AsyncCollectionKeys<K, V> {
     /** As {@link CollectionKeys#delete}. */
     public CompletionStage<Boolean> delete(K key) {
         return calls(key).delete();
+    }
+
+    /** As {@link CollectionKeys#isHidden}. */
+    public CompletionStage<Boolean> isHidden(K key) {
+        return Stages.map(calls(key).describe(Kind.KIND_UNSPECIFIED), DescribeResponse::getHidden);
+    }
+
+    /** As {@link CollectionKeys#readRecords}. */
+    public CompletionStage<Page<StoredRecord>> readRecords(K key, CollectionKind kind, Optional<String> token) {
+        return calls(key).records(Kind.valueOf(kind.name()), token.orElse(""));
+    }
+
+    /** As {@link CollectionKeys#loadRecords}. */
+    public CompletionStage<Integer> loadRecords(K key, CollectionKind kind, List<StoredRecord> records) {
+        return calls(key).load(Kind.valueOf(kind.name()), records);
     }
 
     private CollectionCalls calls(K key) {

@@ -1,13 +1,21 @@
 package io.dotkv.client.collections;
 
 import io.dotkv.client.data.Codec;
+import io.dotkv.client.data.Page;
 import io.dotkv.client.internal.Messages;
+import io.dotkv.client.internal.Pages;
 import io.dotkv.client.internal.Stages;
+import io.dotkv.client.internal.Times;
 import io.dotkv.proto.collection.v1.AddResponse;
+import io.dotkv.proto.collection.v1.CollectionServiceGrpc;
 import io.dotkv.proto.collection.v1.Element;
+import io.dotkv.proto.collection.v1.ExpireFieldsRequest;
+import io.dotkv.proto.collection.v1.ExpireFieldsResponse;
 import io.dotkv.proto.collection.v1.IncrementRequest;
 import io.dotkv.proto.collection.v1.IncrementResponse;
 import io.dotkv.proto.collection.v1.Kind;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -80,6 +88,47 @@ public final class AsyncStoredHash<F, V> extends AsyncStoredCollection<Map.Entry
                         Messages.encode(names, field),
                         IncrementRequest.newBuilder().setAddToValue(amount)),
                 IncrementResponse::getValue);
+    }
+
+    /** As {@link StoredHash#expire(Collection, Duration)}. */
+    public CompletionStage<Integer> expire(Collection<? extends F> fields, Duration ttl) {
+        return changeExpiry(fields, ExpireFieldsRequest.newBuilder().setTtl(Times.message(ttl)));
+    }
+
+    /** As {@link StoredHash#expire(Collection, Instant)}. */
+    public CompletionStage<Integer> expire(Collection<? extends F> fields, Instant time) {
+        return changeExpiry(fields, ExpireFieldsRequest.newBuilder().setExpiresAt(Times.message(time)));
+    }
+
+    /** As {@link StoredHash#persist}. */
+    public CompletionStage<Integer> persist(Collection<? extends F> fields) {
+        return changeExpiry(fields, ExpireFieldsRequest.newBuilder());
+    }
+
+    /** As {@link StoredHash#fieldPage}. */
+    public CompletionStage<Page<HashField<F, V>>> fieldPage(ElementRange range) {
+        return Stages.map(
+                calls.scan(Kind.HASH, range),
+                answer -> Pages.of(
+                        answer.getElementsList().stream().map(this::withExpiry).toList(), answer.getNextPageToken()));
+    }
+
+    private HashField<F, V> withExpiry(Element element) {
+        Map.Entry<F, V> field = decode(element);
+        return new HashField<>(
+                field.getKey(),
+                field.getValue(),
+                element.hasExpiresAt() ? Optional.of(Times.instant(element.getExpiresAt())) : Optional.empty());
+    }
+
+    private CompletionStage<Integer> changeExpiry(Collection<? extends F> fields, ExpireFieldsRequest.Builder time) {
+        time.setRawKey(calls.key()).setConsistency(calls.level());
+        fields.forEach(field -> time.addRawMembers(Messages.encode(names, field)));
+        return Stages.map(
+                calls.write(
+                        CollectionServiceGrpc.getExpireFieldsMethod(),
+                        id -> time.setRequestId(id).build()),
+                ExpireFieldsResponse::getChanged);
     }
 
     private CompletableFuture<AddResponse> send(Map<? extends F, ? extends V> fields) {

@@ -3,11 +3,13 @@ package io.dotkv.client.collections;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.dotkv.client.data.Codec;
+import io.dotkv.client.data.Page;
 import io.dotkv.client.internal.Call;
 import io.dotkv.client.internal.Caller;
 import io.dotkv.client.internal.Channels;
 import io.dotkv.client.internal.KeySettings;
 import io.dotkv.client.internal.Messages;
+import io.dotkv.client.internal.Pages;
 import io.dotkv.client.internal.Stages;
 import io.dotkv.proto.collection.v1.AddRequest;
 import io.dotkv.proto.collection.v1.AddResponse;
@@ -23,9 +25,10 @@ import io.dotkv.proto.collection.v1.GetRequest;
 import io.dotkv.proto.collection.v1.IncrementRequest;
 import io.dotkv.proto.collection.v1.IncrementResponse;
 import io.dotkv.proto.collection.v1.Kind;
+import io.dotkv.proto.collection.v1.LoadRecordsRequest;
 import io.dotkv.proto.collection.v1.PopRequest;
-import io.dotkv.proto.collection.v1.PopResponse;
 import io.dotkv.proto.collection.v1.RankRequest;
+import io.dotkv.proto.collection.v1.ReadRecordsRequest;
 import io.dotkv.proto.collection.v1.RemoveRequest;
 import io.dotkv.proto.collection.v1.RemoveResponse;
 import io.dotkv.proto.collection.v1.ScanResponse;
@@ -94,16 +97,8 @@ record CollectionCalls(
                 .setForm(Form.RAW)
                 .setConsistency(level);
         // A replica that has missed the first attempt would pop again, and hide that elements were lost.
-        Call<PopRequest, PopResponse> once = new Call<>(
-                CollectionServiceGrpc.getPopMethod(),
-                request.build(),
-                Call.Effect.UNREPEATABLE,
-                request.getRequestId(),
-                key,
-                Duration.ZERO,
-                false);
         return Stages.map(
-                caller.call(once),
+                once(CollectionServiceGrpc.getPopMethod(), request.build(), request.getRequestId()),
                 answer -> answer.getElementsList().stream().map(decode).toList());
     }
 
@@ -163,6 +158,39 @@ record CollectionCalls(
                 ExpireResponse::getChanged);
     }
 
+    CompletableFuture<Page<StoredRecord>> records(Kind kind, String token) {
+        ReadRecordsRequest request = ReadRecordsRequest.newBuilder()
+                .setRawKey(key)
+                .setKind(kind)
+                .setPageToken(token)
+                .setConsistency(level)
+                .build();
+        return Stages.map(
+                read(CollectionServiceGrpc.getReadRecordsMethod(), request),
+                answer -> Pages.of(
+                        answer.getRecordsList().stream()
+                                .map(each -> new StoredRecord(
+                                        Messages.bytes(each.getName()),
+                                        Messages.bytes(each.getRank()),
+                                        Messages.bytes(each.getValue())))
+                                .toList(),
+                        answer.getNextPageToken()));
+    }
+
+    CompletableFuture<Integer> load(Kind kind, List<StoredRecord> records) {
+        LoadRecordsRequest.Builder request =
+                LoadRecordsRequest.newBuilder().setRawKey(key).setKind(kind).setConsistency(level);
+        records.forEach(each -> request.addRecordsBuilder()
+                .setName(Messages.of(each.name()))
+                .setRank(Messages.of(each.rank()))
+                .setValue(Messages.of(each.value())));
+        return Stages.map(
+                write(
+                        CollectionServiceGrpc.getLoadRecordsMethod(),
+                        id -> request.setRequestId(id).build()),
+                _ -> request.getRecordsCount());
+    }
+
     CompletableFuture<Boolean> delete() {
         DeleteRequest.Builder request =
                 DeleteRequest.newBuilder().setRawKey(key).setConsistency(level);
@@ -173,12 +201,16 @@ record CollectionCalls(
                 DeleteResponse::getDeleted);
     }
 
-    private <Q extends Message, R> CompletableFuture<R> read(MethodDescriptor<Q, R> method, Q request) {
+    /** A write that is not repeated after an unknown outcome. */
+    <Q extends Message, R> CompletableFuture<R> once(MethodDescriptor<Q, R> method, Q request, String id) {
+        return caller.call(new Call<>(method, request, Call.Effect.UNREPEATABLE, id, key, Duration.ZERO, false));
+    }
+
+    <Q extends Message, R> CompletableFuture<R> read(MethodDescriptor<Q, R> method, Q request) {
         return caller.call(Call.read(method, request).about(key));
     }
 
-    private <Q extends Message, R> CompletableFuture<R> write(
-            MethodDescriptor<Q, R> method, Function<String, Q> withId) {
+    <Q extends Message, R> CompletableFuture<R> write(MethodDescriptor<Q, R> method, Function<String, Q> withId) {
         String id = KeySettings.requestId(requestId);
         return caller.call(Call.write(method, withId.apply(id), id).about(key));
     }

@@ -2,15 +2,17 @@ package io.dotkv.client.collections;
 
 import io.dotkv.client.call.Consistency;
 import io.dotkv.client.data.Codec;
+import io.dotkv.client.data.Page;
 import io.dotkv.client.internal.Blocking;
 import io.dotkv.client.internal.Caller;
 import io.dotkv.client.internal.KeySettings;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * Sets, hashes, sorted sets and lists of any size under ordinary keys. Immutable; any thread.
+ * Sets, hashes, sorted sets, lists and streams of any size under ordinary keys. Immutable; any thread.
  *
  * <pre>{@code
  * StoredSet<String> tags = db.collections().set("tags");
@@ -82,6 +84,10 @@ public final class CollectionKeys<K, V> {
         return new StoredList<>(async.list(key));
     }
 
+    public StoredStream<V> stream(K key) {
+        return new StoredStream<>(async.stream(key));
+    }
+
     /** Adds to the plain value of a key, as {@code INCRBY} of Redis does, and returns the sum. No value counts as 0. */
     public long increment(K key, long amount) {
         return Blocking.await(async.increment(key, amount));
@@ -110,5 +116,20 @@ public final class CollectionKeys<K, V> {
     /** Deletes a key, in the same time for any size. False if it held nothing. */
     public boolean delete(K key) {
         return Blocking.await(async.delete(key));
+    }
+
+    /** Whether the database of a key has the number of the strict one, so that Redis clients do not see the key. */
+    public boolean isHidden(K key) {
+        return Blocking.await(async.isHidden(key));
+    }
+
+    /** A page of all that a stream or hash stores. The first page has no token. */
+    public Page<StoredRecord> readRecords(K key, CollectionKind kind, Optional<String> token) {
+        return Blocking.await(async.readRecords(key, kind, token));
+    }
+
+    /** Writes records, and returns their number. Delete a stream before its first records. */
+    public int loadRecords(K key, CollectionKind kind, List<StoredRecord> records) {
+        return Blocking.await(async.loadRecords(key, kind, records));
     }
 }

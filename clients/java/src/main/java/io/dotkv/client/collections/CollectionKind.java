@@ -7,5 +7,6 @@ public enum CollectionKind {
     SORTED_SET,
     LIST,
     /** No collection, but a plain value or a counter. */
-    STRING
+    STRING,
+    STREAM
 }

@@ -4,7 +4,7 @@ import io.dotkv.proto.collection.v1.ScanRequest;
 
 /**
  * The part of a collection that is read. Bounds of scores apply first, then the direction, the offset and the limit.
- * Only sorted sets have scores, and only they and lists have a direction and offsets. Immutable.
+ * Only sorted sets have scores, and only they, lists and streams have a direction and offsets. Immutable.
  *
  * <pre>{@code
  * ElementRange topTen = ElementRange.ALL.reversed().withLimit(10);
@@ -39,6 +39,16 @@ public final class ElementRange {
     /** Scores below this one. It replaces {@link #withMaxScore}. */
     public ElementRange below(double score) {
         return new ElementRange(template.toBuilder().setBelowScore(score).build());
+    }
+
+    /** The entries of a stream from this id on. */
+    public ElementRange withMinId(String id) {
+        return new ElementRange(template.toBuilder().setMinId(id).build());
+    }
+
+    /** The entries of a stream up to this id. An id without a sequence number includes its whole millisecond. */
+    public ElementRange withMaxId(String id) {
+        return new ElementRange(template.toBuilder().setMaxId(id).build());
     }
 
     /** From the back, or the highest score. */

@@ -1,6 +1,9 @@
 package io.dotkv.client.collections;
 
+import io.dotkv.client.data.Page;
 import io.dotkv.client.internal.Blocking;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -56,5 +59,25 @@ public final class StoredHash<F, V> extends StoredCollection<Map.Entry<F, V>> {
     /** Adds to a value that is an integer in decimal, or to 0 for a missing field, and returns the sum. */
     public long increment(F field, long amount) {
         return Blocking.await(async.increment(field, amount));
+    }
+
+    /** Lets fields expire after a time, and returns how many were there. A put removes the expiry of its field. */
+    public int expire(Collection<? extends F> fields, Duration ttl) {
+        return Blocking.await(async.expire(fields, ttl));
+    }
+
+    /** The same at an instant. One that has passed removes the fields. */
+    public int expire(Collection<? extends F> fields, Instant time) {
+        return Blocking.await(async.expire(fields, time));
+    }
+
+    /** Removes the expiry of fields, and returns how many had one. */
+    public int persist(Collection<? extends F> fields) {
+        return Blocking.await(async.persist(fields));
+    }
+
+    /** One page of fields with their expiries. */
+    public Page<HashField<F, V>> fieldPage(ElementRange range) {
+        return Blocking.await(async.fieldPage(range));
     }
 }

@@ -11,6 +11,11 @@ public interface Codec<T> {
 
     T decode(Bytes bytes);
 
+    /** For keys: the same names in a {@linkplain DatabaseCodec numbered database}, 0 to 15. */
+    default Codec<T> inDatabase(int database) {
+        return database == 0 ? this : new DatabaseCodec<>(database, this);
+    }
+
     static <T> Codec<T> of(Function<T, Bytes> encode, Function<Bytes, T> decode) {
         return new Codec<>() {
             @Override

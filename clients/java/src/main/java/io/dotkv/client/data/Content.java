@@ -25,6 +25,7 @@ import java.util.Set;
  * @param large the large collections, of which this has only some elements, or none. Only feeds and paged reads name
  *     any
  * @param positions one for each value of a part of a large list. The list is in their order
+ * @param stream the entries of the stream, in the order of their ids
  */
 public record Content<V>(
         Set<DataType> types,
@@ -39,7 +40,40 @@ public record Content<V>(
         Map<V, Double> sortedSet,
         List<V> list,
         Set<DataType> large,
-        List<Bytes> positions) {
+        List<Bytes> positions,
+        List<StreamEntry<V>> stream) {
+
+    /** A content without entries of a stream. */
+    public Content(
+            Set<DataType> types,
+            List<V> register,
+            Optional<V> lastWrite,
+            long counter,
+            Set<V> set,
+            Set<V> removeWinsSet,
+            Map<String, Content<V>> map,
+            List<Expiry<V>> expiries,
+            Map<Bytes, Content<V>> rawMap,
+            Map<V, Double> sortedSet,
+            List<V> list,
+            Set<DataType> large,
+            List<Bytes> positions) {
+        this(
+                types,
+                register,
+                lastWrite,
+                counter,
+                set,
+                removeWinsSet,
+                map,
+                expiries,
+                rawMap,
+                sortedSet,
+                list,
+                large,
+                positions,
+                List.of());
+    }
 
     /** A content with only the types that {@code update} writes. */
     public Content(

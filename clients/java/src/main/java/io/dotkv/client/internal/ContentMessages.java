@@ -4,6 +4,7 @@ import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.data.Content;
 import io.dotkv.client.data.DataType;
+import io.dotkv.client.data.StreamEntry;
 import io.dotkv.proto.replication.v1.Expiry;
 import io.dotkv.proto.replication.v1.RegisterValue;
 import io.dotkv.proto.replication.v1.SetValue;
@@ -53,6 +54,19 @@ public final class ContentMessages {
                 Collections.unmodifiableSet(new LinkedHashSet<>(types(content.getLargeList()))),
                 content.getList().getPositionsList().stream()
                         .map(Messages::bytes)
+                        .toList(),
+                content.getStream().getEntriesList().stream()
+                        .map(entry -> decode(entry, codec))
+                        .toList());
+    }
+
+    public static <V> StreamEntry<V> decode(io.dotkv.proto.replication.v1.StreamEntry entry, Codec<V> codec) {
+        return new StreamEntry<>(
+                entry.getId(),
+                entry.getFieldsList().stream()
+                        .map(field -> Map.entry(
+                                Messages.bytes(field.getNameBytes().concat(field.getRawName())),
+                                Messages.decode(codec, field.getValueBytes().concat(field.getRawValue()))))
                         .toList());
     }
 
@@ -69,7 +83,7 @@ public final class ContentMessages {
             case MAP -> content.hasMap();
             case SORTED_SET -> content.hasSortedSet();
             case LIST -> content.hasList();
-            case STREAM -> content.getLargeList().contains(io.dotkv.proto.replication.v1.DataType.STREAM);
+            case STREAM -> content.hasStream();
             case UNKNOWN -> false;
         });
         return Collections.unmodifiableSet(types);

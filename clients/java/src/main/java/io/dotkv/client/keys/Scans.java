@@ -1,6 +1,8 @@
 package io.dotkv.client.keys;
 
+import com.google.protobuf.ByteString;
 import io.dotkv.client.data.Content;
+import io.dotkv.client.data.DatabaseCodec;
 import io.dotkv.client.data.Page;
 import io.dotkv.client.internal.AsyncLoop;
 import io.dotkv.client.internal.Call;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.UnaryOperator;
 
 /** Reads the pages of scans. */
 record Scans<K, V>(Caller caller, KeySettings<K, V> settings) {
@@ -100,6 +103,19 @@ record Scans<K, V>(Caller caller, KeySettings<K, V> settings) {
 
     private CompletableFuture<ScanResponse> send(ScanRequest.Builder request) {
         request.setConsistency(settings.level()).setForm(Form.RAW);
-        return caller.call(Call.read(ReplicationServiceGrpc.getScanMethod(), request.build()));
+        return caller.call(Call.read(ReplicationServiceGrpc.getScanMethod(), inDatabase(request.build())));
+    }
+
+    private ScanRequest inDatabase(ScanRequest request) {
+        if (!(settings.keys() instanceof DatabaseCodec<K> database)) {
+            return request;
+        }
+        ByteString prefix = Messages.of(database.prefix());
+        UnaryOperator<ByteString> bound = name -> name.isEmpty() ? name : prefix.concat(name);
+        return request.toBuilder()
+                .setRawPrefix(prefix.concat(request.getRawPrefix()))
+                .setRawStart(bound.apply(request.getRawStart()))
+                .setRawEnd(bound.apply(request.getRawEnd()))
+                .build();
     }
 }

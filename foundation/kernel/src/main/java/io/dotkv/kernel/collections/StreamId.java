@@ -2,6 +2,9 @@ package io.dotkv.kernel.collections;
 
 import io.dotkv.kernel.Bytes;
 import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The id of an entry of a stream. Both numbers are unsigned. */
 public record StreamId(long millis, long sequence) implements Comparable<StreamId> {
@@ -10,6 +13,22 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
     public static final StreamId ZERO = new StreamId(0, 0);
 
     public static final StreamId MAX = new StreamId(-1, -1);
+
+    private static final Pattern TEXT = Pattern.compile("([0-9]{1,20})(?:-([0-9]{1,20}))?");
+
+    /** @param sequence of a text that has only milliseconds */
+    public static Optional<StreamId> parse(String text, long sequence) {
+        Matcher parts = TEXT.matcher(text);
+        try {
+            return parts.matches()
+                    ? Optional.of(new StreamId(
+                            Long.parseUnsignedLong(parts.group(1)),
+                            parts.group(2) == null ? sequence : Long.parseUnsignedLong(parts.group(2))))
+                    : Optional.empty();
+        } catch (NumberFormatException _) {
+            return Optional.empty();
+        }
+    }
 
     /** The id after this one, which must not be {@link #MAX}. */
     public StreamId next() {

@@ -38,6 +38,7 @@ import java.util.TreeSet;
  * @param expiries of the parts here that expire
  * @param sortedSet the elements, in their order
  * @param list the elements, in their order
+ * @param stream the records, in their order
  * @param large the collections that have element rows, so that only some of their elements are here
  */
 public record Content(
@@ -52,6 +53,7 @@ public record Content(
         List<Expiry> expiries,
         List<Element> sortedSet,
         List<Element> list,
+        List<Element> stream,
         Set<DataType> large) {
     /**
      * When a part is gone.
@@ -99,6 +101,7 @@ public record Content(
                 expiries,
                 sortedSet,
                 list,
+                stream,
                 Set.of(collection));
     }
 
@@ -161,7 +164,7 @@ public record Content(
             case MAP -> !fields.isEmpty();
             case SORTED_SET -> !sortedSet.isEmpty();
             case LIST -> !list.isEmpty();
-            case STREAM -> false;
+            case STREAM -> !stream.isEmpty();
         };
     }
 
@@ -229,6 +232,7 @@ public record Content(
                     expiries(),
                     ordered(Kind.SORTED_SET),
                     ordered(Kind.LIST),
+                    ordered(Kind.STREAM),
                     large);
         }
 

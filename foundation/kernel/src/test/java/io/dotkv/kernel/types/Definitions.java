@@ -39,6 +39,7 @@ final class Definitions {
                 List.of(),
                 List.of(),
                 List.of(),
+                List.of(),
                 Set.of());
     }
 

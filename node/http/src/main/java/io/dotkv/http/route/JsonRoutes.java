@@ -59,7 +59,13 @@ final class JsonRoutes {
                 get("/v1/collections/scan", CollectionServiceGrpc.getScanMethod()),
                 get("/v1/collections/describe", CollectionServiceGrpc.getDescribeMethod()),
                 post("/v1/collections/expire", CollectionServiceGrpc.getExpireMethod()),
-                post("/v1/collections/delete", CollectionServiceGrpc.getDeleteMethod()));
+                post("/v1/collections/delete", CollectionServiceGrpc.getDeleteMethod()),
+                post("/v1/collections/expire-fields", CollectionServiceGrpc.getExpireFieldsMethod()),
+                post("/v1/collections/append", CollectionServiceGrpc.getAppendEntryMethod()),
+                post("/v1/collections/trim", CollectionServiceGrpc.getTrimEntriesMethod()),
+                get("/v1/collections/groups", CollectionServiceGrpc.getListStreamGroupsMethod()),
+                get("/v1/collections/records", CollectionServiceGrpc.getReadRecordsMethod()),
+                post("/v1/collections/records", CollectionServiceGrpc.getLoadRecordsMethod()));
     }
 
     private static List<ApiRoute<?, ?>> strict() {

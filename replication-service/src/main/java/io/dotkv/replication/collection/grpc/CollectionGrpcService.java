@@ -9,9 +9,15 @@ import io.grpc.BindableService;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
 import java.util.function.BiFunction;
+import java.util.function.IntSupplier;
 
-/** Offers sets, hashes, sorted sets and lists over gRPC. */
-public record CollectionGrpcService(Rpcs rpcs, RequestIds requestIds) implements BindableService {
+/**
+ * Offers sets, hashes, sorted sets, lists and streams over gRPC.
+ *
+ * @param strictDatabase the number under which Redis clients find the strict keys; negative for none
+ */
+public record CollectionGrpcService(Rpcs rpcs, RequestIds requestIds, IntSupplier strictDatabase)
+        implements BindableService {
 
     @Override
     public ServerServiceDefinition bindService() {
@@ -28,7 +34,17 @@ public record CollectionGrpcService(Rpcs rpcs, RequestIds requestIds) implements
                 .addMethod(CollectionServiceGrpc.getGetMethod(), unary(CollectionReads::get))
                 .addMethod(CollectionServiceGrpc.getRankMethod(), unary(CollectionReads::rank))
                 .addMethod(CollectionServiceGrpc.getScanMethod(), unary(CollectionReads::scan))
-                .addMethod(CollectionServiceGrpc.getDescribeMethod(), unary(CollectionReads::describe))
+                .addMethod(
+                        CollectionServiceGrpc.getDescribeMethod(),
+                        unary((describe, request) -> CollectionReads.describe(describe, request, strictDatabase)))
+                .addMethod(CollectionServiceGrpc.getExpireFieldsMethod(), unary(writes::expireFields))
+                .addMethod(CollectionServiceGrpc.getAppendEntryMethod(), unary(StreamRpcs::append))
+                .addMethod(CollectionServiceGrpc.getTrimEntriesMethod(), unary(StreamRpcs::trim))
+                .addMethod(
+                        CollectionServiceGrpc.getListStreamGroupsMethod(),
+                        unary((_, request) -> StreamRpcs.groups(request)))
+                .addMethod(CollectionServiceGrpc.getReadRecordsMethod(), unary(RecordRpcs::read))
+                .addMethod(CollectionServiceGrpc.getLoadRecordsMethod(), unary(RecordRpcs::load))
                 .build();
     }
 

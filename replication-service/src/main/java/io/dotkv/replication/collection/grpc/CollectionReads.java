@@ -5,6 +5,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.collections.Scores;
 import io.dotkv.proto.collection.v1.DescribeRequest;
 import io.dotkv.proto.collection.v1.DescribeResponse;
@@ -23,6 +24,7 @@ import io.dotkv.replication.route.KeyText;
 import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntSupplier;
 
 /** The commands for the rpcs that read a collection. */
 final class CollectionReads {
@@ -80,17 +82,25 @@ final class CollectionReads {
                         : RankResponse.getDefaultInstance());
     }
 
-    static Decoded<?, DescribeResponse> describe(DescribeRequest describe, CollectionRequest request) {
+    static Decoded<?, DescribeResponse> describe(
+            DescribeRequest describe, CollectionRequest request, IntSupplier strictDatabase) {
         List<Bytes> words = describe.getKind() == Kind.KIND_UNSPECIFIED
                 ? List.of()
-                : List.of(Bytes.utf8(request.kind(describe.getKind(), Kind.SET, Kind.HASH, Kind.SORTED_SET, Kind.LIST)
-                        .name()));
+                : List.of(Bytes.utf8(
+                        request.kind(describe.getKind(), Kind.SET, Kind.HASH, Kind.SORTED_SET, Kind.LIST, Kind.STREAM)
+                                .name()));
         return request.run(Verbs.DESCRIBE, words, reply -> {
             List<Reply> items = ElementCodec.items(reply);
             DescribeResponse.Builder response =
                     DescribeResponse.newBuilder().setSize(ElementCodec.integer(items.get(1)));
             if (items.getFirst() instanceof Reply.Bulk(Bytes kind)) {
                 response.setKind(Kind.valueOf(Argument.shown(kind)));
+            }
+            if (response.getKind() == Kind.STREAM) {
+                response.setSize(ElementCodec.integer(items.get(3)));
+            }
+            if (DatabaseKeys.databaseOf(request.key) == strictDatabase.getAsInt()) {
+                response.setHidden(true);
             }
             long expiresMillis = ElementCodec.integer(items.get(2));
             if (expiresMillis != 0) {
@@ -101,7 +111,7 @@ final class CollectionReads {
     }
 
     static Decoded<?, ScanResponse> scan(ScanRequest scan, CollectionRequest request) {
-        Kind kind = request.kind(scan.getKind(), Kind.SET, Kind.HASH, Kind.SORTED_SET, Kind.LIST);
+        Kind kind = request.kind(scan.getKind(), Kind.SET, Kind.HASH, Kind.SORTED_SET, Kind.LIST, Kind.STREAM);
         int pageSize = scan.getPageSize() == 0
                 ? DEFAULT_PAGE
                 : request.check.atMost("page_size", scan.getPageSize(), MAX_PAGE);
@@ -129,10 +139,12 @@ final class CollectionReads {
 
     /** The options of {@code .page}. */
     private static List<Bytes> rangeOf(ScanRequest scan, Kind kind, CollectionRequest request) {
-        boolean isOrdered = kind == Kind.SORTED_SET || kind == Kind.LIST;
+        boolean isOrdered = kind == Kind.SORTED_SET || kind == Kind.LIST || kind == Kind.STREAM;
+        request.refuse(!scan.getMinId().isEmpty() && kind != Kind.STREAM, "min_id", kind);
+        request.refuse(!scan.getMaxId().isEmpty() && kind != Kind.STREAM, "max_id", kind);
         request.refuse(scan.getReverse() && !isOrdered, "reverse", kind);
         request.refuse(scan.getOffset() != 0 && !isOrdered, "offset", kind);
-        List<Bytes> options = new ArrayList<>();
+        List<Bytes> options = new ArrayList<>(kind == Kind.STREAM ? StreamRpcs.boundsOf(scan, request) : List.of());
         if (scan.getReverse()) {
             options.add(Bytes.utf8("rev"));
         }

@@ -13,7 +13,9 @@ import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.collections.StreamId;
 import io.dotkv.proto.collection.v1.Kind;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.Consistency;
@@ -31,6 +33,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +57,7 @@ final class CollectionRequest {
         this.deadlineNanos = deadlineNanos;
         this.key = check.key(field("key") instanceof String text ? ByteString.copyFromUtf8(text) : null, (ByteString)
                 field("raw_key"));
-        if (key.bytes().length() > Key.MAX_STRICT_BYTES) {
+        if (DatabaseKeys.nameOf(key).length() > Key.MAX_STRICT_BYTES) {
             check.wrong("key", "of a collection has up to " + Key.MAX_STRICT_BYTES + " bytes");
         }
         this.level = check.level(levelOf(field("consistency")));
@@ -128,6 +131,15 @@ final class CollectionRequest {
             check.wrong(field, "is missing, and the kind " + kind + " needs it");
         }
         return isSet;
+    }
+
+    /** @param sequence of an id that has only milliseconds */
+    StreamId entryId(String field, String text, long sequence) {
+        Optional<StreamId> parsed = StreamId.parse(text, sequence);
+        if (parsed.isEmpty()) {
+            check.wrong(field, "is the id of an entry, such as 1700000000000-0");
+        }
+        return parsed.orElse(StreamId.ZERO);
     }
 
     double score(String field, double score) {

@@ -15,6 +15,8 @@ import io.dotkv.proto.collection.v1.AddRequest;
 import io.dotkv.proto.collection.v1.AddResponse;
 import io.dotkv.proto.collection.v1.DeleteResponse;
 import io.dotkv.proto.collection.v1.Element;
+import io.dotkv.proto.collection.v1.ExpireFieldsRequest;
+import io.dotkv.proto.collection.v1.ExpireFieldsResponse;
 import io.dotkv.proto.collection.v1.ExpireRequest;
 import io.dotkv.proto.collection.v1.ExpireResponse;
 import io.dotkv.proto.collection.v1.IncrementRequest;
@@ -60,6 +62,10 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
     /** Those of score, member and value that the kind has, which is the order of each verb. */
     private List<Bytes> wordsOf(Element element, Kind kind, String path, CollectionRequest request) {
         List<Bytes> words = new ArrayList<>();
+        request.refuse(element.hasEntry(), path + "entry", kind);
+        if (element.hasExpiresAt()) {
+            request.check.wrong(path + "expires_at", "cannot be added: call ExpireFields afterwards");
+        }
         if (request.has(path + "score", element.hasScore(), kind == Kind.SORTED_SET, kind)) {
             words.add(word(request.score(path + "score", element.getScore())));
         }
@@ -76,8 +82,9 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
     }
 
     Decoded<?, RemoveResponse> remove(RemoveRequest remove, CollectionRequest request) {
-        Verb verb = switch (request.kind(remove.getKind(), Kind.SET, Kind.HASH, Kind.SORTED_SET)) {
+        Verb verb = switch (request.kind(remove.getKind(), Kind.SET, Kind.HASH, Kind.SORTED_SET, Kind.STREAM)) {
             case HASH -> Verbs.HDEL;
+            case STREAM -> Verbs.XDEL;
             case SORTED_SET -> Verbs.ZREM;
             default -> Verbs.SREM;
         };
@@ -155,6 +162,27 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
                 millis == 0 ? List.of() : List.of(Argument.of(millis)),
                 reply -> ExpireResponse.newBuilder()
                         .setChanged(ElementCodec.integer(reply) > 0)
+                        .setRequestId(request.id())
+                        .build());
+    }
+
+    Decoded<?, ExpireFieldsResponse> expireFields(ExpireFieldsRequest expire, CollectionRequest request) {
+        long millis = TimeCodec.expiry(
+                expire.hasTtl() ? expire.getTtl() : null,
+                expire.hasExpiresAt() ? expire.getExpiresAt() : null,
+                clock::wallMillis,
+                request.check);
+        List<Bytes> fields = request.members(expire.getMembersList().asByteStringList(), expire.getRawMembersList());
+        List<Bytes> words = new ArrayList<>(millis == 0 ? List.of() : List.of(Argument.of(millis)));
+        words.addAll(List.of(Bytes.utf8("fields"), Argument.of(fields.size())));
+        words.addAll(fields);
+        return request.run(
+                millis == 0 ? Verbs.HPERSIST : Verbs.HPEXPIREAT,
+                words,
+                reply -> ExpireFieldsResponse.newBuilder()
+                        .setChanged((int) ElementCodec.items(reply).stream()
+                                .filter(each -> ElementCodec.integer(each) > 0)
+                                .count())
                         .setRequestId(request.id())
                         .build());
     }

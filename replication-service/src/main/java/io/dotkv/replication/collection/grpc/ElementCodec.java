@@ -6,6 +6,8 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Scores;
+import io.dotkv.kernel.collections.StreamRecord;
+import io.dotkv.kernel.collections.StreamRecords;
 import io.dotkv.proto.collection.v1.Element;
 import io.dotkv.proto.collection.v1.Kind;
 import io.dotkv.proto.replication.v1.Form;
@@ -36,10 +38,39 @@ record ElementCodec(Key key, Kind kind, Form form) {
     List<Element> elements(Reply triples) throws FailureException {
         List<Element> elements = new ArrayList<>();
         for (List<Reply> triple : Lists.partition(items(triples), 3)) {
-            double score = kind == Kind.SORTED_SET ? Scores.decode(bytes(triple.get(1))) : 0;
-            elements.add(element(bytes(triple.get(0)), bytes(triple.get(2)), score));
+            Bytes name = bytes(triple.get(0));
+            Bytes rank = bytes(triple.get(1));
+            Bytes value = bytes(triple.get(2));
+            var stored = new io.dotkv.kernel.collections.Element(name, rank, value);
+            if (kind == Kind.STREAM && !StreamRecords.isEntry(name)) {
+                // Only a forged page token leads to other records.
+                continue;
+            }
+            elements.add(
+                    switch (kind) {
+                        case STREAM -> entry((StreamRecord.Entry) StreamRecords.decode(stored));
+                        case HASH -> expiring(element(name, value, 0), stored.expiresMillis());
+                        default -> element(name, value, kind == Kind.SORTED_SET ? Scores.decode(rank) : 0);
+                    });
         }
         return elements;
+    }
+
+    private static Element expiring(Element field, long millis) {
+        return millis == 0
+                ? field
+                : field.toBuilder().setExpiresAt(AlgebraCodec.timestamp(millis)).build();
+    }
+
+    private Element entry(StreamRecord.Entry entry) throws FailureException {
+        Element.Builder element = Element.newBuilder();
+        var message = element.getEntryBuilder().setId(entry.id().toString());
+        for (List<Bytes> pair : Lists.partition(entry.fields(), 2)) {
+            var field = message.addFieldsBuilder();
+            write(pair.getFirst(), field::setNameBytes, field::setRawName);
+            write(pair.getLast(), field::setValueBytes, field::setRawValue);
+        }
+        return element.build();
     }
 
     /** With those of the parts that the kind has. */
@@ -57,7 +88,7 @@ record ElementCodec(Key key, Kind kind, Form form) {
         return element.build();
     }
 
-    private void write(Bytes bytes, Consumer<ByteString> asText, Consumer<ByteString> asRaw) throws FailureException {
+    void write(Bytes bytes, Consumer<ByteString> asText, Consumer<ByteString> asRaw) throws FailureException {
         ByteString encoded = AlgebraCodec.encode(bytes);
         boolean isText = form != Form.RAW && encoded.isValidUtf8();
         if (form == Form.TEXT && !isText) {

@@ -3,6 +3,7 @@ package io.dotkv.replication.collection.grpc;
 import com.google.common.hash.Hashing;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.proto.collection.v1.Kind;
 import io.dotkv.proto.collection.v1.ScanRequest;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.grpc.codec.FailureException;
@@ -88,6 +89,8 @@ record ScanPosition(long scan, long left, Bytes cursor) {
                 .putBoolean(request.getReverse())
                 .putLong(request.getOffset())
                 .putLong(request.getLimit())
+                .putUnencodedChars(
+                        request.getKind() == Kind.STREAM ? request.getMinId() + " " + request.getMaxId() : "")
                 .putBytes(key.bytes().array())
                 .hash()
                 .asLong();

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "collection",
         description =
-                "Describes, expires or deletes a whole set, hash, sorted set or list, in the same time for any size.",
+                "Describes, expires or deletes a whole set, hash, sorted set, list or stream, in the same time for any size.",
         subcommands = {
             CollectionCommand.Describe.class,
             CollectionCommand.Expire.class,

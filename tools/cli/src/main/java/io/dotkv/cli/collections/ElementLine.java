@@ -4,22 +4,32 @@ import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.Table;
+import io.dotkv.cli.format.ContentJson;
 import io.dotkv.cli.format.Fields;
 import io.dotkv.cli.format.Output;
 import io.dotkv.client.collections.Scored;
 import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.StreamEntry;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * An element in each form of output.
  *
  * @param parts the member, the value or score, or both
+ * @param remark what only a table shows behind the parts
  */
-record ElementLine(Fields json, List<Bytes> parts) {
+record ElementLine(Fields json, List<Bytes> parts, Optional<String> remark) {
 
     static final String FORMS =
             "%n--output json prints one element per line; --output raw prints the bytes of each, with a tab between its parts.";
+
+    ElementLine(Fields json, List<Bytes> parts) {
+        this(json, parts, Optional.empty());
+    }
 
     static ElementLine member(Bytes member) {
         return new ElementLine(named(member), List.of(member));
@@ -29,6 +39,17 @@ record ElementLine(Fields json, List<Bytes> parts) {
         return new ElementLine(
                 named(field.getKey()).bytes("value", "rawValue", field.getValue()),
                 List.of(field.getKey(), field.getValue()));
+    }
+
+    ElementLine expiring(Optional<Instant> time) {
+        return new ElementLine(json.with("expiresAt", time), parts, time.map(at -> "expires " + DisplayText.time(at)));
+    }
+
+    static ElementLine entry(StreamEntry<Bytes> entry) {
+        Stream<Bytes> fields = entry.fields().stream().flatMap(field -> Stream.of(field.getKey(), field.getValue()));
+        return new ElementLine(
+                ContentJson.entry(entry),
+                Stream.concat(Stream.of(Bytes.of(entry.id())), fields).toList());
     }
 
     static ElementLine scored(Scored<Bytes> element) {
@@ -57,8 +78,9 @@ record ElementLine(Fields json, List<Bytes> parts) {
                                     first.concat(Bytes.of("\t")).concat(second))
                             .orElseThrow());
                 case TABLE ->
-                    table.row(line.parts.stream()
-                            .map(part -> DisplayText.line(DisplayText.text(part, room)))
+                    table.row(Stream.concat(
+                                    line.parts.stream().map(part -> DisplayText.line(DisplayText.text(part, room))),
+                                    line.remark.stream())
                             .toArray(String[]::new));
             }
         }

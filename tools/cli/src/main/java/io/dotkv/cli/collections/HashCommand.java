@@ -5,9 +5,13 @@ import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.UsageException;
+import io.dotkv.cli.format.PageCursor;
+import io.dotkv.cli.keys.ExpiryOptions;
 import io.dotkv.cli.keys.FullOption;
 import io.dotkv.client.collections.CollectionKeys;
+import io.dotkv.client.collections.ElementRange;
 import io.dotkv.client.collections.StoredCollection;
+import io.dotkv.client.collections.StoredHash;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import java.util.ArrayList;
@@ -27,6 +31,8 @@ import picocli.CommandLine.Parameters;
             HashCommand.Get.class,
             HashCommand.Remove.class,
             HashCommand.Increment.class,
+            HashCommand.Expire.class,
+            HashCommand.Persist.class,
             HashCommand.Size.class,
             HashCommand.Elements.class
         })
@@ -39,6 +45,12 @@ public final class HashCommand extends KindCommand<Map.Entry<Bytes, Bytes>> {
     @Override
     ElementLine line(Map.Entry<Bytes, Bytes> field) {
         return ElementLine.field(field);
+    }
+
+    @Override
+    PageCursor<ElementLine> lines(CollectionKeys<Bytes, Bytes> collections, Bytes key, ElementRange range) {
+        return PageCursor.of(range, ElementRange::after, collections.hash(key, Codec.binary())::fieldPage)
+                .map(field -> line(Map.entry(field.name(), field.value())).expiring(field.expiresAt()));
     }
 
     @Command(name = "put", description = "Writes fields of a hash, and prints how many are new.")
@@ -116,6 +128,36 @@ public final class HashCommand extends KindCommand<Map.Entry<Bytes, Bytes>> {
         @Override
         int run(CollectionKeys<Bytes, Bytes> collections, Bytes key) {
             return show("value", collections.hash(key).increment(field, amount));
+        }
+    }
+
+    @Command(name = "expire", description = "Sets when fields of a hash expire, and prints how many were there.")
+    static final class Expire extends OnCollection.Write {
+        @Parameters(index = "1..*", arity = "1..*", paramLabel = "FIELD", description = "Up to 1000 fields.")
+        private List<String> fields = new ArrayList<>();
+
+        @Mixin
+        private ExpiryOptions expiry = new ExpiryOptions();
+
+        @Override
+        int run(CollectionKeys<Bytes, Bytes> collections, Bytes key) {
+            StoredHash<String, Bytes> hash = collections.hash(key);
+            return show(
+                    "changed",
+                    expiry.apply(ttl -> hash.expire(fields, ttl), time -> hash.expire(fields, time))
+                            .orElseThrow(() -> new UsageException(
+                                    "give --ttl or --expires-at; dotkv hash persist removes the expiry")));
+        }
+    }
+
+    @Command(name = "persist", description = "Removes the expiry of fields, and prints how many had one.")
+    static final class Persist extends OnCollection.Write {
+        @Parameters(index = "1..*", arity = "1..*", paramLabel = "FIELD", description = "Up to 1000 fields.")
+        private List<String> fields = new ArrayList<>();
+
+        @Override
+        int run(CollectionKeys<Bytes, Bytes> collections, Bytes key) {
+            return show("changed", collections.hash(key).persist(fields));
         }
     }
 

@@ -24,7 +24,7 @@ abstract class KindCommand<E> extends GroupCommand {
 
     abstract ElementLine line(E element);
 
-    final PageCursor<ElementLine> lines(CollectionKeys<Bytes, Bytes> collections, Bytes key, ElementRange range) {
+    PageCursor<ElementLine> lines(CollectionKeys<Bytes, Bytes> collections, Bytes key, ElementRange range) {
         return PageCursor.of(range, ElementRange::after, collection(collections, key)::page)
                 .map(this::line);
     }

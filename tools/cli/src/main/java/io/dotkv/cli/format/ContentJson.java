@@ -3,6 +3,7 @@ package io.dotkv.cli.format;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Content;
 import io.dotkv.client.data.DataType;
+import io.dotkv.client.data.StreamEntry;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -82,7 +83,26 @@ public enum ContentJson {
                                             .toList())
                             .with("positions", unlessEmpty(this == DUMP ? List.of() : content.positions())));
         }
+        if (content.has(DataType.STREAM)) {
+            json.with(
+                    "stream",
+                    Map.of(
+                            "entries",
+                            content.stream().stream().map(ContentJson::entry).toList()));
+        }
         json.with("large", unlessEmpty(this == DUMP ? List.of() : content.large()));
+    }
+
+    public static Fields entry(StreamEntry<Bytes> entry) {
+        return new Fields()
+                .with("id", entry.id())
+                .with(
+                        "fields",
+                        entry.fields().stream()
+                                .map(field -> new Fields()
+                                        .bytes("name", "rawName", field.getKey())
+                                        .bytes("value", "rawValue", field.getValue()))
+                                .toList());
     }
 
     private static Optional<Object> unlessEmpty(Collection<?> items) {

@@ -32,6 +32,11 @@ public final class ContentLines {
         content.rawMap().forEach((name, field) -> each(field, within + DisplayText.line(name) + " ", row));
         content.sortedSet().forEach((element, score) -> row.accept(within + "sorted-set " + text(score), element));
         content.list().forEach(value -> row.accept(within + "list", value));
+        content.stream()
+                .forEach(entry -> entry.fields()
+                        .forEach(field -> row.accept(
+                                within + "stream " + entry.id() + " " + DisplayText.line(field.getKey()),
+                                field.getValue())));
     }
 
     private static String text(double score) {

@@ -3,6 +3,7 @@ package io.dotkv.cli.keys;
 import io.dotkv.cli.api.LevelOption;
 import io.dotkv.cli.format.Output;
 import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.cli.option.DatabaseOption;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.option.WriteOptions;
 import io.dotkv.client.DotKv;
@@ -19,6 +20,9 @@ public final class CallOptions {
     private LevelOption level = new LevelOption();
 
     @Mixin
+    private DatabaseOption database = new DatabaseOption();
+
+    @Mixin
     private OutputOption output = new OutputOption();
 
     @Mixin
@@ -28,12 +32,16 @@ public final class CallOptions {
         return output.form();
     }
 
+    public int database() {
+        return database.number();
+    }
+
     public DotKv open() {
         return client.open();
     }
 
     public Keys<Bytes, Bytes> keys(DotKv db) {
-        return db.keys(Codec.binary(), Codec.binary()).withConsistency(level.level());
+        return db.keys(database.keys(), Codec.binary()).withConsistency(level.level());
     }
 
     /** Without {@code --sloppy}, the setting of the node applies. */
@@ -42,11 +50,11 @@ public final class CallOptions {
     }
 
     public CollectionKeys<Bytes, Bytes> collections(DotKv db) {
-        return db.collections(Codec.binary(), Codec.binary()).withConsistency(level.level());
+        return db.collections(database.keys(), Codec.binary()).withConsistency(level.level());
     }
 
     public Types<Bytes, Bytes> types(DotKv db) {
-        return db.types(Codec.binary(), Codec.binary()).withConsistency(level.level());
+        return db.types(database.keys(), Codec.binary()).withConsistency(level.level());
     }
 
     public Types<Bytes, Bytes> types(DotKv db, WriteOptions write) {

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         description = {
             "Counts the keys of the whole cluster, by plain values and data types.",
             "It reads all keys page by page. The pages are not one consistent snapshot.",
-            "Strict keys are counted only with --strict."
+            "Strict keys are counted only with --strict, and the keys of the databases 1 to 15 only with --database."
         },
         footer = "%n--output raw prints the number only, without separators.")
 public final class CountCommand extends ConsoleCommand {

@@ -6,6 +6,7 @@ import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.Table;
 import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.cli.option.DatabaseOption;
 import io.dotkv.cli.option.KeyArgument;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.client.DotKv;
@@ -38,6 +39,9 @@ public final class ExplainCommand extends ConsoleCommand {
     private KeyArgument key = new KeyArgument();
 
     @Mixin
+    private DatabaseOption database = new DatabaseOption();
+
+    @Mixin
     private OutputOption output = new OutputOption();
 
     @Mixin
@@ -51,7 +55,7 @@ public final class ExplainCommand extends ConsoleCommand {
         Bytes bytes = key.bytes();
         try (DotKv db = options.open()) {
             Explanation<Bytes> explanation =
-                    db.keys(Codec.binary(), Codec.binary()).explain(bytes);
+                    db.keys(database.keys(), Codec.binary()).explain(bytes);
             switch (output.form()) {
                 case JSON -> console.out().println(Json.lines(KeyJson.explanation(explanation)));
                 case RAW -> explanation.findings().forEach(console.out()::println);

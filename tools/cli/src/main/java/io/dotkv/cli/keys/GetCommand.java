@@ -129,7 +129,8 @@ public final class GetCommand extends ConsoleCommand {
                         result.types().isEmpty()
                                 ? key + " has no value: it was never written, was deleted, or has expired." + hint.get()
                                 : key + " has no plain value, but " + types(result) + ": write \"dotkv read "
-                                        + Program.quoted(key) + "\".");
+                                        + Program.quoted(key)
+                                        + (options.database() == 0 ? "" : " --database " + options.database()) + "\".");
                 yield ExitCode.NOT_FOUND;
             }
             case 1 -> ExitCode.OK;

@@ -34,7 +34,8 @@ import picocli.CommandLine.Option;
         description = {
             "Lists keys in byte order, each with its newest value, its number of siblings and its data types.",
             "Pages are read one after the other and are not one consistent snapshot. To copy data, use dump.",
-            "Strict keys are listed only with --strict. Those with a tag are in the order of their tags."
+            "Strict keys are listed only with --strict. Those with a tag are in the order of their tags.",
+            "The keys of the databases 1 to 15 are listed only with --database."
         },
         footer = "%n--output raw prints the bytes of the keys, each followed by a line feed; --output "
                 + "json prints one key per line.")

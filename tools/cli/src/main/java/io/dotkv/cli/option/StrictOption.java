@@ -10,8 +10,16 @@ import picocli.CommandLine.Spec;
 
 /** The option that selects strict keys instead of ordinary ones. */
 public final class StrictOption {
-    private static final List<String> OF_ORDINARY_KEYS =
-            List.of("--consistency", "--from", "--to", "--reverse", "--local", "--siblings", "--path");
+    private static final List<String> OF_ORDINARY_KEYS = List.of(
+            "--consistency",
+            "--from",
+            "--to",
+            "--reverse",
+            "--local",
+            "--siblings",
+            "--path",
+            "--database",
+            "--all-databases");
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;

@@ -7,16 +7,24 @@ import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Interruption;
+import io.dotkv.cli.option.DatabaseOption;
 import io.dotkv.cli.option.StrictOption;
 import io.dotkv.client.DotKv;
+import io.dotkv.client.data.DatabaseCodec;
+import io.dotkv.transfer.Compatibility;
 import io.dotkv.transfer.TargetOptions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,12 +34,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Copies one database of a running Redis or Valkey, with types and expiry.",
-            "It takes strings, hashes, sets, sorted sets and lists. Each key replaces the one of its name, so an "
+            "Copies one database of a running Redis or Valkey, or all, with types and expiry.",
+            "It takes strings, hashes, sets, sorted sets, lists, and streams with their groups. Each key replaces the one of its name, so an "
                     + "import can be repeated. It only reads the source, and takes no snapshot: stop the writers "
                     + "first for an exact copy.",
-            "Keys that it cannot take are listed on standard error: streams, types of modules, hashes whose fields "
-                    + "expire, and keys or values that are too large. A source in cluster mode is refused.",
+            "Keys that it cannot take are listed on standard error: types of modules, "
+                    + "and keys or values that are too large. A source in cluster mode is refused.",
             "The variables DOTKV_SOURCE_USER and DOTKV_SOURCE_PASSWORD give what the URL leaves out. Prefer them: "
                     + "other users of the machine can see a command line."
         },
@@ -46,7 +54,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class ImportCommand extends ConsoleCommand {
 
-    private static final Pattern DATABASE = Pattern.compile("(?m)^db(\\d+):keys=(\\d{1,18})");
+    private static final Pattern DATABASE = Pattern.compile("(?m)^db(\\d{1,9}):keys=(\\d{1,18})");
 
     /* A list, because the parser would print a word that is too many, with the password in it. */
     @Parameters(
@@ -75,6 +83,16 @@ public final class ImportCommand extends ConsoleCommand {
             description = "How long to retry a write, and to wait for the source. Default: ${DEFAULT-VALUE}.")
     private Duration patience = Duration.ofSeconds(30);
 
+    @Option(
+            names = "--database",
+            paramLabel = "NUMBER",
+            converter = DatabaseOption.InRange.class,
+            description = "The database that gets the keys, 0 to 15. Default: 0, whichever the URL names.")
+    private @Nullable Integer database;
+
+    @Option(names = "--all-databases", description = "Copy each database of the source to the one with its number.")
+    private boolean allDatabases;
+
     @Mixin
     private SourceTls tls = new SourceTls();
 
@@ -100,20 +118,39 @@ public final class ImportCommand extends ConsoleCommand {
                         console.variable("DOTKV_SOURCE_USER").orElse(""),
                         console.variable("DOTKV_SOURCE_PASSWORD").orElse(""));
         refuse(!url.user().isEmpty() && url.password().isEmpty(), "the user of the source needs a password");
+        refuse(
+                allDatabases && (database != null || url.database() != 0),
+                "--all-databases takes no --database, and no database in the URL");
+        boolean isStrict = strict.isGiven();
         SSLSocketFactory sockets = tls.socketsFor(url);
-        Supplier<SourceConnection> connections = () -> new SourceConnection(url, sockets, patience);
-        try (SourceConnection source = connections.get();
+        try (SourceConnection source = new SourceConnection(url, sockets, patience);
                 DotKv db = open()) {
-            ImportTarget target = strict.isGiven() ? new StrictTarget(db) : new OrdinaryTarget(db, to.level());
-            ImportTally tally = survey(source, url);
+            SortedSet<Integer> numbers = new TreeSet<>(Set.of(url.database()));
+            ImportTally tally = survey(source, url, numbers);
             try (Interruption interruption = Interruption.showing(() -> interrupt(tally))) {
-                try (Importer importer = new Importer(
-                        Stream.generate(connections).limit(inFlight).toList(), target, tally)) {
-                    if (!tally.isStopped()) {
-                        importer.scan(source, pattern);
-                    }
+                for (int number : numbers) {
+                    int into = allDatabases ? number : Objects.requireNonNullElse(database, 0);
+                    Supplier<SourceConnection> connections =
+                            () -> new SourceConnection(url.withDatabase(number), sockets, patience);
+                    tally.begin(into);
+                    copy(
+                            connections,
+                            isStrict ? new StrictTarget(db) : new OrdinaryTarget(db, to.level(), into),
+                            tally);
+                    tally.someKey().ifPresent(key -> Compatibility.warnIfHidden(db, key, console));
                 }
                 return interruption.begun() ? ExitCode.INTERRUPTED : tally.finish(to.form());
+            }
+        }
+    }
+
+    private void copy(Supplier<SourceConnection> connections, ImportTarget target, ImportTally tally)
+            throws InterruptedException {
+        try (SourceConnection scanned = connections.get();
+                Importer importer = new Importer(
+                        Stream.generate(connections).limit(inFlight).toList(), target, tally)) {
+            if (!tally.isStopped()) {
+                importer.scan(scanned, pattern);
             }
         }
     }
@@ -122,8 +159,12 @@ public final class ImportCommand extends ConsoleCommand {
         return Connection.open(to.client(patience, inFlight)).withAttemptTimeout(timeout);
     }
 
-    /** Finds out what the source is. A tally that has stopped says why it cannot be imported. */
-    private ImportTally survey(SourceConnection source, SourceUrl url) {
+    /**
+     * Finds out what the source is. A tally that has stopped says why it cannot be imported.
+     *
+     * @param numbers gets the further databases that are to be copied
+     */
+    private ImportTally survey(SourceConnection source, SourceUrl url, Set<Integer> numbers) {
         ImportTally refused = new ImportTally(console, 0);
         String info;
         try {
@@ -136,11 +177,24 @@ public final class ImportCommand extends ConsoleCommand {
             refused.refuse(gone.exitCode(), String.valueOf(gone.getMessage()));
             return refused;
         }
+        if (allDatabases && !info.contains("# Keyspace")) {
+            refused.refuse(
+                    ExitCode.REFUSED, "INFO of " + url + " does not tell its databases. Import each with --database");
+            return refused;
+        }
         long expected = 0;
         for (Matcher found = DATABASE.matcher(info); found.find(); ) {
             long keys = Long.parseLong(found.group(2));
-            if (found.group(1).equals(Integer.toString(url.database()))) {
-                expected = pattern.equals("*") ? keys : 0;
+            int number = Integer.parseInt(found.group(1));
+            if (allDatabases && number >= DatabaseCodec.COUNT) {
+                refused.refuse(
+                        ExitCode.REFUSED,
+                        "database " + number
+                                + " of the source has keys, and DotKV has only 0 to 15. Import each with --database");
+                return refused;
+            } else if (allDatabases || number == url.database()) {
+                numbers.add(number);
+                expected += pattern.equals("*") ? keys : 0;
             } else {
                 console.say("database " + found.group(1) + " of the source has "
                         + DisplayText.count(keys, "key", "keys") + ", which this import leaves out.");

@@ -7,6 +7,7 @@ import io.dotkv.cli.format.Output;
 import io.dotkv.cli.format.Progress;
 import io.dotkv.client.collections.CollectionKind;
 import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Codec;
 import io.dotkv.transfer.Tally;
 import io.dotkv.transfer.TransferReport;
 import java.util.ArrayList;
@@ -14,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Counts what becomes of the keys, and shows it. Each key that is left out gets a line at once. Any thread. */
 final class ImportTally {
@@ -29,6 +32,8 @@ final class ImportTally {
     private final List<Map<String, Object>> listed = new ArrayList<>();
     private long elements;
     private long vanished;
+    private int database;
+    private @Nullable Bytes lastKey;
     private int stoppedWith = ExitCode.OK;
 
     /** @param expectedKeys 0 if that is not known */
@@ -38,7 +43,19 @@ final class ImportTally {
         this.expectedKeys = expectedKeys;
     }
 
-    synchronized void imported(CollectionKind kind) {
+    /** The next keys go to this database. */
+    synchronized void begin(int number) {
+        database = number;
+        lastKey = null;
+    }
+
+    /** A key that was imported into the present database, with the prefix of that. */
+    synchronized Optional<Bytes> someKey() {
+        return Optional.ofNullable(lastKey).map(Codec.binary().inDatabase(database)::encode);
+    }
+
+    synchronized void imported(Bytes key, CollectionKind kind) {
+        lastKey = key;
         imported.add(kind);
         showProgress();
     }
@@ -55,10 +72,14 @@ final class ImportTally {
 
     synchronized void skipped(Bytes key, NotImported.Why why, String sentence) {
         skipped.add(why);
-        progress.say("key " + DisplayText.line(key) + " was not imported: " + sentence);
+        progress.say("key " + DisplayText.line(key) + " was not imported"
+                + (database == 0 ? "" : " into database " + database) + ": " + sentence);
         if (listed.size() < MOST_LISTED) {
             Map<String, Object> entry = new LinkedHashMap<>();
             key.text().ifPresentOrElse(text -> entry.put("key", text), () -> entry.put("rawKey", key));
+            if (database != 0) {
+                entry.put("database", database);
+            }
             entry.put("reason", why);
             entry.put("message", sentence);
             listed.add(entry);

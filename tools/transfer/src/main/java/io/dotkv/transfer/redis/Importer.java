@@ -5,6 +5,7 @@ import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.ErrorCode;
 import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.data.Bytes;
+import io.dotkv.transfer.Compatibility;
 import io.dotkv.transfer.redis.SourceKey.SourceItem;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +102,7 @@ final class Importer implements AutoCloseable {
                 tally.vanished();
             } else {
                 target.replace(key, first, this::written);
-                tally.imported(key.kind());
+                tally.imported(key.name(), key.kind());
             }
         }
     }
@@ -116,7 +117,7 @@ final class Importer implements AutoCloseable {
 
     private void failed(Bytes name, DotKvException failure) {
         String sentence = String.valueOf(failure.getMessage());
-        boolean isOfAllKeys = failure.code() == ErrorCode.UNAUTHENTICATED || failure.code() == ErrorCode.UNIMPLEMENTED;
+        boolean isOfAllKeys = failure.code() == ErrorCode.UNAUTHENTICATED || Compatibility.needsUpgrade(failure);
         if (failure instanceof RefusedException && !isOfAllKeys) {
             tally.skipped(name, NotImported.Why.REFUSED, sentence);
         } else {

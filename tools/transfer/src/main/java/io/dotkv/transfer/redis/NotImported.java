@@ -7,8 +7,9 @@ final class NotImported extends RuntimeException {
 
     /** The names are part of the output. */
     enum Why {
-        /** A stream, or the type of a module. */
+        /** The type of a module, or a stream while the cluster is upgraded. */
         TYPE,
+        /** While the cluster is upgraded. */
         FIELD_EXPIRY,
         TOO_LARGE,
         /** A strict key must be text. */

@@ -15,6 +15,7 @@ import io.dotkv.client.data.Codec;
 import io.dotkv.client.keys.Keys;
 import io.dotkv.client.keys.PutOptions;
 import io.dotkv.transfer.CollectionWriter;
+import io.dotkv.transfer.Compatibility;
 import io.dotkv.transfer.redis.SourceKey.SourceItem;
 import java.util.List;
 import java.util.Map;
@@ -34,9 +35,10 @@ final class OrdinaryTarget implements ImportTarget {
     private final Keys<Bytes, Bytes> strings;
     private final CollectionKeys<Bytes, Bytes> collections;
 
-    OrdinaryTarget(DotKv db, Consistency level) {
-        strings = db.keys(Codec.binary(), Codec.binary()).withConsistency(level);
-        collections = db.collections(Codec.binary(), Codec.binary()).withConsistency(level);
+    OrdinaryTarget(DotKv db, Consistency level, int database) {
+        strings = db.keys(Codec.binary().inDatabase(database), Codec.binary()).withConsistency(level);
+        collections = db.collections(Codec.binary().inDatabase(database), Codec.binary())
+                .withConsistency(level);
     }
 
     @Override
@@ -53,7 +55,7 @@ final class OrdinaryTarget implements ImportTarget {
             fill(key, first, counted);
         } catch (NotImported | RefusedException | SourceException incomplete) {
             var _ = collections.delete(key.name());
-            throw incomplete;
+            throw Compatibility.needsUpgrade(incomplete) ? key.needsUpgrade() : incomplete;
         }
     }
 
@@ -67,7 +69,7 @@ final class OrdinaryTarget implements ImportTarget {
                     expire(key);
                 }
             }
-            counted.accept(page.size());
+            counted.accept(key.elementsIn(page));
         }
         if (calls > 1) {
             expire(key);
@@ -83,7 +85,13 @@ final class OrdinaryTarget implements ImportTarget {
         switch (key.kind()) {
             case SET -> writer.addMembers(Lists.transform(page, SourceItem::first));
             case LIST -> writer.append(Lists.transform(page, SourceItem::first));
-            case HASH -> writer.putValues(byName(page, SourceItem::second));
+            case HASH, STREAM -> {
+                if (SourceItem.needRecords(page)) {
+                    writer.load(key.kind(), Lists.transform(page, SourceItem::record));
+                } else {
+                    writer.putValues(byName(page, SourceItem::second));
+                }
+            }
             case SORTED_SET -> writer.score(byName(page, SourceItem::score));
             case STRING -> throw new IllegalArgumentException("a string has no elements");
         }

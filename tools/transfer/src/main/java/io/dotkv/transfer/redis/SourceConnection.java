@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -187,20 +188,24 @@ final class SourceConnection implements AutoCloseable {
         }
     }
 
-    /** Whether one of these fields of a hash has an expiry of its own. Servers without the command have none. */
-    boolean expires(Bytes hash, List<Bytes> fields) {
+    /** For each field of a hash: -1 if it does not expire, as on servers without the command, and -2 if it is gone. */
+    List<Long> millisLeft(Bytes hash, List<Bytes> fields) {
         if (!hasFieldExpiries || fields.isEmpty()) {
-            return false;
+            return Collections.nCopies(fields.size(), -1L);
         }
         try {
             Stream<Object> words = Stream.concat(Stream.of("HPTTL", hash, "FIELDS", fields.size()), fields.stream());
-            return list(call(words.toArray())).stream().anyMatch(left -> number(left) >= 0);
+            List<?> left = list(call(words.toArray()));
+            if (left.size() != fields.size()) {
+                throw strange();
+            }
+            return left.stream().map(SourceConnection::number).toList();
         } catch (NotImported error) {
             hasFieldExpiries = !String.valueOf(error.getMessage()).contains("unknown command");
             if (hasFieldExpiries) {
                 throw error;
             }
-            return false;
+            return millisLeft(hash, fields);
         }
     }
 

@@ -1,9 +1,14 @@
 package io.dotkv.transfer.redis;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import io.dotkv.client.collections.CollectionKind;
+import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
+import io.dotkv.kernel.collections.StreamRecords;
+import io.dotkv.transfer.RecordCodec;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +33,7 @@ final class SourceKey implements AutoCloseable {
     private final Bytes name;
     private final CollectionKind kind;
     private final Optional<Instant> expiresAt;
+    private @Nullable SourceStream stream;
     private String cursor = "0";
     private int count = FIRST_COUNT;
     private boolean isAtEnd;
@@ -36,10 +42,27 @@ final class SourceKey implements AutoCloseable {
     /**
      * An element.
      *
-     * @param first a string, a member, a field, or the value in a list
-     * @param second the value of a field, or a score as text; else empty
+     * @param first a string, a member, a field, the value in a list, or the name of a record of a stream
+     * @param second the value of a field or record, or a score as text; else empty
+     * @param rank of a record, and of a field that expires; else empty
      */
-    record SourceItem(Bytes first, Bytes second) {
+    record SourceItem(Bytes first, Bytes second, Bytes rank) {
+        SourceItem(Bytes first, Bytes second) {
+            this(first, second, Bytes.EMPTY);
+        }
+
+        static SourceItem of(StoredRecord record) {
+            return new SourceItem(record.name(), record.value(), record.rank());
+        }
+
+        StoredRecord record() {
+            return new StoredRecord(first, rank, second);
+        }
+
+        /** Whether some of these can be written only as records. */
+        static boolean needRecords(List<SourceItem> page) {
+            return page.stream().anyMatch(item -> !item.rank.isEmpty());
+        }
 
         int sizeBytes() {
             return first.size() + second.size();
@@ -78,6 +101,7 @@ final class SourceKey implements AutoCloseable {
             case "hash" -> CollectionKind.HASH;
             case "zset" -> CollectionKind.SORTED_SET;
             case "list" -> CollectionKind.LIST;
+            case "stream" -> CollectionKind.STREAM;
             default -> throw new NotImported(NotImported.Why.TYPE, "DotKV has no type " + type);
         };
         return Optional.of(new SourceKey(
@@ -109,7 +133,8 @@ final class SourceKey implements AutoCloseable {
                 case LIST -> range();
                 case SET -> singles(scan("SSCAN"));
                 case SORTED_SET -> pairs(scan("ZSCAN"));
-                case HASH -> lasting(pairs(scan("HSCAN")));
+                case HASH -> withExpiries(pairs(scan("HSCAN")));
+                case STREAM -> records();
             };
         }
         long bytes = items.stream().mapToLong(SourceItem::sizeBytes).sum();
@@ -184,11 +209,46 @@ final class SourceKey implements AutoCloseable {
                 .toList();
     }
 
-    /** A field that is copied without its expiry would stay for ever. */
-    private List<SourceItem> lasting(List<SourceItem> fields) {
-        if (source.expires(name, fields.stream().map(SourceItem::first).toList())) {
-            throw new NotImported(NotImported.Why.FIELD_EXPIRY, "fields of the hash have an expiry of their own");
-        }
-        return fields;
+    private List<SourceItem> records() {
+        stream = stream == null ? new SourceStream(source, name) : stream;
+        List<SourceItem> items = stream.next(count).stream()
+                .map(RecordCodec::encode)
+                .map(SourceItem::of)
+                .toList();
+        isAtEnd = stream.isAtEnd();
+        return items;
+    }
+
+    /** Leaves out a field that has expired since it was read: it would stay for ever. */
+    private List<SourceItem> withExpiries(List<SourceItem> fields) {
+        List<Long> left = source.millisLeft(name, Lists.transform(fields, SourceItem::first));
+        List<SourceItem> live = new ArrayList<>();
+        Streams.forEachPair(fields.stream(), left.stream(), (field, millis) -> {
+            if (millis >= -1) {
+                live.add(
+                        millis == -1
+                                ? field
+                                : SourceItem.of(StoredRecord.field(
+                                        field.first, field.second, Instant.now().plusMillis(millis))));
+            }
+        });
+        return live;
+    }
+
+    /** How many elements a page adds to the key. Of the records of a stream, only the entries count. */
+    int elementsIn(List<SourceItem> page) {
+        return kind == CollectionKind.STREAM
+                ? (int) page.stream()
+                        .filter(item -> StreamRecords.isEntry(RecordCodec.stored(item.rank)))
+                        .count()
+                : page.size();
+    }
+
+    /** Why a cluster with a node of an earlier release cannot take its records. */
+    NotImported needsUpgrade() {
+        boolean isStream = kind == CollectionKind.STREAM;
+        return new NotImported(
+                isStream ? NotImported.Why.TYPE : NotImported.Why.FIELD_EXPIRY,
+                (isStream ? "streams" : "fields that expire") + " need all nodes of the cluster to be upgraded");
     }
 }

@@ -60,6 +60,10 @@ record SourceUrl(boolean isTls, String host, int port, int database, String user
                 password.isEmpty() ? otherPassword : password);
     }
 
+    SourceUrl withDatabase(int other) {
+        return new SourceUrl(isTls, host, port, other, user, password);
+    }
+
     @Override
     public String toString() {
         return (isTls ? "rediss://" : "redis://") + (host.contains(":") ? "[" + host + "]" : host) + ":" + port + "/"

@@ -1,11 +1,14 @@
 package io.dotkv.transfer.redis;
 
 import io.dotkv.client.DotKv;
+import io.dotkv.client.call.RefusedException;
+import io.dotkv.client.collections.CollectionKeys;
 import io.dotkv.client.collections.CollectionKind;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.strict.Strict;
 import io.dotkv.client.strict.StrictOptions;
+import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.MemoryValue;
@@ -13,15 +16,17 @@ import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Key;
+import io.dotkv.transfer.Compatibility;
+import io.dotkv.transfer.RecordCodec;
 import io.dotkv.transfer.redis.SourceKey.SourceItem;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
-/** Writes strict keys, each with one put. A collection is one value, in the encoding that database 1 reads. */
+/** Writes strict keys, each with one put. A collection is one value, in the encoding that the strict database reads. */
 final class StrictTarget implements ImportTarget {
 
     /** What a group of strict keys holds. */
@@ -30,9 +35,11 @@ final class StrictTarget implements ImportTarget {
     private static final Key ANY = Key.of("any");
 
     private final Strict<Bytes> strict;
+    private final CollectionKeys<String, Bytes> collections;
 
     StrictTarget(DotKv db) {
         strict = db.strict(Codec.binary());
+        collections = db.collections(Codec.binary());
     }
 
     @Override
@@ -50,40 +57,61 @@ final class StrictTarget implements ImportTarget {
                 throw new NotImported(
                         NotImported.Why.TOO_LARGE, "it has more than the 2 MiB of a group of strict keys");
             }
-            elements += page.size();
+            elements += key.elementsIn(page);
             if (value.run(commandOf(key.kind(), page), 1, new CommandId(0, elements), MAX_BYTES)
                             .reply()
                     instanceof Reply.Failed(String error)) {
                 throw new NotImported(NotImported.Why.REFUSED, error);
             }
         }
-        StrictOptions options = key.expiresAt()
-                .map(time -> Duration.ofMillis(
-                        Math.max(1, Duration.between(Instant.now(), time).toMillis())))
-                .map(StrictOptions.DEFAULT::withTtl)
-                .orElse(StrictOptions.DEFAULT);
-        var _ = strict.put(
-                name, Bytes.copyOf(Objects.requireNonNull(value.encode()).array()), options);
+        // A hash ends with its last field, if that is before the expiry of its key.
+        key.expiresAt()
+                .ifPresent(time -> value.run(
+                        new Command(Verbs.PEXPIREAT, ANY, List.of(Argument.of(time.toEpochMilli()))),
+                        1,
+                        new CommandId(0, 0),
+                        MAX_BYTES));
+        StrictOptions options = value.endMillis() == 0
+                ? StrictOptions.DEFAULT
+                : StrictOptions.DEFAULT.withTtl(
+                        Duration.ofMillis(Math.max(1, value.endMillis() - System.currentTimeMillis())));
+        var encoded = Objects.requireNonNull(value.encode());
+        if (MemoryValue.isNew(encoded)) {
+            requireUpgrade(key, name);
+        }
+        var _ = strict.put(name, Bytes.copyOf(encoded.array()), options);
         counted.accept(key.kind() == CollectionKind.STRING ? 0 : elements);
+    }
+
+    /** A strict put takes any bytes, and an older node would show these as a string. Such a node refuses this read. */
+    private void requireUpgrade(SourceKey key, String name) {
+        try {
+            var _ = collections.readRecords(name, CollectionKind.STREAM, Optional.empty());
+        } catch (RefusedException refused) {
+            if (!refused.reason().equals("WRONG_KIND")) {
+                throw Compatibility.needsUpgrade(refused) ? key.needsUpgrade() : refused;
+            }
+        }
     }
 
     private static Command commandOf(CollectionKind kind, List<SourceItem> page) {
         Verb verb = switch (kind) {
             case STRING -> Verbs.SET;
             case SET -> Verbs.SADD;
-            case HASH -> Verbs.HSET;
+            case HASH, STREAM -> Verbs.LOAD;
             case SORTED_SET -> Verbs.ZADD;
             case LIST -> Verbs.RPUSH;
         };
         Stream<Bytes> words = page.stream().flatMap(item -> switch (kind) {
             case STRING, SET, LIST -> Stream.of(item.first());
-            case HASH -> Stream.of(item.first(), item.second());
+            case HASH, STREAM -> Stream.of(item.first(), item.rank(), item.second());
             case SORTED_SET -> Stream.of(item.second(), item.first());
         });
+        Stream<Bytes> options =
+                verb.equals(Verbs.LOAD) ? Stream.of(kind.name(), "0", "-1").map(Bytes::of) : Stream.of();
         return new Command(
                 verb,
                 ANY,
-                words.map(word -> io.dotkv.kernel.Bytes.wrap(word.toByteArray()))
-                        .toList());
+                Stream.concat(options, words).map(RecordCodec::stored).toList());
     }
 }

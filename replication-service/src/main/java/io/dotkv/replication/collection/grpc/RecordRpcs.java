@@ -1,0 +1,71 @@
+package io.dotkv.replication.collection.grpc;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.proto.collection.v1.Kind;
+import io.dotkv.proto.collection.v1.LoadRecordsRequest;
+import io.dotkv.proto.collection.v1.LoadRecordsResponse;
+import io.dotkv.proto.collection.v1.ReadRecordsRequest;
+import io.dotkv.proto.collection.v1.ReadRecordsResponse;
+import io.dotkv.proto.collection.v1.ScanRequest;
+import io.dotkv.replication.grpc.Decoded;
+import io.dotkv.replication.grpc.codec.FailureException;
+import io.dotkv.wire.AlgebraCodec;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The commands for the rpcs with which tools copy a stream or hash as it is stored. */
+final class RecordRpcs {
+
+    private RecordRpcs() {}
+
+    static Decoded<?, ReadRecordsResponse> read(ReadRecordsRequest read, CollectionRequest request) {
+        Kind kind = request.kind(read.getKind(), Kind.STREAM, Kind.HASH);
+        ScanPosition position;
+        try {
+            position = ScanPosition.of(
+                    request.key,
+                    ScanRequest.newBuilder()
+                            .setKind(kind)
+                            .setPageToken(read.getPageToken())
+                            .build());
+        } catch (FailureException e) {
+            return request.refused(e.failure());
+        }
+        List<Bytes> words =
+                List.of(Bytes.utf8(kind.name()), position.cursor(), Argument.of(CollectionRequest.MAX_ELEMENTS));
+        return request.run(Verbs.PAGE, words, reply -> {
+            List<Reply> items = ElementCodec.items(reply);
+            List<ByteString> parts = Lists.transform(
+                    ElementCodec.items(items.get(3)), part -> AlgebraCodec.encode(ElementCodec.bytes(part)));
+            ReadRecordsResponse.Builder response = ReadRecordsResponse.newBuilder()
+                    .setNextPageToken(position.tokenAfter(0, ElementCodec.bytes(items.getFirst())));
+            for (List<ByteString> triple : Lists.partition(parts, 3)) {
+                response.addRecordsBuilder()
+                        .setName(triple.get(0))
+                        .setRank(triple.get(1))
+                        .setValue(triple.get(2));
+            }
+            return response.build();
+        });
+    }
+
+    static Decoded<?, LoadRecordsResponse> load(LoadRecordsRequest load, CollectionRequest request) {
+        Kind kind = request.kind(load.getKind(), Kind.STREAM, Kind.HASH);
+        request.count("records", load.getRecordsCount());
+        // The key keeps its other records and its expiry.
+        Stream<Bytes> options = Stream.of(Bytes.utf8(kind.name()), Argument.of(0), Argument.of(-1));
+        Stream<Bytes> triples = load.getRecordsList().stream()
+                .limit(CollectionRequest.MAX_ELEMENTS)
+                .flatMap(each -> Stream.of(each.getName(), each.getRank(), each.getValue()))
+                .map(AlgebraCodec::decode);
+        return request.run(
+                Verbs.LOAD,
+                Stream.concat(options, triples).toList(),
+                _ -> LoadRecordsResponse.newBuilder().setRequestId(request.id()).build());
+    }
+}
