@@ -9,6 +9,7 @@ import io.dotkv.simulation.workload.BurstClients;
 import io.dotkv.simulation.workload.CacheClients;
 import io.dotkv.simulation.workload.CheckedClients;
 import io.dotkv.simulation.workload.ClientPorts;
+import io.dotkv.simulation.workload.DatabaseClients;
 import io.dotkv.simulation.workload.DeletingClient;
 import io.dotkv.simulation.workload.ExpiryClient;
 import io.dotkv.simulation.workload.FeedConsumer;
@@ -51,7 +52,8 @@ public final class Run {
             case BASIC -> DeletingClient.takesPart(seed) ? List.of(new DeletingClient(clientPorts())) : List.of();
             case STRICT -> List.of(new StrictClients(clientPorts()), new BurstClients(clientPorts()));
             case REDIS -> List.of(new RedisClients(clientPorts()), new CacheClients(clientPorts()));
-            case FEEDS ->
+            case DATABASES -> List.of(new DatabaseClients(clientPorts()), new CacheClients(clientPorts()));
+case FEEDS ->
                 List.of(
                         new ExpiryClient(clientPorts()),
                         consumer(FeedFilter.Mode.STATES),

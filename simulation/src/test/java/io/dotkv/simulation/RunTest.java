@@ -69,12 +69,13 @@ class RunTest {
         assertThat(Run.of(1, options).traceHash()).isEqualTo(Run.of(1, options).traceHash());
     }
 
-    @Test
-    void everythingHoldsWithClientsOfTheRedisPort() {
-        RunOptions options = RunOptions.defaults().withDataLoss().with(RunOptions.Workload.REDIS);
+    @ParameterizedTest
+@EnumSource(names = {"REDIS", "DATABASES"})
+void everythingHoldsWithClientsOfTheRedisPort(RunOptions.Workload workload) {
+        RunOptions options = RunOptions.defaults().withDataLoss().with(workload);
         for (long seed = 5; seed <= Soak.size(5, 40); seed++) {
             assertThat(WatchedRun.of(seed, options).violations())
-                    .as("dotkv sim --data-loss --workload redis --seed %d", seed)
+                    .as("dotkv sim --data-loss --workload %s --seed %d", workload, seed)
                     .isEmpty();
         }
     }

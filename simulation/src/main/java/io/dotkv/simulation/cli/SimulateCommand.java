@@ -62,7 +62,8 @@ public final class SimulateCommand extends ConsoleCommand {
             paramLabel = "NAME",
             description =
                     "basic: plain values and data types. strict: also strict keys. feeds: also feeds, history and "
-                            + "expiry. redis: also both databases of the Redis port. Default: basic.")
+                            + "expiry. redis: also the databases 0 and 1 of the Redis port. databases: also several "
++ "Redis databases, with streams, eviction and fields that expire. Default: basic.")
     private RunOptions.Workload workload = RunOptions.Workload.BASIC;
 
     @Option(

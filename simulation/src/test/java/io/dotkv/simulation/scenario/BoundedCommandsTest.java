@@ -41,23 +41,15 @@ class BoundedCommandsTest {
     /** A walk may pass fewer deleted keys than this for each element that it finds. */
     private static final int FEW = 16;
 
-    private long steps;
-    private long largestBatchBytes;
+    private final EngineWork work = new EngineWork();
     private long runs;
 
-    /** How many deleted keys the cursors have passed, as those of an engine do until a compaction. */
-    private long passed;
 
     private SimulatedCluster c = clusterOf(1);
     private ScriptedNode n1 = c.node("n1");
 
     private SimulatedCluster clusterOf(int nodes) {
-        return SimulatedCluster.of(SimulatedCluster.Setup.of(nodes).with(new FaultHooks() {
-            @Override
-            public Engine engine(NodeId node, Engine simulated) {
-                return new CountingEngine(simulated);
-            }
-        }));
+        return SimulatedCluster.of(SimulatedCluster.Setup.of(nodes).with(work));
     }
 
     @ParameterizedTest
@@ -66,10 +58,10 @@ class BoundedCommandsTest {
         IntFunction<String> member = number -> Strings.padStart("" + number, length, '0');
         run(scored(0, 3_000, number -> number * scoreStep, member));
         run(command("zrank", "k", member.apply(2_999)));
-        steps = 0;
+        work.steps = 0;
 
         assertThat(run(command("zrank", "k", member.apply(2_900)))).isEqualTo(Reply.of(2_900));
-        assertThat(steps).isLessThan(800);
+        assertThat(work.steps).isLessThan(800);
     }
 
     @Test
@@ -88,10 +80,10 @@ class BoundedCommandsTest {
         c.heal();
         c.pass(30 * SimulatedCluster.SECOND);
         run(command("zrank", "k", "m2999"));
-        steps = 0;
+        work.steps = 0;
 
         assertThat(run(command("zrank", "k", "m2900"))).isEqualTo(Reply.of(2_900));
-        assertThat(steps).isLessThan(800);
+        assertThat(work.steps).isLessThan(800);
         assertThat(run(command("zrank", "k", "m1000"))).isEqualTo(Reply.of(999));
         assertThat(run(command("zrange", "k", 999, 999))).isEqualTo(Reply.array(List.of(Reply.text("m1000"))));
         assertThat(run(command("zrange", "k", 2_000, 2_000))).isEqualTo(Reply.array(List.of(Reply.text("m5"))));
@@ -120,9 +112,9 @@ class BoundedCommandsTest {
             assertThat(passedBy(command("zrevrange", "k", 0, 9))).isLessThan(2 * FEW);
             assertThat(passedBy(scan)).isLessThan(50 * FEW);
         }
-        steps = 0;
+        work.steps = 0;
         assertThat(passedBy(command("del", "k"))).isZero();
-        assertThat(steps).isZero();
+        assertThat(work.steps).isZero();
     }
 
     @Test
@@ -177,10 +169,10 @@ class BoundedCommandsTest {
                 ? command(".page", "k", "SORTED_SET", "", 10, "skip", 2_900, "rev")
                 : command(".page", "k", "SORTED_SET", "", 10, "skip", 2_900);
         run(page);
-        steps = 0;
+        work.steps = 0;
 
         assertThat(wordsIn(run(page))).isEqualTo(3 + 3 * 10);
-        assertThat(steps).isLessThan(800);
+        assertThat(work.steps).isLessThan(800);
     }
 
     @Test
@@ -191,9 +183,9 @@ class BoundedCommandsTest {
 
         for (Command read : List.of(
                 command("smembers", "k"), command("sscan", "k", 0, "count", 1_000), command("srandmember", "k", 70))) {
-            steps = 0;
+            work.steps = 0;
             assertThat(wordsIn(run(read))).as(read.verb().name()).isBetween(70, 71);
-            assertThat(steps).as(read.verb().name()).isLessThan(100);
+            assertThat(work.steps).as(read.verb().name()).isLessThan(100);
         }
         c.pass(10 * SimulatedCluster.SECOND);
         assertThat(n1.rows(ElementRows.prefixOf(Key.of("k")))).hasSize(70);
@@ -205,23 +197,23 @@ class BoundedCommandsTest {
         run(command("zadd", "k", IntStream.range(0, 1_000).boxed().toArray()));
         run(command("del", "k"));
         run(command("zadd", "k", IntStream.range(0, 140).boxed().toArray()));
-        steps = 0;
+        work.steps = 0;
 
         assertThat(wordsIn(run(command("zscan", "k", 0, "count", 1_000)))).isEqualTo(1 + 140);
-        assertThat(steps).isLessThan(100);
+        assertThat(work.steps).isLessThan(100);
     }
 
     @Test
     void aPipelineOfManyElementsIsWrittenInSeveralBatches() {
         run(add("k", 0, 1_000));
-        long ofOne = largestBatchBytes;
+        long ofOne = work.largestBatchBytes;
 
         List<Command> pipeline = IntStream.range(1, 5)
                 .mapToObj(at -> add("k", 1_000 * at, 1_000 * at + 1_000))
                 .toList();
 
         assertThat(run(pipeline, n1.deadlineNanos())).hasSize(4);
-        assertThat(largestBatchBytes).isLessThan(2 * ofOne);
+        assertThat(work.largestBatchBytes).isLessThan(2 * ofOne);
     }
 
     @Test
@@ -237,9 +229,9 @@ class BoundedCommandsTest {
     }
 
     private long passedBy(Command command) {
-        long before = passed;
+        long before = work.passed;
         run(command);
-        return passed - before;
+        return work.passed - before;
     }
 
     private Reply run(Command command) {
@@ -278,89 +270,4 @@ class BoundedCommandsTest {
                 : 1;
     }
 
-    private final class CountingEngine extends ForwardingEngine {
-
-        private final TreeSet<Bytes> deleted = new TreeSet<>();
-
-        CountingEngine(Engine engine) {
-            super(engine);
-        }
-
-        @Override
-        public void write(Batch batch, boolean sync) {
-            largestBatchBytes = Math.max(largestBatchBytes, batch.sizeBytes());
-            batch.applyTo(new Changes() {
-                @Override
-                public void put(byte[] key, byte[] value) {
-                    deleted.remove(Bytes.wrap(key));
-                }
-
-                @Override
-                public void delete(byte[] key) {
-                    deleted.add(Bytes.wrap(key));
-                }
-
-                @Override
-                public void deleteRange(byte[] from, byte[] to) {}
-            });
-            super.write(batch, sync);
-        }
-
-        @Override
-        public Cursor scan(byte[] from, byte[] to) {
-            Cursor cursor = super.scan(from, to);
-            return new Cursor() {
-                private byte[] at = from;
-                private long untold;
-
-                private boolean moved(byte[] start, boolean isFound, byte[] end) {
-                    at = isFound ? cursor.key() : end;
-                    List<Bytes> way =
-                            Stream.of(start, at).map(Bytes::wrap).sorted().toList();
-                    int more = deleted.subSet(way.getFirst(), way.getLast()).size();
-                    passed += more;
-                    untold += more;
-                    return isFound;
-                }
-
-                @Override
-                public long passed() {
-                    long told = untold;
-                    untold = 0;
-                    return told;
-                }
-
-                @Override
-                public boolean next() {
-                    steps++;
-                    return moved(at, cursor.next(), to);
-                }
-
-                @Override
-                public boolean seek(byte[] key) {
-                    return moved(key, cursor.seek(key), to);
-                }
-
-                @Override
-                public boolean seekBefore(byte[] key) {
-                    return moved(key, cursor.seekBefore(key), from);
-                }
-
-                @Override
-                public byte[] key() {
-                    return cursor.key();
-                }
-
-                @Override
-                public byte[] value() {
-                    return cursor.value();
-                }
-
-                @Override
-                public void close() {
-                    cursor.close();
-                }
-            };
-        }
-    }
 }

@@ -1,0 +1,108 @@
+package io.dotkv.simulation.scenario;
+
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import java.util.TreeMap;
+import io.dotkv.kernel.Key;
+import java.util.List;
+import io.dotkv.commands.CommandId;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.commands.Command;
+import com.google.common.collect.Maps;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import io.dotkv.simulation.SimulatedCluster;
+import java.util.ArrayList;
+import java.util.stream.Collectors;
+import io.dotkv.commands.Reply;
+import io.dotkv.simulation.ScriptedNode;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.RunCommands;
+import com.google.common.collect.Lists;
+import java.util.stream.Stream;
+import io.dotkv.kernel.testkit.Soak;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The work of the engine for a command does not grow with the stream, nor with what was removed from it. */
+@Tag("simulation")
+class StreamCostTest {
+
+    private static final int MANY = Soak.size(1_000, 50_000);
+    private static final int ROUNDS = 20;
+
+    private final EngineWork work = new EngineWork();
+    private final SimulatedCluster cluster = SimulatedCluster.of(SimulatedCluster.Setup.of(1).with(work));
+    private final ScriptedNode node = cluster.node("n1");
+    private long runs;
+
+    /** The ids are 1, 2, 3 and so on. */
+    private int last;
+
+    @Test
+    void aLongStreamAndOneThatWasTrimmedOftenCostAtMostTwiceWhatTenEntriesDo() {
+        run(".xgroup-create g 0 mkstream");
+        append(10, "");
+        Map<String, Long> ofTen = costs(10);
+
+        // All these entries stay pending.
+        for (int added = 0; added < MANY; added += 100) {
+            append(100, "");
+        }
+        assertAtMostTwice(ofTen, costs(MANY));
+
+        for (int first = 1; first <= last; first += 100) {
+            run(IntStream.range(first, first + 100).mapToObj(Integer::toString).collect(Collectors.joining(" ", "xack g ", "")));
+        }
+        for (int added = 0; added < MANY; added += 100) {
+            append(100, "maxlen 10 ");
+        }
+        assertAtMostTwice(ofTen, costs(10));
+    }
+
+    private static void assertAtMostTwice(Map<String, Long> usual, Map<String, Long> costs) {
+        usual.forEach((what, cost) -> assertThat(costs.get(what)).as(what).isLessThanOrEqualTo(2 * cost));
+    }
+
+    private void append(int count, String options) {
+        run(Stream.generate(() -> "xadd " + options + ++last + " f v").limit(count).toArray(String[]::new));
+        run(".xreadgroup g c > " + count);
+    }
+
+    /** The median costs of commands that keep the stream at a length. Background work makes single costs vary. */
+    private Map<String, Long> costs(int length) {
+        Map<String, List<Long>> costs = new TreeMap<>();
+        for (int round = 0; round < ROUNDS; round++) {
+            measure(costs, "XADD", "xadd " + ++last + " f v");
+            measure(costs, "XADD MAXLEN", "xadd maxlen " + length + " " + ++last + " f v");
+            measure(costs, "XLEN", "xlen");
+            measure(costs, "XRANGE first", "xrange - + count 10");
+            measure(costs, "XRANGE middle", "xrange " + (last - length / 2 - 4) + " + count 10");
+            measure(costs, "XREVRANGE", "xrevrange + - count 10");
+            measure(costs, "XREADGROUP", ".xreadgroup g c > 2");
+            assertThat(measure(costs, "XACK", "xack g " + (last - 1) + " " + last)).isEqualTo(Reply.of(2));
+        }
+        return Maps.transformValues(costs, all -> all.stream().sorted().toList().get(ROUNDS / 2));
+    }
+
+    private Reply measure(Map<String, List<Long>> costs, String name, String line) {
+        long reads = reads();
+        long bytes = work.writtenBytes;
+        Reply reply = run(line);
+        costs.computeIfAbsent(name + " reads", _ -> new ArrayList<>()).add(reads() - reads);
+        costs.computeIfAbsent(name + " bytes", _ -> new ArrayList<>()).add(work.writtenBytes - bytes);
+        return reply;
+    }
+
+    private long reads() {
+        return work.gets + work.scans + work.steps + work.passed;
+    }
+
+    /** Each line has a verb, and the words after the key. Returns the last reply. */
+    private Reply run(String... lines) {
+        List<Command> commands = Stream.of(lines).map(line -> line.split(" ", -1))
+                .map(words -> Command.of(words[0], Key.of("k"), Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new))).toList();
+        List<Reply> replies = Lists.transform(cluster.done(node.replication().run(new RunCommands(commands, Consistency.QUORUM, new CommandId(++runs, 0), 0, false, node.deadlineNanos()))), result -> result.orElseThrow().reply());
+        assertThat(replies).hasSameSizeAs(commands).noneMatch(Reply.Failed.class::isInstance);
+        return replies.getLast();
+    }
+}
