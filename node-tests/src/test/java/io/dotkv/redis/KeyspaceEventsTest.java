@@ -79,6 +79,9 @@ final class KeyspaceEventsTest {
                         "SUNIONSTORE {ev}t {ev}s",
                         "MULTI",
                         "HMSET {ev}h f 1",
+                        "HSETEX {ev}h EX 100 FIELDS 1 f 2",
+                        "HPERSIST {ev}h FIELDS 1 f",
+                        "HEXPIRE {ev}h 0 FIELDS 1 f",
                         "ZADD {ev}z INCR 1 x",
                         "EXEC"))
                 .containsExactly(
@@ -95,6 +98,11 @@ final class KeyspaceEventsTest {
                         "s sadd",
                         "t sunionstore",
                         "h hset",
+                        "h hset",
+                        "h hexpire",
+                        "h hpersist",
+                        "h hexpired",
+                        "h del",
                         "z zincr");
     }
 
@@ -128,5 +136,7 @@ final class KeyspaceEventsTest {
         writer.call("SELECT", 0);
         writer.call("SET", "ttl-last", "v", "PX", 1);
         assertThat(next()).isEqualTo("ttl-last expired");
+        writer.call("HSETEX", "ttl-fields", "PX", 200, "FIELDS", 2, "a", 1, "b", 2);
+        assertThat(next()).isEqualTo("ttl-fields hexpired");
     }
 }

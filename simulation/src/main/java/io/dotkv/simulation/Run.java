@@ -53,7 +53,7 @@ public final class Run {
             case STRICT -> List.of(new StrictClients(clientPorts()), new BurstClients(clientPorts()));
             case REDIS -> List.of(new RedisClients(clientPorts()), new CacheClients(clientPorts()));
             case DATABASES -> List.of(new DatabaseClients(clientPorts()), new CacheClients(clientPorts()));
-case FEEDS ->
+            case FEEDS ->
                 List.of(
                         new ExpiryClient(clientPorts()),
                         consumer(FeedFilter.Mode.STATES),

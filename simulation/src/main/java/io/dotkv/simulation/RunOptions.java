@@ -31,9 +31,9 @@ public record RunOptions(
         /** Consumers of each kind of feed, and keys that expire. All keys have a history. */
         FEEDS,
         /** Clients of the databases 0 and 1 of the Redis port. */
-REDIS,
-/** Clients of several available databases of the Redis port, with streams, eviction and fields that expire. */
-DATABASES
+        REDIS,
+        /** Clients of several available databases of the Redis port, with streams, eviction and fields that expire. */
+        DATABASES
     }
 
     /** Everything drawn from the seed, with all faults of network, processes and clocks. */

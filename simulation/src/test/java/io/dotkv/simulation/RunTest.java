@@ -70,8 +70,8 @@ class RunTest {
     }
 
     @ParameterizedTest
-@EnumSource(names = {"REDIS", "DATABASES"})
-void everythingHoldsWithClientsOfTheRedisPort(RunOptions.Workload workload) {
+    @EnumSource(names = {"REDIS", "DATABASES"})
+    void everythingHoldsWithClientsOfTheRedisPort(RunOptions.Workload workload) {
         RunOptions options = RunOptions.defaults().withDataLoss().with(workload);
         for (long seed = 5; seed <= Soak.size(5, 40); seed++) {
             assertThat(WatchedRun.of(seed, options).violations())

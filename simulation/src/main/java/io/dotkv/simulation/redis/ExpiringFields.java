@@ -1,12 +1,13 @@
 package io.dotkv.simulation.redis;
 
+import io.dotkv.kernel.ports.RandomSource;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import io.dotkv.kernel.ports.RandomSource;
-import java.util.Collections;
-import java.util.ArrayList;
 import java.util.TreeSet;
+
 /**
  * A hash with fields that expire in seconds, and others that outlive the run. In the end it has each acknowledged field
  * of the second sort, unless that was deleted: a new expiry brings no field back.
@@ -42,13 +43,14 @@ public final class ExpiringFields implements CommandHistory {
 
     private Pipeline add() {
         String name = "long" + ++issued;
-        return new Pipeline(0, List.of("HSETEX " + KEY + " EX " + LONG_SECONDS + " FIELDS 1 " + name + " v"), answer -> {
-            switch (answer.ending()) {
-                case DONE -> kept.add(name);
-                case NOT_APPLIED -> absent.add(name);
-                case UNKNOWN -> {}
-            }
-        });
+        return new Pipeline(
+                0, List.of("HSETEX " + KEY + " EX " + LONG_SECONDS + " FIELDS 1 " + name + " v"), answer -> {
+                    switch (answer.ending()) {
+                        case DONE -> kept.add(name);
+                        case NOT_APPLIED -> absent.add(name);
+                        case UNKNOWN -> {}
+                    }
+                });
     }
 
     private Pipeline delete(String name) {
@@ -62,13 +64,17 @@ public final class ExpiringFields implements CommandHistory {
     @Override
     public List<Pipeline> lastReads() {
         // A transaction takes place at one instant, so no field expires between the reads.
-        return List.of(new Pipeline(0, List.of("MULTI", "HLEN " + KEY, "HKEYS " + KEY, "EXEC"), answer -> found = answer.words()));
+        return List.of(new Pipeline(
+                0, List.of("MULTI", "HLEN " + KEY, "HKEYS " + KEY, "EXEC"), answer -> found = answer.words()));
     }
 
     @Override
     public Optional<String> violation() {
-        return Integer.parseInt(found.getFirst()) == found.size() - 1 && found.containsAll(kept) && Collections.disjoint(found, absent)
+        return Integer.parseInt(found.getFirst()) == found.size() - 1
+                        && found.containsAll(kept)
+                        && Collections.disjoint(found, absent)
                 ? Optional.empty()
-                : Optional.of(KEY + " must have " + kept + " and not " + absent + ", but has this size and these fields: " + found);
+                : Optional.of(KEY + " must have " + kept + " and not " + absent
+                        + ", but has this size and these fields: " + found);
     }
 }

@@ -1,10 +1,11 @@
 package io.dotkv.simulation.redis;
 
+import io.dotkv.kernel.ports.RandomSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import io.dotkv.kernel.ports.RandomSource;
 import java.util.TreeMap;
+
 /**
  * A {@link MergingHistory} in each of some databases, with the same names of keys. In a further database those keys
  * are overwritten and flushed. A command that reaches another database than its own breaks one of the histories.
@@ -19,7 +20,9 @@ public final class SeveralDatabases implements CommandHistory {
     private final SortedMap<Integer, CommandHistory> histories = new TreeMap<>();
 
     public SeveralDatabases() {
-        NUMBERS.stream().filter(number -> number != FLUSHED).forEach(number -> histories.put(number, new MergingHistory()));
+        NUMBERS.stream()
+                .filter(number -> number != FLUSHED)
+                .forEach(number -> histories.put(number, new MergingHistory()));
     }
 
     @Override
@@ -43,11 +46,16 @@ public final class SeveralDatabases implements CommandHistory {
 
     @Override
     public List<Pipeline> lastReads() {
-        return histories.entrySet().stream().flatMap(each -> each.getValue().lastReads().stream().map(read -> in(each.getKey(), read))).toList();
+        return histories.entrySet().stream()
+                .flatMap(each -> each.getValue().lastReads().stream().map(read -> in(each.getKey(), read)))
+                .toList();
     }
 
     @Override
     public Optional<String> violation() {
-        return histories.entrySet().stream().flatMap(each -> each.getValue().violation().map(how -> "in database " + each.getKey() + ", " + how).stream()).findFirst();
+        return histories.entrySet().stream()
+                .flatMap(each ->
+                        each.getValue().violation().map(how -> "in database " + each.getKey() + ", " + how).stream())
+                .findFirst();
     }
 }

@@ -1,18 +1,19 @@
 package io.dotkv.simulation.redis;
 
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.Collection;
-import io.dotkv.kernel.ports.RandomSource;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
-import java.util.SortedMap;
-import java.util.Comparator;
-import java.util.Objects;
+import io.dotkv.kernel.ports.RandomSource;
 import java.util.ArrayList;
-import java.util.TreeSet;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+
 /**
  * One stream with a consumer group, during faults. In the end it has each acknowledged entry once, under an id that no
  * other entry had. Removed and refused entries are absent, and the group has delivered all the others.
@@ -24,7 +25,8 @@ public final class StreamHistory implements CommandHistory {
     public static final String KEY = "stream";
 
     private static final String FIELD = "f";
-    private static final Comparator<String> BY_ID = Comparator.comparingLong((String id) -> Long.parseLong(id.substring(0, id.indexOf('-'))))
+    private static final Comparator<String> BY_ID = Comparator.comparingLong(
+                    (String id) -> Long.parseLong(id.substring(0, id.indexOf('-'))))
             .thenComparingLong(id -> Long.parseLong(id.substring(id.indexOf('-') + 1)));
 
     private final int database;
@@ -38,18 +40,17 @@ public final class StreamHistory implements CommandHistory {
     private final Set<Integer> absent = new TreeSet<>();
     private final Set<Integer> delivered = new TreeSet<>();
     private final TreeSet<String> unacknowledged = new TreeSet<>();
-    
-/** The bounds of the trims of which it is not known what they have removed. */
-private final List<String> openTrims = new ArrayList<>();
+
+    /** The bounds of the trims of which it is not known what they have removed. */
+    private final List<String> openTrims = new ArrayList<>();
 
     private final List<String> broken = new ArrayList<>();
     private final Set<Integer> found = new TreeSet<>();
-    
-/** Empty until a creation is acknowledged. */
-private String group = "";
+
+    /** Empty until a creation is acknowledged. */
+    private String group = "";
 
     private int issued;
-
 
     public StreamHistory(int database) {
         this.database = database;
@@ -82,14 +83,15 @@ private String group = "";
 
     private Pipeline add(int name, boolean isInTransaction) {
         String line = "XADD " + KEY + " * " + FIELD + " " + name;
-        return new Pipeline(database, isInTransaction ? List.of("MULTI", line, "UNWATCH", "EXEC") : List.of(line), answer -> {
-            if (answer.isDone()) {
-                show(answer.words().getFirst(), name);
-                kept.put(answer.words().getFirst(), name);
-            } else if (answer.ending() == PipelineAnswer.Ending.NOT_APPLIED) {
-                absent.add(name);
-            }
-        });
+        return new Pipeline(
+                database, isInTransaction ? List.of("MULTI", line, "UNWATCH", "EXEC") : List.of(line), answer -> {
+                    if (answer.isDone()) {
+                        show(answer.words().getFirst(), name);
+                        kept.put(answer.words().getFirst(), name);
+                    } else if (answer.ending() == PipelineAnswer.Ending.NOT_APPLIED) {
+                        absent.add(name);
+                    }
+                });
     }
 
     private Pipeline delete(String id) {
@@ -104,10 +106,12 @@ private String group = "";
     /** The range tells which entries the replica has removed, unless others have arrived there meanwhile. */
     private Pipeline trim(String bound) {
         openTrims.add(bound);
-        List<String> lines = List.of("MULTI", "XRANGE " + KEY + " - (" + bound, "XTRIM " + KEY + " MINID " + bound, "EXEC");
+        List<String> lines =
+                List.of("MULTI", "XRANGE " + KEY + " - (" + bound, "XTRIM " + KEY + " MINID " + bound, "EXEC");
         return new Pipeline(database, lines, answer -> {
             Collection<Integer> removed = entriesIn(answer).values();
-            if (answer.ending() == PipelineAnswer.Ending.NOT_APPLIED || answer.words().getLast().equals(Integer.toString(removed.size()))) {
+            if (answer.ending() == PipelineAnswer.Ending.NOT_APPLIED
+                    || answer.words().getLast().equals(Integer.toString(removed.size()))) {
                 absent.addAll(removed);
                 openTrims.remove(bound);
             }
@@ -119,10 +123,13 @@ private String group = "";
     }
 
     private Pipeline deliver(String... lines) {
-        return new Pipeline(database, List.of(lines), answer -> entriesIn(answer).forEach((id, name) -> {
-            delivered.add(name);
-            unacknowledged.add(id);
-        }));
+        return new Pipeline(
+                database,
+                List.of(lines),
+                answer -> entriesIn(answer).forEach((id, name) -> {
+                    delivered.add(name);
+                    unacknowledged.add(id);
+                }));
     }
 
     private Pipeline acknowledge() {
@@ -157,16 +164,20 @@ private String group = "";
         Pipeline all = new Pipeline(database, List.of("XLEN " + KEY, "XRANGE " + KEY + " - +"), answer -> {
             Collection<Integer> names = entriesIn(answer).values();
             found.addAll(names);
-            if (found.size() != names.size() || found.size() != Integer.parseInt(answer.words().getFirst())) {
+            if (found.size() != names.size()
+                    || found.size() != Integer.parseInt(answer.words().getFirst())) {
                 broken.add("has this length and these entries: " + answer.words());
             }
         });
-        return group.isEmpty() ? List.of(all) : List.of(all, deliver(read("c0", issued, ">"), read("c0", issued, "0"), read("c1", issued, "0")));
+        return group.isEmpty()
+                ? List.of(all)
+                : List.of(all, deliver(read("c0", issued, ">"), read("c0", issued, "0"), read("c1", issued, "0")));
     }
 
     @Override
     public Optional<String> violation() {
-        Set<Integer> owed = new TreeSet<>(kept.tailMap(openTrims.stream().max(BY_ID).orElse("0-0")).values());
+        Set<Integer> owed = new TreeSet<>(
+                kept.tailMap(openTrims.stream().max(BY_ID).orElse("0-0")).values());
         requireNone("has lost", Sets.difference(owed, Sets.union(found, absent)));
         requireNone("has the removed or refused entries", Sets.intersection(absent, found));
         if (!group.isEmpty()) {

@@ -1,18 +1,18 @@
 package io.dotkv.simulation.workload;
 
-import java.util.List;
-import java.util.stream.Stream;
+import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Key;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.redis.CommandHistory;
-import io.dotkv.simulation.redis.Pipeline;
-import java.util.concurrent.CompletableFuture;
-import io.dotkv.kernel.Key;
-import io.dotkv.kernel.DatabaseKeys;
-import java.util.ArrayList;
-import io.dotkv.simulation.redis.MergingHistory;
 import io.dotkv.simulation.redis.ExpiringFields;
+import io.dotkv.simulation.redis.MergingHistory;
+import io.dotkv.simulation.redis.Pipeline;
 import io.dotkv.simulation.redis.SeveralDatabases;
 import io.dotkv.simulation.redis.StreamHistory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * Clients of several available databases of the Redis port, with streams and fields that expire. At last their keys are
@@ -20,7 +20,9 @@ import io.dotkv.simulation.redis.StreamHistory;
  */
 public final class DatabaseClients implements CheckedClients {
 
-    private static final List<String> KEYS = Stream.concat(MergingHistory.KEYS.stream(), Stream.of(StreamHistory.KEY, ExpiringFields.KEY)).toList();
+    private static final List<String> KEYS = Stream.concat(
+                    MergingHistory.KEYS.stream(), Stream.of(StreamHistory.KEY, ExpiringFields.KEY))
+            .toList();
 
     private record Checked(CommandHistory history, int clients, String invariant, String sentence) {}
 
@@ -34,9 +36,21 @@ public final class DatabaseClients implements CheckedClients {
         this.ports = ports;
         this.rounds = new CommandRounds(ports);
         this.checks = List.of(
-                new Checked(new StreamHistory(ports.random().nextInt(2) == 0 ? 0 : 2), 4, "StreamsMerge", "A stream loses no entry and repeats no id, and its group delivers each entry."),
-                new Checked(new ExpiringFields(), 2, "FieldsExpireAlone", "The expiry of a field neither ends another field nor undoes a delete."),
-                new Checked(new SeveralDatabases(), 2, "DatabasesStayApart", "Each database has what was written there, and nothing else."));
+                new Checked(
+                        new StreamHistory(ports.random().nextInt(2) == 0 ? 0 : 2),
+                        4,
+                        "StreamsMerge",
+                        "A stream loses no entry and repeats no id, and its group delivers each entry."),
+                new Checked(
+                        new ExpiringFields(),
+                        2,
+                        "FieldsExpireAlone",
+                        "The expiry of a field neither ends another field nor undoes a delete."),
+                new Checked(
+                        new SeveralDatabases(),
+                        2,
+                        "DatabasesStayApart",
+                        "Each database has what was written there, and nothing else."));
     }
 
     @Override
@@ -64,8 +78,10 @@ public final class DatabaseClients implements CheckedClients {
         rounds.useOnly(rest.views().keySet());
         List<String> deletion = List.of("DEL " + String.join(" ", KEYS));
         return CommandRounds.all(clients.stream())
-                .thenCompose(_ -> CommandRounds.all(checks.stream().map(each -> rounds.check(each.history, each.invariant, each.sentence))))
-                .thenCompose(_ -> CommandRounds.all(SeveralDatabases.NUMBERS.stream().map(database -> rounds.insist(new Pipeline(database, deletion, _ -> {})))))
+                .thenCompose(_ -> CommandRounds.all(
+                        checks.stream().map(each -> rounds.check(each.history, each.invariant, each.sentence))))
+                .thenCompose(_ -> CommandRounds.all(SeveralDatabases.NUMBERS.stream()
+                        .map(database -> rounds.insist(new Pipeline(database, deletion, _ -> {})))))
                 .thenCompose(_ -> rounds.awaitSweeps());
     }
 }

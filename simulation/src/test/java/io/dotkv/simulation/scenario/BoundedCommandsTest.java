@@ -9,21 +9,15 @@ import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
-import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.storage.api.engine.Cursor;
-import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.api.engine.ForwardingEngine;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
@@ -43,7 +37,6 @@ class BoundedCommandsTest {
 
     private final EngineWork work = new EngineWork();
     private long runs;
-
 
     private SimulatedCluster c = clusterOf(1);
     private ScriptedNode n1 = c.node("n1");
@@ -269,5 +262,4 @@ class BoundedCommandsTest {
                 ? items.items().stream().mapToInt(BoundedCommandsTest::wordsIn).sum()
                 : 1;
     }
-
 }

@@ -1,29 +1,32 @@
 package io.dotkv.simulation.scenario;
 
-import io.dotkv.storage.api.engine.Cursor;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.storage.api.engine.ForwardingEngine;
-import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.kernel.NodeId;
-import java.util.stream.Stream;
+import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.storage.api.engine.Cursor;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.ForwardingEngine;
+import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /** Counts what the engines of a simulated cluster do. */
 final class EngineWork implements FaultHooks {
 
-long steps;
-long gets;
-long scans;
-long writtenBytes;
-long largestBatchBytes;
+    long steps;
+    long gets;
+    long scans;
+    long writtenBytes;
+    long largestBatchBytes;
 
-/** How many deleted keys the cursors have passed, as those of an engine do until a compaction. */
-long passed;
+    /** How many deleted keys the cursors have passed, as those of an engine do until a compaction. */
+    long passed;
 
-@Override
-public Engine engine(NodeId node, Engine simulated) { return new CountingEngine(simulated); }
+    @Override
+    public Engine engine(NodeId node, Engine simulated) {
+        return new CountingEngine(simulated);
+    }
 
     private final class CountingEngine extends ForwardingEngine {
 
@@ -34,13 +37,16 @@ public Engine engine(NodeId node, Engine simulated) { return new CountingEngine(
         }
 
         @Override
-        public byte @Nullable [] get(byte[] key) { gets++; return super.get(key); }
+        public byte @Nullable [] get(byte[] key) {
+            gets++;
+            return super.get(key);
+        }
 
-@Override
-public void write(Batch batch, boolean sync) {
+        @Override
+        public void write(Batch batch, boolean sync) {
             largestBatchBytes = Math.max(largestBatchBytes, batch.sizeBytes());
             writtenBytes += batch.sizeBytes();
-batch.applyTo(new Changes() {
+            batch.applyTo(new Changes() {
                 @Override
                 public void put(byte[] key, byte[] value) {
                     deleted.remove(Bytes.wrap(key));
@@ -60,7 +66,7 @@ batch.applyTo(new Changes() {
         @Override
         public Cursor scan(byte[] from, byte[] to) {
             scans++;
-Cursor cursor = super.scan(from, to);
+            Cursor cursor = super.scan(from, to);
             return new Cursor() {
                 private byte[] at = from;
                 private long untold;

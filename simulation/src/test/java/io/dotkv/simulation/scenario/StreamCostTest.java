@@ -1,27 +1,28 @@
 package io.dotkv.simulation.scenario;
 
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
-import java.util.TreeMap;
-import io.dotkv.kernel.Key;
-import java.util.List;
-import io.dotkv.commands.CommandId;
-import io.dotkv.kernel.Bytes;
-import io.dotkv.commands.Command;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import java.util.Map;
-import org.junit.jupiter.api.Test;
-import io.dotkv.simulation.SimulatedCluster;
-import java.util.ArrayList;
-import java.util.stream.Collectors;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
-import io.dotkv.simulation.ScriptedNode;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.testkit.Soak;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.RunCommands;
-import com.google.common.collect.Lists;
+import io.dotkv.simulation.ScriptedNode;
+import io.dotkv.simulation.SimulatedCluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import io.dotkv.kernel.testkit.Soak;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** The work of the engine for a command does not grow with the stream, nor with what was removed from it. */
 @Tag("simulation")
@@ -31,7 +32,8 @@ class StreamCostTest {
     private static final int ROUNDS = 20;
 
     private final EngineWork work = new EngineWork();
-    private final SimulatedCluster cluster = SimulatedCluster.of(SimulatedCluster.Setup.of(1).with(work));
+    private final SimulatedCluster cluster =
+            SimulatedCluster.of(SimulatedCluster.Setup.of(1).with(work));
     private final ScriptedNode node = cluster.node("n1");
     private long runs;
 
@@ -51,7 +53,9 @@ class StreamCostTest {
         assertAtMostTwice(ofTen, costs(MANY));
 
         for (int first = 1; first <= last; first += 100) {
-            run(IntStream.range(first, first + 100).mapToObj(Integer::toString).collect(Collectors.joining(" ", "xack g ", "")));
+            run(IntStream.range(first, first + 100)
+                    .mapToObj(Integer::toString)
+                    .collect(Collectors.joining(" ", "xack g ", "")));
         }
         for (int added = 0; added < MANY; added += 100) {
             append(100, "maxlen 10 ");
@@ -64,7 +68,9 @@ class StreamCostTest {
     }
 
     private void append(int count, String options) {
-        run(Stream.generate(() -> "xadd " + options + ++last + " f v").limit(count).toArray(String[]::new));
+        run(Stream.generate(() -> "xadd " + options + ++last + " f v")
+                .limit(count)
+                .toArray(String[]::new));
         run(".xreadgroup g c > " + count);
     }
 
@@ -79,7 +85,8 @@ class StreamCostTest {
             measure(costs, "XRANGE middle", "xrange " + (last - length / 2 - 4) + " + count 10");
             measure(costs, "XREVRANGE", "xrevrange + - count 10");
             measure(costs, "XREADGROUP", ".xreadgroup g c > 2");
-            assertThat(measure(costs, "XACK", "xack g " + (last - 1) + " " + last)).isEqualTo(Reply.of(2));
+            assertThat(measure(costs, "XACK", "xack g " + (last - 1) + " " + last))
+                    .isEqualTo(Reply.of(2));
         }
         return Maps.transformValues(costs, all -> all.stream().sorted().toList().get(ROUNDS / 2));
     }
@@ -99,9 +106,23 @@ class StreamCostTest {
 
     /** Each line has a verb, and the words after the key. Returns the last reply. */
     private Reply run(String... lines) {
-        List<Command> commands = Stream.of(lines).map(line -> line.split(" ", -1))
-                .map(words -> Command.of(words[0], Key.of("k"), Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new))).toList();
-        List<Reply> replies = Lists.transform(cluster.done(node.replication().run(new RunCommands(commands, Consistency.QUORUM, new CommandId(++runs, 0), 0, false, node.deadlineNanos()))), result -> result.orElseThrow().reply());
+        List<Command> commands = Stream.of(lines)
+                .map(line -> line.split(" ", -1))
+                .map(words -> Command.of(
+                        words[0],
+                        Key.of("k"),
+                        Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new)))
+                .toList();
+        List<Reply> replies = Lists.transform(
+                cluster.done(node.replication()
+                        .run(new RunCommands(
+                                commands,
+                                Consistency.QUORUM,
+                                new CommandId(++runs, 0),
+                                0,
+                                false,
+                                node.deadlineNanos()))),
+                result -> result.orElseThrow().reply());
         assertThat(replies).hasSameSizeAs(commands).noneMatch(Reply.Failed.class::isInstance);
         return replies.getLast();
     }

@@ -2,10 +2,10 @@ package io.dotkv.simulation.workload;
 
 import static java.util.function.UnaryOperator.identity;
 
+import io.dotkv.commands.Command;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
-import io.dotkv.commands.Command;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.testkit.PlantedSeeds;
 import io.dotkv.simulation.Run;
@@ -28,7 +28,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PlantedRedisFaultsTest {
 
     record Planted(String fault, String check, FaultHooks hooks, RunOptions.Workload workload) {
-Planted(String fault, String check, FaultHooks hooks) { this(fault, check, hooks, RunOptions.Workload.REDIS); }
+        Planted(String fault, String check, FaultHooks hooks) {
+            this(fault, check, hooks, RunOptions.Workload.REDIS);
+        }
 
         @Override
         public String toString() {
@@ -63,18 +65,44 @@ Planted(String fault, String check, FaultHooks hooks) { this(fault, check, hooks
     }
 
     static Stream<Planted> faultsOfDatabases() {
-return Stream.of(
-replacing("an append trims the stream", "StreamsMerge", "xadd", right -> new Command(right.verb(), right.key(), Stream.concat(Stream.of("maxlen", "3").map(Bytes::utf8), right.arguments().stream()).toList())),
-replacing("an acknowledgement skips entries", "StreamsMerge", "xack", right -> Command.of(".xgroup-setid", right.key(), right.arguments().getFirst(), Bytes.utf8("$"))),
-replacing("a field takes its hash with it", "FieldsExpireAlone", "hpexpire", right -> Command.of("pexpire", right.key(), right.arguments().getFirst())),
-replacing("increments go to database 0", "DatabasesStayApart", "incr", right -> Command.of("incr", new Key(DatabaseKeys.nameOf(right.key())))));
-}
+        return Stream.of(
+                replacing(
+                        "an append trims the stream",
+                        "StreamsMerge",
+                        "xadd",
+                        right -> new Command(
+                                right.verb(),
+                                right.key(),
+                                Stream.concat(Stream.of("maxlen", "3").map(Bytes::utf8), right.arguments().stream())
+                                        .toList())),
+                replacing(
+                        "an acknowledgement skips entries",
+                        "StreamsMerge",
+                        "xack",
+                        right -> Command.of(
+                                ".xgroup-setid", right.key(), right.arguments().getFirst(), Bytes.utf8("$"))),
+                replacing(
+                        "a field takes its hash with it",
+                        "FieldsExpireAlone",
+                        "hpexpire",
+                        right -> Command.of(
+                                "pexpire", right.key(), right.arguments().getFirst())),
+                replacing(
+                        "increments go to database 0",
+                        "DatabasesStayApart",
+                        "incr",
+                        right -> Command.of("incr", new Key(DatabaseKeys.nameOf(right.key())))));
+    }
 
-private static Planted replacing(String fault, String check, String verb, UnaryOperator<Command> instead) {
-return new Planted(fault, check, commands(right -> right.verb().name().equals(verb) ? instead.apply(right) : right), RunOptions.Workload.DATABASES);
-}
+    private static Planted replacing(String fault, String check, String verb, UnaryOperator<Command> instead) {
+        return new Planted(
+                fault,
+                check,
+                commands(right -> right.verb().name().equals(verb) ? instead.apply(right) : right),
+                RunOptions.Workload.DATABASES);
+    }
 
-/** Each storage runs other commands than it is asked to. */
+    /** Each storage runs other commands than it is asked to. */
     private static FaultHooks commands(UnaryOperator<Command> instead) {
         return new FaultHooks() {
             @Override
@@ -98,10 +126,8 @@ return new Planted(fault, check, commands(right -> right.verb().name().equals(ve
     @MethodSource({"faults", "faultsOfDatabases"})
     @Tag("planted")
     void everyPlantedFaultIsFound(Planted planted) {
-        RunOptions options = RunOptions.defaults()
-                .withNodes(3)
-                .with(planted.workload)
-                .withFittings(planted.hooks);
+        RunOptions options =
+                RunOptions.defaults().withNodes(3).with(planted.workload).withFittings(planted.hooks);
         PlantedSeeds.of(PlantedRedisFaultsTest.class)
                 .assertFound(
                         planted.fault,

@@ -1,15 +1,16 @@
 package io.dotkv.storage.replica;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.common.collect.Sets;
-import java.util.List;
-import io.dotkv.storage.api.engine.View;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
-import java.util.ArrayList;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.storage.api.engine.View;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The laws of a stream with a consumer group, on {@linkplain CommandedReplicas replicas} that all take commands. */
 final class StreamModel {
@@ -61,7 +62,8 @@ final class StreamModel {
         List<String> entries = idsIn(replicas.agreed("xrange - +"));
         assertThat(entries).as(CONTENT).containsExactlyInAnyOrderElementsOf(Sets.difference(added, removed));
         assertThat(delivered).as(DELIVERY).containsAll(entries);
-        assertThat(replicas.agreed(".xpending g - + " + ALL)).as("an entry is pending until it is acknowledged")
+        assertThat(replicas.agreed(".xpending g - + " + ALL))
+                .as("an entry is pending until it is acknowledged")
                 .containsAll(Sets.difference(Set.copyOf(entries), acknowledged));
         assertThat(read(host, ALL)).as("at rest nothing is delivered again").isEmpty();
     }
@@ -89,9 +91,12 @@ final class StreamModel {
     private void add(Host host) {
         View before = host.peer.engine.snapshot();
         String wanted = fault == StreamFault.IDS_LACK_THE_ACTOR ? replicas.wallMillis + "-*" : "*";
-        assertThat(added.add(replicas.run(host, "xadd " + wanted + " f v").getFirst())).as(UNIQUE_IDS).isTrue();
+        assertThat(added.add(replicas.run(host, "xadd " + wanted + " f v").getFirst()))
+                .as(UNIQUE_IDS)
+                .isTrue();
         if (fault == StreamFault.LENGTH_IS_WRITTEN_APART && added.size() > 3) {
-            CollectionFault.SIZE_IS_WRITTEN_APART.crashed(host.peer, new ElementRows(CommandedReplicas.KEY, Kind.STREAM).control(), before);
+            CollectionFault.SIZE_IS_WRITTEN_APART.crashed(
+                    host.peer, new ElementRows(CommandedReplicas.KEY, Kind.STREAM).control(), before);
             replicas.restart(host);
         }
     }

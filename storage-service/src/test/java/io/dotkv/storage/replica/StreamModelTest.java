@@ -1,13 +1,14 @@
 package io.dotkv.storage.replica;
 
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.dotkv.kernel.testkit.Seeds;
-import io.dotkv.kernel.testkit.PlantedSeeds;
 import io.dotkv.kernel.ports.SeededRandom;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.api.Test;
+import io.dotkv.kernel.testkit.PlantedSeeds;
+import io.dotkv.kernel.testkit.Seeds;
 import io.dotkv.kernel.testkit.Soak;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
 /** Streams on real replicas, against their laws. */
 class StreamModelTest {
 

@@ -15,8 +15,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes {@code expired} for the keys of this node's storage. Of the replicas of an ordinary key, the first that is
- * alive does. Any thread.
+ * Publishes {@code expired} and {@code hexpired} for the keys of this node's storage. Of the replicas of an ordinary
+ * key, the first that is alive does. Any thread.
  */
 public final class ExpiryEvents implements ExpiryListener {
 
@@ -49,15 +49,24 @@ public final class ExpiryEvents implements ExpiryListener {
 
     @Override
     public void expired(Bytes key, boolean isStrict) {
+        publish(key, isStrict, KeyEvent.EXPIRED);
+    }
+
+    @Override
+    public void fieldsExpired(Bytes key) {
+        publish(key, false, new KeyEvent(EventClass.EXPIRED, "hexpired"));
+    }
+
+    private void publish(Bytes key, boolean isStrict, KeyEvent event) {
         int strict = Optional.ofNullable(view)
                 .flatMap(ClusterView::agreement)
                 .map(Agreement::settings)
                 .orElse(KeyspaceSettings.DEFAULT)
                 .strictDatabase();
         if (isStrict && strict != KeyspaceSettings.NO_STRICT_DATABASE) {
-            events.publish(strict, key, KeyEvent.EXPIRED);
+            events.publish(strict, key, event);
         } else if (!isStrict && DatabaseKeys.databaseOf(key) != strict) {
-            events.publish(DatabaseKeys.databaseOf(key), DatabaseKeys.nameOf(key), KeyEvent.EXPIRED);
+            events.publish(DatabaseKeys.databaseOf(key), DatabaseKeys.nameOf(key), event);
         }
     }
 }

@@ -4,13 +4,17 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.types.LiveElements;
 import io.dotkv.storage.api.ExpiryListener;
 import io.dotkv.storage.api.RowListener;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.View;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +60,7 @@ public final class ExpiryNotices {
         int read = 0;
         if (unreadMillis != 0 && unreadMillis < endMillis) {
             byte[] from = unread != null ? unread : keys.due(unreadMillis, Bytes.EMPTY);
+            Set<ElementRows> toldHashes = new HashSet<>();
             try (Cursor marks = view.scan(from, keys.due(endMillis, Bytes.EMPTY))) {
                 for (; marks.next(); read++) {
                     if (read >= limit) {
@@ -68,6 +73,11 @@ public final class ExpiryNotices {
                     }
                     if (!mark.key().isInternal() && hasExpired(mark, wallMillis)) {
                         listener.expired(mark.key().bytes(), false);
+                    }
+                    ElementRows hash = ElementRows.of(mark.key());
+                    if (hash != null && !toldHashes.contains(hash) && hasFieldExpired(hash, mark, wallMillis)) {
+                        toldHashes.add(hash);
+                        listener.fieldsExpired(hash.owner().bytes());
                     }
                 }
             } catch (DamagedDataException e) {
@@ -84,6 +94,21 @@ public final class ExpiryNotices {
             Row row = rows.row(mark.key());
             return ExpiryIndex.dueMillis(mark.key(), row) == mark.millis()
                     && row.liveAt(wallMillis).leaves().isEmpty();
+        } catch (DamagedRowException e) {
+            // The sweep reports it.
+            return false;
+        }
+    }
+
+    /** A field whose hash was deleted or has expired before it does not count. */
+    private boolean hasFieldExpired(ElementRows hash, ExpiryIndex.Mark mark, long wallMillis) {
+        if (hash.kind() != Kind.HASH || hash.isControl(mark.key()) || !hasExpired(mark, wallMillis)) {
+            return false;
+        }
+        try {
+            LiveElements before =
+                    LiveElements.of(rows.row(hash.control()), mark.millis() - ExpiryIndex.GRACE_MILLIS - 1);
+            return !before.in(rows.row(mark.key())).leaves().isEmpty();
         } catch (DamagedRowException e) {
             // The sweep reports it.
             return false;
