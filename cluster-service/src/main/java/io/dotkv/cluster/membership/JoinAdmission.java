@@ -6,6 +6,7 @@ import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.PeerRefusedException;
 import io.dotkv.cluster.api.PeerRefusedException.Reason;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,6 +33,18 @@ public final class JoinAdmission {
         checkCluster(theirs.clusterId());
         checkRival(theirs.sender());
         checkDeparted(theirs.sender());
+        checkFormat(theirs.sender());
+    }
+
+    /**
+     * An older node would shut the databases that are in use. It gets a reason that it knows, and at which it stops.
+     */
+    private void checkFormat(Member sender) {
+        if (table.hasSettings() && !Feature.REDIS_FAMILIES.isIn(sender.format())) {
+            throw new PeerRefusedException(
+                    Reason.DEPARTED,
+                    "the cluster runs format 5, and node " + sender.node() + " an older one. Upgrade that node");
+        }
     }
 
     /** Refuses those that are members no more. */

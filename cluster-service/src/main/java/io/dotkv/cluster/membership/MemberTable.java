@@ -119,6 +119,11 @@ public final class MemberTable {
         return agreement == null ? "" : agreement.clusterId();
     }
 
+    /** Whether the register holds settings of databases, which nodes of format 4 cannot read. */
+    boolean hasSettings() {
+        return agreement != null && agreement.state().settings().revision() > 0;
+    }
+
     /** The version of the agreement that is known, 0 for none. */
     public long agreedVersion() {
         return agreement == null ? 0 : agreement.state().version();

@@ -88,7 +88,7 @@ public final class SettingsRegister implements AgreedSettings {
     }
 
     /**
-     * Even unchanged settings get a first revision. A node of format 4 cannot read that register, and so cannot join.
+     * Even unchanged settings get a first revision. From then on, the members admit no node of format 4.
      */
     private void tellOption() {
         KeyspaceSettings known = current();
@@ -134,12 +134,26 @@ public final class SettingsRegister implements AgreedSettings {
      * Whether the node may report that it serves. An upgrade goes on only if it does, so a move cannot wait for that.
      */
     public boolean isReady() {
-        return view != null && (!isMoving() || isUpgrading());
+        return isKnown() && (!isMoving() || isUpgrading());
+    }
+
+    /**
+     * A node with an empty folder begins with the cluster's first state, which lacks both the settings and its boot.
+     */
+    private boolean isKnown() {
+        ClusterView known = view;
+        return known != null
+                && (newest.revision() > 0
+                        || isUpgrading()
+                        || known.agreement()
+                                .flatMap(agreed -> agreed.state().member(known.self()))
+                                .filter(member -> member.boot() > 0)
+                                .isPresent());
     }
 
     @Override
     public @Nullable Failure doubtAbout(int database) {
-        if (view == null) {
+        if (!isKnown()) {
             return NO_CLUSTER;
         } else if (!isMoving() || (database != current().strictDatabase() && database != option.orElse(0))) {
             return null;
