@@ -96,6 +96,28 @@ final class TrackingTest {
     }
 
     @Test
+    void theExpiryOfAFieldInvalidatesItsHash() {
+        other.call("HSET", "tracked-hash", "a", 1, "b", 2);
+        track(0, "ON");
+        other.call("HPEXPIRE", "tracked-hash", 100, "FIELDS", 1, "a");
+        while (!call("HLEN tracked-hash").equals("1")) {
+            await("tracked-hash");
+        }
+    }
+
+    @Test
+    void aFullTableInvalidatesItsOldestKeyAndHasOnlyTheKeysThatWereOptedIn() {
+        track(0, "ON OPTIN");
+        call("GET untracked");
+        Stream.of("CLIENT CACHING YES", "MULTI", "GET {t}oldest", "GET {t}newest", "EXEC")
+                .forEach(this::call);
+        call("CONFIG SET tracking-table-max-keys 1");
+        call("CONFIG SET tracking-table-max-keys 1000000");
+
+        assertThat(invalidated).isNotEmpty().isSubsetOf("[invalidate, [{t}oldest]]", "[invalidate, null]");
+    }
+
+    @Test
     void aBlockedClientHearsOfALargeCollection() {
         other.call(Stream.concat(
                         Stream.of("SADD", "tracked-set"),

@@ -25,15 +25,17 @@ public final class SlowCommands {
         return threshold >= 0 && micros >= threshold;
     }
 
-    public synchronized void add(ClientConnection client, CommandSpec command, Request request, long micros) {
-        entries.addFirst(Reply.array(List.of(
-                Reply.of(nextId++),
-                Reply.of(client.session().databases().clock().wallMillis() / 1_000),
-                Reply.of(micros),
-                Reply.array(SHOWN.of(command, request).stream().map(Reply::of).toList()),
-                Reply.text(client.login().peer()),
-                Reply.text(client.profile().name()))));
-        trim();
+    /** On an overloaded node every command is slow, so little is done under the lock. */
+    public void add(ClientConnection client, CommandSpec command, Request request, long micros) {
+        Reply time = Reply.of(client.session().databases().clock().wallMillis() / 1_000);
+        Reply words =
+                Reply.array(SHOWN.of(command, request).stream().map(Reply::of).toList());
+        Reply peer = Reply.text(client.login().peer());
+        Reply name = Reply.text(client.profile().name());
+        synchronized (this) {
+            entries.addFirst(Reply.array(List.of(Reply.of(nextId++), time, Reply.of(micros), words, peer, name)));
+            trim();
+        }
     }
 
     private void trim() {

@@ -69,7 +69,8 @@ public final class ClientLogin {
 
     /** The address of the client. */
     public String peer() {
-        return connection.from().toString().replaceFirst("^/", "");
+        String address = connection.from().toString();
+        return address.startsWith("/") ? address.substring(1) : address;
     }
 
     /** Forgets any token. Returns the error for a connection on which no login can succeed. */
