@@ -40,6 +40,7 @@ class DumpComparisonTest {
             zadd $ inf a MANY; zrange $ 0 -1 withscores
             hset $ NUMBERS; hmget $ NUMBERS
             hset $ LONG; hmget $ LONG
+            hset $ a 1 b 2; hpexpireat $ 4102444800123 fields 1 b; hpexpiretime $ fields 2 a b
             xadd $ 5-9 a 1; xadd $ 6-0 LONG; xadd $ 7-0 a -2; xadd $ 999-0 a 3; xdel $ 7-0; xrange $ - +
             xadd $ 5-9 a 1; xadd $ 6-0 a 2; xgroup create $ g 0; xreadgroup group g c count 1 streams $ >; xinfo groups $
             xadd $ 5-9 a 1; xgroup create $ g 0; xreadgroup group g c streams $ >; xdel $ 5-9; xpending $ g

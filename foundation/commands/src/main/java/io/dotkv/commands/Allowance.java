@@ -8,9 +8,13 @@ public final class Allowance {
     public static final String REPLY_TOO_LARGE =
             "ERR the reply would have more than 250000 items or 16 MiB: read it in pages";
 
-    private final String error;
+    /** A full page of a scan and the name of a field, which must fit beside the largest value. */
+private static final int BESIDE_LARGEST_BYTES = 2 << 20;
+
+private final String error;
     private long items;
     private long bytes;
+private long largestBytes;
 
     private Allowance(String error) {
         this.error = error;
@@ -31,11 +35,12 @@ public final class Allowance {
         }
     }
 
-    /** Counts one item. The first may have any size. */
+    /** Counts one item. One item may have any size if the others are small. */
     public void take(long itemBytes) {
         items++;
         bytes += itemBytes;
-        if (items > MAX_ITEMS || (bytes > MAX_BYTES && items > 1)) {
+largestBytes = Math.max(largestBytes, itemBytes);
+        if (items > MAX_ITEMS || (bytes > MAX_BYTES && bytes - largestBytes > BESIDE_LARGEST_BYTES)) {
             throw new CommandException(error);
         }
     }

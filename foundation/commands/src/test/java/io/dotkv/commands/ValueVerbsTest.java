@@ -1,4 +1,5 @@
 package io.dotkv.commands;
+import io.dotkv.kernel.Bytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -59,4 +60,13 @@ class ValueVerbsTest {
             assertThat(slot.edit().decimalAmount()).isEqualTo(amount.equals("0.1") ? new BigDecimal(amount) : null);
         }
     }
+
+@Test
+void theLargestValueIsWrittenAndScannedBesideOtherFields() {
+Bytes largest = Bytes.wrap(new byte[Allowance.MAX_BYTES]);
+key.value.run(TestedKey.command("hset", List.of("small", "v", "large", largest)), 1, new CommandId(1, 1), largest.length());
+
+assertThat(TestedKey.itemsOf(key.run("hgetall"))).hasSize(4);
+assertThat(key.run("hscan", 0)).isInstanceOf(Reply.Items.class);
+}
 }
