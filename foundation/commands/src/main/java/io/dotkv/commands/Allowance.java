@@ -9,12 +9,12 @@ public final class Allowance {
             "ERR the reply would have more than 250000 items or 16 MiB: read it in pages";
 
     /** A full page of a scan and the name of a field, which must fit beside the largest value. */
-private static final int BESIDE_LARGEST_BYTES = 2 << 20;
+    private static final int BESIDE_LARGEST_BYTES = 2 << 20;
 
-private final String error;
+    private final String error;
     private long items;
     private long bytes;
-private long largestBytes;
+    private long largestBytes;
 
     private Allowance(String error) {
         this.error = error;
@@ -39,7 +39,7 @@ private long largestBytes;
     public void take(long itemBytes) {
         items++;
         bytes += itemBytes;
-largestBytes = Math.max(largestBytes, itemBytes);
+        largestBytes = Math.max(largestBytes, itemBytes);
         if (items > MAX_ITEMS || (bytes > MAX_BYTES && bytes - largestBytes > BESIDE_LARGEST_BYTES)) {
             throw new CommandException(error);
         }

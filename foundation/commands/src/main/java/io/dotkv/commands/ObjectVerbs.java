@@ -30,11 +30,15 @@ public final class ObjectVerbs {
     /** The same for the logarithmic counter of uses. */
     public static final Verb FREQUENCY = Verb.inspector(".freq", 2, ObjectVerbs::untracked);
 
+    /** Tells the replica the idle seconds and the counter of a restored key, each -1 if it is not given. */
+    public static final Verb SET_USE =
+            Verb.writer(".setuse", 4, Behavior.CHANGES, Verb.Events.NONE, (_, slot) -> Reply.of(slot.exists()));
+
     /** Deletes the key if it still has the version in the argument. A replica runs it only on a key that it chose. */
     public static final Verb EVICT =
             Verb.writer(".evict", 3, Behavior.TRIMS, (_, _) -> List.of(KeyEvent.EVICTED), ObjectVerbs::evict);
 
-    static final List<Verb> ALL = List.of(ENCODING, MEMORY, IDLE_TIME, FREQUENCY, EVICT);
+    static final List<Verb> ALL = List.of(ENCODING, MEMORY, IDLE_TIME, FREQUENCY, SET_USE, EVICT);
 
     private static final long SAMPLED_BYTES = 1 << 20;
 

@@ -1,8 +1,8 @@
 package io.dotkv.commands;
-import io.dotkv.kernel.Bytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.Bytes;
 import java.math.BigDecimal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -61,12 +61,16 @@ class ValueVerbsTest {
         }
     }
 
-@Test
-void theLargestValueIsWrittenAndScannedBesideOtherFields() {
-Bytes largest = Bytes.wrap(new byte[Allowance.MAX_BYTES]);
-key.value.run(TestedKey.command("hset", List.of("small", "v", "large", largest)), 1, new CommandId(1, 1), largest.length());
+    @Test
+    void theLargestValueIsWrittenAndScannedBesideOtherFields() {
+        Bytes largest = Bytes.wrap(new byte[Allowance.MAX_BYTES]);
+        key.value.run(
+                TestedKey.command("hset", List.of("small", "v", "large", largest)),
+                1,
+                new CommandId(1, 1),
+                largest.length());
 
-assertThat(TestedKey.itemsOf(key.run("hgetall"))).hasSize(4);
-assertThat(key.run("hscan", 0)).isInstanceOf(Reply.Items.class);
-}
+        assertThat(TestedKey.itemsOf(key.run("hgetall"))).hasSize(4);
+        assertThat(key.run("hscan", 0)).isInstanceOf(Reply.Items.class);
+    }
 }

@@ -60,8 +60,12 @@ public final class SessionClient {
 
     /** Sends a command whose words are separated by single spaces. No time passes. */
     public void send(String command) {
-        session.submit(
-                new Request(Stream.of(command.split(" ", -1)).map(Bytes::utf8).toList()));
+        send(Stream.of(command.split(" ", -1)).map(Bytes::utf8).toList());
+    }
+
+    /** The same for words that need not be text. */
+    public void send(List<Bytes> words) {
+        session.submit(new Request(words));
         session.dispatch();
     }
 

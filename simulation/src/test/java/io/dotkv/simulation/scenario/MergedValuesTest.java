@@ -33,8 +33,8 @@ class MergedValuesTest {
         run(n1, "pfadd seen a", "pfadd deleted a", "pfadd replaced a", "set sum 10.5", "hset small f 1");
         run(n1, "hset large f 1 padding " + "x".repeat(20_000));
         run(n1, "hexpire large 1000 fields 1 f");
-c.pass(SECOND);
-c.cut("n3", "n1", "n2");
+        c.pass(SECOND);
+        c.cut("n3", "n1", "n2");
         c.pass(20 * SECOND);
         run(n1, "pfadd seen b c", "del deleted", "pfadd replaced b", "incrbyfloat sum 0.1", "incrby mixed 2");
         run(

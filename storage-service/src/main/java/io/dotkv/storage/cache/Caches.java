@@ -1,6 +1,7 @@
 package io.dotkv.storage.cache;
 
 import com.google.common.base.Suppliers;
+import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
@@ -54,6 +55,9 @@ public final class Caches {
 
     /** Whether a client has asked for an idle time. From then on, uses are noted in all databases. */
     private volatile boolean notesAll;
+
+    /** Whether {@code RESTORE} has ever set a use, which a later write has to end. */
+    private volatile boolean hasSetUses;
 
     private int turn;
 
@@ -144,7 +148,12 @@ public final class Caches {
     public void ran(Command command, CommandId id, Execution execution) {
         Key key = command.key();
         CacheShare share = shareOf(key);
-        if (share == null && !notesAll) {
+        if (command.verb().equals(ObjectVerbs.SET_USE)) {
+            if (execution.reply().equals(Reply.of(true))) {
+                setUse(command, share != null && share.ranking() == CacheRule.Ranking.LFU);
+            }
+            return;
+        } else if (share == null && !notesAll) {
             return;
         }
         Delta delta = execution.delta();
@@ -165,9 +174,22 @@ public final class Caches {
         }
     }
 
+    /** As in Redis, an LFU policy takes only the counter, and any other policy only the idle time. */
+    private void setUse(Command command, boolean counts) {
+        long given = Argument.asInteger(command.arguments().get(counts ? 1 : 0)).orElse(-1);
+        if (given >= 0) {
+            hasSetUses = true;
+            if (shareOf(command.key()) == null) {
+                notesAll = true;
+            }
+            long idleMillis = counts ? 0 : TimeUnit.SECONDS.toMillis(Math.min(given, Integer.MAX_VALUE));
+            uses.get().set(command.key(), clock.wallMillis() - idleMillis, counts ? (int) (given & 0xff) : 0);
+        }
+    }
+
     /** A change is applied here. */
     public void wrote(Delta delta) {
-        if (!shares.isEmpty() && !delta.leaves().isEmpty()) {
+        if ((hasSetUses || !shares.isEmpty()) && !delta.leaves().isEmpty()) {
             long bytes = Leaf.sizeBytes(delta.leaves()) + (delta.leaves().size() - 1L) * ObjectVerbs.OVERHEAD_BYTES;
             for (Delta part : delta.parts()) {
                 bytes += part.key().bytes().length() + Leaf.sizeBytes(part.leaves()) + ObjectVerbs.OVERHEAD_BYTES;
@@ -178,6 +200,9 @@ public final class Caches {
 
     /** So many bytes are written to a key here. */
     public void wrote(Key key, long bytes) {
+        if (hasSetUses) {
+            uses.get().written(key);
+        }
         CacheShare share = shareOf(key);
         if (share != null && share.covers(key)) {
             share.budget().wrote(key.bytes().length() + bytes + ObjectVerbs.OVERHEAD_BYTES);

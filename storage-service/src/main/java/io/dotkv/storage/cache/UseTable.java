@@ -58,11 +58,34 @@ final class UseTable {
                 count++;
             }
         }
-        long noted =
-                (hash & FINGERPRINT) | ((long) count << COUNT_SHIFT) | Math.clamp(nowMillis - originMillis, 1, TIME);
+        long noted = slotOf(hash, count, nowMillis);
         if (noted != slot) {
             slots.setOpaque(at, noted);
         }
+    }
+
+    /**
+     * Sets the last use of a restored key. The count 0, which no use leaves, lets the time lie before the key's writes.
+     */
+    void set(Key key, long millis, int count) {
+        long hash = hashOf(key);
+        slots.setOpaque(placeOf(hash), slotOf(hash, count, millis));
+    }
+
+    /** A write ends the idle time that was {@linkplain #set set}. */
+    void written(Key key) {
+        long hash = hashOf(key);
+        if (isBackdated(slots.getOpaque(placeOf(hash)), hash)) {
+            forget(key);
+        }
+    }
+
+    private static boolean isBackdated(long slot, long hash) {
+        return matches(slot, hash) && countOf(slot) == 0;
+    }
+
+    private long slotOf(long hash, int count, long millis) {
+        return (hash & FINGERPRINT) | ((long) count << COUNT_SHIFT) | Math.clamp(millis - originMillis, 1, TIME);
     }
 
     /** A write is a use too, and the only known one of a key without a slot. */
@@ -70,6 +93,9 @@ final class UseTable {
         long hash = hashOf(key);
         long slot = slots.getOpaque(placeOf(hash));
         long millis = matches(slot, hash) ? millisOf(slot) : 0;
+        if (isBackdated(slot, hash)) {
+            return new LastUse(millis, 0);
+        }
         for (Leaf leaf : leaves) {
             millis = Math.max(millis, leaf.time().millis());
         }

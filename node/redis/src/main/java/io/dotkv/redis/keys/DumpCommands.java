@@ -2,13 +2,17 @@ package io.dotkv.redis.keys;
 
 import com.google.common.math.LongMath;
 import io.dotkv.commands.Argument;
+import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
+import io.dotkv.commands.ObjectVerbs;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Slot;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.rdb.DumpedValue;
 import io.dotkv.redis.rdb.PayloadBudget;
@@ -57,9 +61,12 @@ final class DumpCommands {
     private static CompletionStage<Reply> restore(Session session, Request request, Keyspace keyspace) {
         RestoreWords asked = RestoreWords.parse(request.after(3));
         PayloadBudget budget = new PayloadBudget(session.databases().room());
+        Key key = KeyNames.checked(request.words().get(1));
         long token = session.caller().random().nextLong();
         return session.caller()
                 .require(Access.Role.WRITE, KeyPositions.FIRST.in(request))
+                // A cluster that cannot set the use yet refuses here, before the key is replaced.
+                .thenCompose(_ -> keyspace.require(asked.setUse(key, -1, -1)))
                 .thenCompose(_ -> describe(request, keyspace))
                 .thenCompose(old -> {
                     CommandException.unless(
@@ -67,10 +74,11 @@ final class DumpCommands {
                     long expiresMillis = asked.expiry(
                             request.words().get(2), session.databases().clock().wallMillis());
                     DumpedValue value = DumpedValue.decode(request.words().get(3), token, budget);
-                    return new Destination(keyspace, old.key(), value.kind(), expiresMillis)
+                    return new Destination(keyspace, key, value.kind(), expiresMillis)
                             .finish(writable(
                                     value, session.databases().settings().maxValueBytes()));
                 })
+                .thenCompose(_ -> keyspace.require(asked.setUse(key, asked.idleSeconds(), asked.frequency())))
                 .thenApply(_ -> Reply.OK)
                 .whenComplete((_, _) -> budget.release());
     }
@@ -114,6 +122,13 @@ final class DumpCommands {
             long number = Argument.integer(Argument.next(rest));
             CommandException.unless(number >= 0 && number <= most, "ERR Invalid " + rule);
             return number;
+        }
+
+        /** No command unless an option asks for one. */
+        List<Command> setUse(Key key, long seconds, long count) {
+            return idleSeconds < 0 && frequency < 0
+                    ? List.of()
+                    : List.of(Command.of(ObjectVerbs.SET_USE, key, Argument.of(seconds), Argument.of(count)));
         }
 
         long expiry(Bytes word, long nowMillis) {

@@ -2,9 +2,13 @@ package io.dotkv.redis.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.SessionClient;
 import io.dotkv.redis.SimulatedRedis;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -56,5 +60,20 @@ class ValueCommandsTest {
         client.expect(DIALOGUE);
         assertThat(client.exec("GEORADIUS {values}g 13 52 100 km STORE {values}d", "PFCOUNT {values}h"))
                 .isEqualTo("[2, 2]");
+    }
+
+    @Test
+    void aRestoredKeyIsIdleUntilItIsReadOrWritten() {
+        SessionClient client = redis.client();
+        client.expect("SET k v > OK");
+        client.send("DUMP k");
+        Bytes payload = ReplyParts.bytes(client.reply());
+        for (String use : List.of("GET k > v", "SET k w > OK")) {
+            client.send(Stream.of("RESTORE", "k", "0", "", "REPLACE", "IDLETIME", "500")
+                    .map(word -> word.isEmpty() ? payload : Bytes.utf8(word))
+                    .toList());
+            assertThat(client.read()).isEqualTo("OK");
+            client.expect("OBJECT IDLETIME k > 500\n" + use + "\nOBJECT IDLETIME k > 0");
+        }
     }
 }
