@@ -239,13 +239,17 @@ public final class CommandRunner {
         private final StoredKey state;
         private final Edit edit;
         private final Attempt attempt;
-        private String requestId;
+        /** Trims and consumers write small records. They go on in a full storage, which they help to empty. */
+private final boolean drainsStream;
+
+private String requestId;
 
         Change(Command command, StoredKey state, Edit edit, Attempt attempt) {
             this.key = command.key();
             this.state = state;
             this.edit = edit;
             this.attempt = attempt;
+this.drainsStream = edit.kind() == Kind.STREAM && !command.wakesWaiters();
             this.requestId = requestIdOf(command, attempt);
         }
 
@@ -253,7 +257,7 @@ public final class CommandRunner {
             boolean adds = edit.string() != null
                     || edit.elements().sequencedValues().stream()
                             .anyMatch(each -> !(each instanceof Edit.Remove || each instanceof Edit.Expire));
-            if (adds && !attempt.mayAdd) {
+            if (adds && !attempt.mayAdd && !drainsStream) {
                 throw new NotServedException(Refusal.Reason.OVERLOADED, Refusal.Cause.STORAGE_FULL, Room.FULL);
             }
             Delta plain = plainPut();
