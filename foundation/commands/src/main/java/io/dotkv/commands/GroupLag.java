@@ -18,7 +18,7 @@ final class GroupLag {
         if (!delivered.isAbove(cursor)) {
             return read == UNKNOWN ? UNKNOWN : Math.min(read + 1, stream.entriesAdded());
         }
-        return isExact(stream, read, cursor) ? read + 1 : addedUpTo(stream, delivered);
+        return isExact(stream, read, cursor) && !stream.firstId().isAbove(cursor) ? read + 1 : addedUpTo(stream, delivered);
     }
 
     static Reply read(Group group) {
@@ -36,21 +36,20 @@ final class GroupLag {
     }
 
     private static boolean isExact(SlotStream stream, long read, StreamId cursor) {
-        return read != UNKNOWN
-                && (!hasHoles(stream) || cursor.isAbove(stream.meta().maxDeleted()));
-    }
+        StreamId deleted = stream.meta().maxDeleted();
+return read != UNKNOWN && (stream.length() == 0 || deleted.equals(StreamId.ZERO) || cursor.isAbove(deleted));
+}
 
-    private static boolean hasHoles(SlotStream stream) {
-        return stream.length() > 0 && !stream.firstId().isAbove(stream.meta().maxDeleted());
-    }
-
-    /** How many entries were ever added up to an id. That is known only at the two ends of the stream. */
+/** How many entries were ever added up to an id. That is known only at the two ends of the stream. */
     private static long addedUpTo(SlotStream stream, StreamId id) {
         if (id.isAbove(stream.lastId())) {
             return UNKNOWN;
         } else if (stream.length() == 0 || id.equals(stream.lastId())) {
             return stream.entriesAdded();
-        } else if (hasHoles(stream) || id.isAbove(stream.firstId())) {
+        }
+StreamId deleted = stream.meta().maxDeleted();
+boolean hasHoles = !stream.firstId().isAbove(deleted) || (deleted.isAbove(id) && id.isAbove(StreamId.ZERO));
+if (hasHoles || id.isAbove(stream.firstId())) {
             return UNKNOWN;
         }
         return stream.entriesAdded() - stream.length() + (id.equals(stream.firstId()) ? 1 : 0);

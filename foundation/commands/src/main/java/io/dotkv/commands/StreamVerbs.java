@@ -236,7 +236,7 @@ final class StreamVerbs {
         CommandException.unless(
                 !StreamIds.is(id, '>'),
                 "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.");
-        StreamId top = StreamIds.is(id, '+') ? stream.topId() : null;
-        return (top == null ? stream.entriesAbove(StreamIds.exact(id)) : stream.entries(top, top, false)).iterator();
+        StreamId last = StreamIds.is(id, '+') ? stream.lastId() : null;
+        return (last == null ? stream.entriesAbove(StreamIds.exact(id)) : stream.entries(last, last, false)).iterator();
     }
 }

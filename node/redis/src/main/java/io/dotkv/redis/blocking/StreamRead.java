@@ -41,8 +41,9 @@ final class StreamRead implements Pop {
         this.ids = asked.ids();
     }
 
-    @Override
-    public List<Key> sources() {
+    boolean isOfGroup() { return asked.member() != null; }
+
+@Override public List<Key> sources() {
         return sources;
     }
 
@@ -72,7 +73,7 @@ final class StreamRead implements Pop {
 
     @Override
     public Scope scopeOf(List<Key> ready) {
-        return new Scope(sources.stream().map(Key::bytes).toList(), true, asked.member() != null);
+        return new Scope(sources.stream().map(Key::bytes).toList(), true, isOfGroup());
     }
 
     /** What a group has delivered to a client that has gone stays pending. */

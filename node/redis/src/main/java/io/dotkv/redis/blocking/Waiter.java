@@ -61,7 +61,10 @@ final class Waiter {
         return pop.look(key);
     }
 
-    Scheduler scheduler() {
+    /** Whether it reads through a consumer group. Any thread. */
+boolean isConsumer() { return pop instanceof StreamRead read && read.isOfGroup(); }
+
+Scheduler scheduler() {
         return session.scheduler();
     }
 

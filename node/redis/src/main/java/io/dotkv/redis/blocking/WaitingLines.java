@@ -35,7 +35,9 @@ public final class WaitingLines implements Databases.Arrivals {
     private final WakeUps wakeUps;
     private final ConcurrentHashMap<Awaited, Line> lines = new ConcurrentHashMap<>();
 
-    private record Awaited(int database, Key key) {}
+    private int linesWithConsumers;
+
+private record Awaited(int database, Key key) {}
 
     public WaitingLines(WakeUps wakeUps) {
         this.wakeUps = wakeUps;
@@ -84,7 +86,10 @@ public final class WaitingLines implements Databases.Arrivals {
         return served;
     }
 
-    /** A series of rounds that have left elements to other nodes. Guarded by the lock of all lines. */
+    @Override
+public synchronized long awaitedKeys(boolean isOfGroups) { return isOfGroups ? linesWithConsumers : lines.size(); }
+
+/** A series of rounds that have left elements to other nodes. Guarded by the lock of all lines. */
     private static final class Deferral {
 
         /** Whether the present round has left any. */
@@ -98,7 +103,8 @@ public final class WaitingLines implements Databases.Arrivals {
         private final Awaited awaited;
         private final WakeUps.Watch watch;
         private final LinkedHashSet<Waiter> waiters = new LinkedHashSet<>();
-        private boolean isServing;
+        private int consumers;
+private boolean isServing;
         private @Nullable CompletableFuture<Void> due;
 
         /** Null unless its last round has left elements to other nodes. */
@@ -110,6 +116,7 @@ public final class WaitingLines implements Databases.Arrivals {
         }
 
         void add(Waiter waiter) {
+if (waiter.isConsumer() && consumers++ == 0) { linesWithConsumers++; }
             if (waiters.add(waiter) && waiters.size() == 1) {
                 watch.waitsSince(waiter.sinceNanos());
             }
@@ -117,7 +124,7 @@ public final class WaitingLines implements Databases.Arrivals {
 
         void remove(Waiter waiter) {
             boolean wasFirst = waiters.getFirst().equals(waiter);
-            waiters.remove(waiter);
+            if (waiters.remove(waiter) && waiter.isConsumer() && --consumers == 0) { linesWithConsumers--; }
             if (waiters.isEmpty()) {
                 lines.remove(awaited);
                 watch.close();

@@ -1,4 +1,5 @@
 package io.dotkv.redis.connection;
+import io.dotkv.redis.database.Databases;
 
 import com.google.common.base.Ascii;
 import io.dotkv.commands.Argument;
@@ -101,7 +102,7 @@ final class InfoCommand implements Handler.Local {
             Session session, List<Waiting> waiting, List<DatabaseSize> sizes) {
         Map<String, Supplier<List<String>>> sections = new LinkedHashMap<>();
         sections.put("Server", this::server);
-        sections.put("Clients", () -> clients(waiting));
+        sections.put("Clients", () -> clients(waiting, session.databases().arrivals()));
         sections.put("Memory", () -> memory(session));
         sections.put("Persistence", () -> List.of("loading:" + (node.isServing().getAsBoolean() ? 0 : 1)));
         sections.put("Stats", () -> counters.stats(tracking.size()));
@@ -114,12 +115,14 @@ final class InfoCommand implements Handler.Local {
         return sections;
     }
 
-    private List<String> clients(List<Waiting> waiting) {
+    private List<String> clients(List<Waiting> waiting, Databases.Arrivals lines) {
         return List.of(
                 "connected_clients:" + port.statistics().connections(),
                 "maxclients:" + node.maxConnections(),
                 "blocked_clients:" + Collections.frequency(waiting, Waiting.BLOCKED),
-                "tracking_clients:" + tracking.size().clients(),
+                "total_blocking_keys:" + lines.awaitedKeys(false),
+"total_blocking_keys_on_nokey:" + lines.awaitedKeys(true),
+"tracking_clients:" + tracking.size().clients(),
                 "pubsub_clients:" + Collections.frequency(waiting, Waiting.SUBSCRIBED));
     }
 

@@ -50,6 +50,9 @@ public final class Databases {
         /** Returns when those who wait for the key here have been served; null if nobody does. */
         @Nullable
         CompletionStage<?> arrived(int database, Bytes key);
+
+/** For how many keys clients wait here: any clients, or only consumers of a group. */
+default long awaitedKeys(boolean isOfGroups) { return 0; }
     }
 
     public Databases(ClientApi api, Clock clock, RandomSource random, DatabaseSettings settings, Listeners listeners) {
@@ -125,7 +128,9 @@ public final class Databases {
         return null;
     }
 
-    public Clock clock() {
+    public Arrivals arrivals() { return listeners.arrivals; }
+
+public Clock clock() {
         return clock;
     }
 
