@@ -18,7 +18,9 @@ final class GroupLag {
         if (!delivered.isAbove(cursor)) {
             return read == UNKNOWN ? UNKNOWN : Math.min(read + 1, stream.entriesAdded());
         }
-        return isExact(stream, read, cursor) && !stream.firstId().isAbove(cursor) ? read + 1 : addedUpTo(stream, delivered);
+        return isExact(stream, read, cursor) && !stream.firstId().isAbove(cursor)
+                ? read + 1
+                : addedUpTo(stream, delivered);
     }
 
     static Reply read(Group group) {
@@ -37,19 +39,19 @@ final class GroupLag {
 
     private static boolean isExact(SlotStream stream, long read, StreamId cursor) {
         StreamId deleted = stream.meta().maxDeleted();
-return read != UNKNOWN && (stream.length() == 0 || deleted.equals(StreamId.ZERO) || cursor.isAbove(deleted));
-}
+        return read != UNKNOWN && (stream.length() == 0 || deleted.equals(StreamId.ZERO) || cursor.isAbove(deleted));
+    }
 
-/** How many entries were ever added up to an id. That is known only at the two ends of the stream. */
+    /** How many entries were ever added up to an id. That is known only at the two ends of the stream. */
     private static long addedUpTo(SlotStream stream, StreamId id) {
         if (id.isAbove(stream.lastId())) {
             return UNKNOWN;
         } else if (stream.length() == 0 || id.equals(stream.lastId())) {
             return stream.entriesAdded();
         }
-StreamId deleted = stream.meta().maxDeleted();
-boolean hasHoles = !stream.firstId().isAbove(deleted) || (deleted.isAbove(id) && id.isAbove(StreamId.ZERO));
-if (hasHoles || id.isAbove(stream.firstId())) {
+        StreamId deleted = stream.meta().maxDeleted();
+        boolean hasHoles = !stream.firstId().isAbove(deleted) || (deleted.isAbove(id) && id.isAbove(StreamId.ZERO));
+        if (hasHoles || id.isAbove(stream.firstId())) {
             return UNKNOWN;
         }
         return stream.entriesAdded() - stream.length() + (id.equals(stream.firstId()) ? 1 : 0);

@@ -135,7 +135,15 @@ final class SlotStream {
     @Nullable
     Entry entry(StreamId id, Origin origin) {
         Entry named = entry(origin);
-        return named != null && named.id().equals(id) ? named : firstOf(entries(id, id, false));
+        if (named != null && named.id().equals(id)) {
+            return named;
+        }
+        // A walk that has reached its end holds no cursor of the engine, and a command can search thousands of ids.
+        Entry found = null;
+        for (Entry entry : entries(id, id, false)) {
+            found = entry;
+        }
+        return found;
     }
 
     /** Whether this replica has received all entries that a writer has counted. Absent ones were then deleted. */

@@ -240,16 +240,16 @@ public final class CommandRunner {
         private final Edit edit;
         private final Attempt attempt;
         /** Trims and consumers write small records. They go on in a full storage, which they help to empty. */
-private final boolean drainsStream;
+        private final boolean drainsStream;
 
-private String requestId;
+        private String requestId;
 
         Change(Command command, StoredKey state, Edit edit, Attempt attempt) {
             this.key = command.key();
             this.state = state;
             this.edit = edit;
             this.attempt = attempt;
-this.drainsStream = edit.kind() == Kind.STREAM && !command.wakesWaiters();
+            this.drainsStream = edit.kind() == Kind.STREAM && !command.wakesWaiters();
             this.requestId = requestIdOf(command, attempt);
         }
 

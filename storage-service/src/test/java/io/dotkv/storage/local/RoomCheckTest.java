@@ -8,11 +8,15 @@ import static io.dotkv.storage.StorageRig.reading;
 import static io.dotkv.storage.StorageRig.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -23,7 +27,9 @@ import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.storage.StorageRig;
+import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
@@ -47,6 +53,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -111,6 +118,30 @@ class RoomCheckTest {
 
         usedBytes = FULL - 1;
         done(mutate(putting("b", "2")));
+    }
+
+    @Test
+    void aFullStorageRefusesNewEntriesOfAStreamButLetsItBeEmptied() {
+        Assignment old = StorageRig.ofOnePartition(1, 0);
+        done(storage.call(new Requests.Assume(new Assignment(
+                old.clusterId(),
+                old.node(),
+                1,
+                1,
+                0,
+                1,
+                1,
+                old.held(),
+                List.of(),
+                old.retirements(),
+                Feature.CURRENT_FORMAT))));
+        Stream.of("xadd 1 f v", "xadd 2 f v", ".xgroup-create g 0").forEach(line -> done(execute(line)));
+        usedBytes = FULL;
+
+        Stream.of(".xreadgroup g c > 1", "xack g 1", "xdel 1", ".xtrim 0 maxlen 0")
+                .forEach(line -> done(execute(line)));
+        assertRefused(execute("xadd 3 f v"), Refusal.Reason.OVERLOADED, Room.FULL);
+        assertThat(done(execute("xlen")).getFirst().reply()).isEqualTo(Reply.of(0));
     }
 
     @Test
@@ -261,6 +292,14 @@ class RoomCheckTest {
     private CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall.Step step) {
         Key group = KeySpace.KEYS.row(Bytes.utf8("k"));
         return storage.call(new Requests.Paxos(new PaxosCall(1, group, PartitionBallot.NONE, step, soon())));
+    }
+
+    private CompletionStage<Outcome<List<Execution>>> execute(String line) {
+        String[] words = line.split(" ", -1);
+        Command command = Command.of(
+                words[0], Key.of("s"), Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
+        Requests.Execute.Mode mode = new Requests.Execute.Mode(Requests.Execute.Retries.NONE, false, false);
+        return storage.call(new Requests.Execute(1, List.of(command), new CommandId(1, ++counter), 0, 0, mode, soon()));
     }
 
     private List<Leaf> leaves(String key) {

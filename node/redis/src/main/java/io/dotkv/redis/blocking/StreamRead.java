@@ -41,9 +41,12 @@ final class StreamRead implements Pop {
         this.ids = asked.ids();
     }
 
-    boolean isOfGroup() { return asked.member() != null; }
+    boolean isOfGroup() {
+        return asked.member() != null;
+    }
 
-@Override public List<Key> sources() {
+    @Override
+    public List<Key> sources() {
         return sources;
     }
 

@@ -62,9 +62,11 @@ final class Waiter {
     }
 
     /** Whether it reads through a consumer group. Any thread. */
-boolean isConsumer() { return pop instanceof StreamRead read && read.isOfGroup(); }
+    boolean isConsumer() {
+        return pop instanceof StreamRead read && read.isOfGroup();
+    }
 
-Scheduler scheduler() {
+    Scheduler scheduler() {
         return session.scheduler();
     }
 

@@ -37,7 +37,7 @@ public final class WaitingLines implements Databases.Arrivals {
 
     private int linesWithConsumers;
 
-private record Awaited(int database, Key key) {}
+    private record Awaited(int database, Key key) {}
 
     public WaitingLines(WakeUps wakeUps) {
         this.wakeUps = wakeUps;
@@ -87,9 +87,11 @@ private record Awaited(int database, Key key) {}
     }
 
     @Override
-public synchronized long awaitedKeys(boolean isOfGroups) { return isOfGroups ? linesWithConsumers : lines.size(); }
+    public synchronized long awaitedKeys(boolean isOfGroups) {
+        return isOfGroups ? linesWithConsumers : lines.size();
+    }
 
-/** A series of rounds that have left elements to other nodes. Guarded by the lock of all lines. */
+    /** A series of rounds that have left elements to other nodes. Guarded by the lock of all lines. */
     private static final class Deferral {
 
         /** Whether the present round has left any. */
@@ -104,7 +106,7 @@ public synchronized long awaitedKeys(boolean isOfGroups) { return isOfGroups ? l
         private final WakeUps.Watch watch;
         private final LinkedHashSet<Waiter> waiters = new LinkedHashSet<>();
         private int consumers;
-private boolean isServing;
+        private boolean isServing;
         private @Nullable CompletableFuture<Void> due;
 
         /** Null unless its last round has left elements to other nodes. */
@@ -116,7 +118,9 @@ private boolean isServing;
         }
 
         void add(Waiter waiter) {
-if (waiter.isConsumer() && consumers++ == 0) { linesWithConsumers++; }
+            if (waiter.isConsumer() && consumers++ == 0) {
+                linesWithConsumers++;
+            }
             if (waiters.add(waiter) && waiters.size() == 1) {
                 watch.waitsSince(waiter.sinceNanos());
             }
@@ -124,7 +128,9 @@ if (waiter.isConsumer() && consumers++ == 0) { linesWithConsumers++; }
 
         void remove(Waiter waiter) {
             boolean wasFirst = waiters.getFirst().equals(waiter);
-            if (waiters.remove(waiter) && waiter.isConsumer() && --consumers == 0) { linesWithConsumers--; }
+            if (waiters.remove(waiter) && waiter.isConsumer() && --consumers == 0) {
+                linesWithConsumers--;
+            }
             if (waiters.isEmpty()) {
                 lines.remove(awaited);
                 watch.close();

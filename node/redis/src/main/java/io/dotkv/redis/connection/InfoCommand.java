@@ -1,11 +1,11 @@
 package io.dotkv.redis.connection;
-import io.dotkv.redis.database.Databases;
 
 import com.google.common.base.Ascii;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.port.RedisPort;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.Session;
@@ -121,8 +121,8 @@ final class InfoCommand implements Handler.Local {
                 "maxclients:" + node.maxConnections(),
                 "blocked_clients:" + Collections.frequency(waiting, Waiting.BLOCKED),
                 "total_blocking_keys:" + lines.awaitedKeys(false),
-"total_blocking_keys_on_nokey:" + lines.awaitedKeys(true),
-"tracking_clients:" + tracking.size().clients(),
+                "total_blocking_keys_on_nokey:" + lines.awaitedKeys(true),
+                "tracking_clients:" + tracking.size().clients(),
                 "pubsub_clients:" + Collections.frequency(waiting, Waiting.SUBSCRIBED));
     }
 

@@ -51,8 +51,10 @@ public final class Databases {
         @Nullable
         CompletionStage<?> arrived(int database, Bytes key);
 
-/** For how many keys clients wait here: any clients, or only consumers of a group. */
-default long awaitedKeys(boolean isOfGroups) { return 0; }
+        /** For how many keys clients wait here: any clients, or only consumers of a group. */
+        default long awaitedKeys(boolean isOfGroups) {
+            return 0;
+        }
     }
 
     public Databases(ClientApi api, Clock clock, RandomSource random, DatabaseSettings settings, Listeners listeners) {
@@ -128,9 +130,11 @@ default long awaitedKeys(boolean isOfGroups) { return 0; }
         return null;
     }
 
-    public Arrivals arrivals() { return listeners.arrivals; }
+    public Arrivals arrivals() {
+        return listeners.arrivals;
+    }
 
-public Clock clock() {
+    public Clock clock() {
         return clock;
     }
 
