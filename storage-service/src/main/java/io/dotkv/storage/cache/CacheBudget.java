@@ -32,6 +32,7 @@ final class CacheBudget {
     private final long maxBytes;
     private final AtomicLong written = new AtomicLong();
     private volatile @Nullable Measured last;
+    private volatile long walkedBytes;
     private long writtenAtBegin;
     private long beganNanos;
     private long endedNanos;
@@ -50,6 +51,11 @@ final class CacheBudget {
 
     void freed(long bytes) {
         Objects.requireNonNull(last).freed.addAndGet(bytes);
+    }
+
+    /** The measurement has seen so many bytes. Writers get a part of them, so that none waits for a whole walk. */
+    void walked(long bytes) {
+        walkedBytes = bytes;
     }
 
     long sizeBytes() {
@@ -75,7 +81,7 @@ final class CacheBudget {
             return false;
         }
         long freed = known.freed.get();
-        long room = Math.max(freed / 2, maxBytes - known.bytes + freed);
+        long room = Math.max(freed / 2, maxBytes - known.bytes + freed) + walkedBytes / WRITTEN_PART;
         return written.get() - known.writtenBefore > room + Math.max(MIN_SLACK_BYTES, maxBytes / SLACK_PART);
     }
 
@@ -110,6 +116,7 @@ final class CacheBudget {
     /** Ends a measurement, and returns how many bytes are to be evicted. */
     long measured(long bytes, long evictableBytes, long nowNanos) {
         last = new Measured(bytes, evictableBytes, writtenAtBegin, new AtomicLong());
+        walkedBytes = 0;
         endedNanos = nowNanos;
         if (bytes <= maxBytes && !shrinks) {
             return 0;

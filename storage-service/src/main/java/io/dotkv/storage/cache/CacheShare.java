@@ -116,6 +116,8 @@ final class CacheShare {
                 cutoff = ranks.lowest(excess);
                 walk = newWalk();
                 round = excess > 0 ? this : null;
+            } else {
+                budget.walked(bytes);
             }
             return List.of();
         }

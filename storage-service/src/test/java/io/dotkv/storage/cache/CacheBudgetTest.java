@@ -20,6 +20,8 @@ class CacheBudgetTest {
             assertThat(budget.begins(0, round))
                     .as("writers that wait start a round")
                     .isTrue();
+            budget.walked(size / 100);
+            assertThat(budget.isOutrun()).as("writers go on during the walk").isFalse();
             long excess = budget.measured(size, size, round);
             budget.freed(excess);
             size -= excess;
