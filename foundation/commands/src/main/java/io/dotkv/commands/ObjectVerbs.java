@@ -1,6 +1,5 @@
 package io.dotkv.commands;
 
-import com.google.common.collect.Iterators;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.KeyState;
@@ -123,7 +122,15 @@ public final class ObjectVerbs {
     }
 
     private static boolean areAll(KeyState state, Kind kind, int most, Predicate<Element> test) {
-        return state.size(kind) <= most && Iterators.all(state.walk(kind, Range.ALL, false, 0), test::test);
+        if (state.size(kind) > most) {
+            return false;
+        }
+        for (Iterator<Element> rest = state.walk(kind, Range.ALL, false, 0); rest.hasNext(); ) {
+            if (!test.test(rest.next())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static boolean isShort(Element element) {
