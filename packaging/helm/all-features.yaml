@@ -14,7 +14,7 @@ extraVolumes: [{name: keys, configMap: {name: keys}}]
 extraVolumeMounts: [{name: keys, mountPath: /etc/keys}]
 livenessProbe: {tcpSocket: {port: grpc}}
 service: {type: NodePort, annotations: {team: shop}}
-redis: {enabled: true}
+redis: {enabled: true, strictDatabase: 15}
 metrics: {podMonitor: {enabled: true, labels: {release: prometheus}}}
 backup: {claim: backups, tokenSecret: backup, options: ["--rate-mib=50"]}
 autoscaling: {enabled: true}

@@ -20,7 +20,7 @@ test("roles cover their prefixes, and operate no key", () => {
     { role: "READ_WRITE", prefix: "a/b" },
     { role: "OPERATE", prefix: "" },
   ]);
-  const access = accessOf({ caller: "user ann", grants: [...grants] });
+  const access = accessOf({ caller: "user ann", grants: grants.map((grant) => ({ ...grant, databases: [] })) });
   const keys = ["a", "a/", "a/b", Uint8Array.of(97, 47, 255)];
   assert.deepEqual(keys.map(access.reads), [false, true, true, true]);
   assert.deepEqual(keys.map(access.writes), [false, false, true, false]);

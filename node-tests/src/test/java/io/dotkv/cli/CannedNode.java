@@ -82,6 +82,10 @@ final class CannedNode implements AutoCloseable {
             return time.setSeconds(FAR.getEpochSecond()).setNanos(FAR.getNano()).build();
         }
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+            if (field.getFullName().equals("dotkv.security.v1.Grant.databases")) {
+                // The recorded output is that of grants for all databases.
+                continue;
+            }
             Object value = value(message, field);
             var _ = field.isRepeated() ? message.addRepeatedField(field, value) : message.setField(field, value);
         }
