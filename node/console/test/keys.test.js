@@ -162,3 +162,25 @@ test("a strict key is not saved over a change that the user has not seen", async
   await append("!");
   await see(page, /^second!$/);
 });
+
+test("a key that is created in another database stays there", async () => {
+  await visit({ database: "3", new: "1" });
+  await fill(page, "Key", "test/elsewhere");
+  await press(page, "Create");
+  await page.getByRole("link", { name: "test/elsewhere" }).waitFor();
+  await see(page, "Read from");
+  assert.deepEqual(await valuesOf(node, "test/elsewhere"), []);
+  await page.getByLabel("Database").selectOption("1");
+  await see(page, "do not see these keys");
+});
+
+test("a stream shows its entries, and takes and loses one", async () => {
+  await call(`${node}/v1/collections/append`, { key: "test/stream", id: "5-1", fields: [{ name: "a", value: "b" }] });
+  await visit({ key: "test/stream" });
+  await fill(page, "Field", "c");
+  await press(page, "Append");
+  await see(page, "2 entries");
+  await press(page, "Remove 5-1");
+  await answer(page, "Remove");
+  await see(page, "1 entry");
+});

@@ -26,7 +26,12 @@ const OTHER_NODES = 8;
 /** @type {{id: string, label: string, view: FunctionComponent<{params: Params}>, open?: (a: Access) => boolean}[]} */
 const VIEWS = [
   { id: "", label: "Overview", view: Overview },
-  { id: "keys", label: "Keys", view: Keys, open: (can) => can.readable.length + can.writable.length > 0 },
+  {
+    id: "keys",
+    label: "Keys",
+    view: Keys,
+    open: (can) => can.admin || can.grants.some(({ role }) => role !== "OPERATE"),
+  },
   { id: "cluster", label: "Cluster", view: ClusterView, open: (can) => can.operate },
   { id: "locks", label: "Locks", view: Locks, open: (can) => can.writable.length > 0 },
   { id: "groups", label: "Groups", view: Groups, open: (can) => can.operate || can.readable.length > 0 },

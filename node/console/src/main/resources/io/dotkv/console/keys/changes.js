@@ -35,7 +35,7 @@ export function lineOf(change) {
  */
 export function summaryOf(content) {
   if (!content) return "";
-  const { register, lastWrite, counter, flag, disableWinsFlag, map, sortedSet, list, large } = content;
+  const { register, lastWrite, counter, flag, disableWinsFlag, map, sortedSet, list, stream, large } = content;
   const text = (/** @type {{value?: string, rawValue?: string}} */ value) => brief(valueOf(value), 120);
   const sets = [content.set, content.removeWinsSet].map(
     (set) => set && `{${some([...set.elements, ...set.rawElements.map((raw) => fromFields(undefined, raw))], brief)}}`,
@@ -50,6 +50,7 @@ export function summaryOf(content) {
     map && `{${some(Object.entries(map.fields), ([name, inner]) => `${brief(name)}: ${summaryOf(inner)}`)}}`,
     sortedSet && `[${some(sortedSet.elements, (element) => `${text(element)}: ${element.score}`)}]`,
     list && `[${some(list.values, text)}]`,
+    stream && some(stream.entries, (entry) => `${entry.id}: ${some(entry.fields, text, " ")}`),
     ...large.map((type) => `a large ${words(type)}`),
   ]
     .filter(Boolean)

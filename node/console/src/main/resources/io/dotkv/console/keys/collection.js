@@ -15,7 +15,7 @@ import { button, div, h3, section } from "../ui/tags.js";
 import { elementFields, elementOf, hasValue, KINDS, memberName, NO_ELEMENT } from "./elements.js";
 import { writeOf } from "./store.js";
 
-/** @typedef {{member: Bytes, value: Bytes, score: string}} Element */
+/** @typedef {{member: Bytes, value: Bytes, score: string, expiresAt?: string}} Element */
 
 const PAGE_SIZE = 20;
 
@@ -32,7 +32,7 @@ export function Collection({ target, kind, about, version }) {
       const { elements, nextPageToken } = await get("/v1/collections/scan", query, signal);
       const items = elements.map((element) => {
         const member = fromFields(element.member, element.rawMember);
-        return { member, value: valueOf(element), score: String(element.score) };
+        return { member, value: valueOf(element), score: String(element.score), expiresAt: element.expiresAt };
       });
       return { items, nextPageToken };
     },
@@ -59,7 +59,7 @@ export function Collection({ target, kind, about, version }) {
   const row = (/** @type {Element} */ element) =>
     [
       kind !== "LIST" && inline(element.member),
-      hasValue(kind) && inline(element.value),
+      hasValue(kind) && div(inline(element.value), element.expiresAt && hint("expires ", when(element.expiresAt))),
       kind === "SORTED_SET" && element.score,
       editable &&
         div(
@@ -94,10 +94,10 @@ export function Collection({ target, kind, about, version }) {
 
 /**
  * @param {Target} target
- * @param {Kind} kind
+ * @param {Kind | "STREAM"} kind
  * @param {Bytes} member
  */
-function removeButton(target, kind, member) {
+export function removeButton(target, kind, member) {
   return h(ActionButton, {
     label: "Remove",
     name: `Remove ${brief(member)}`,

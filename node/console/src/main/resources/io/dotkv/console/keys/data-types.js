@@ -15,6 +15,7 @@ import { badge, field, hint, when } from "../ui/parts.js";
 import { button, div, h3, li, section, span, strong, ul } from "../ui/tags.js";
 import { Collection } from "./collection.js";
 import { latest, writeOf } from "./store.js";
+import { Stream } from "./stream.js";
 
 /**
  * Applies a change to the key or to one field of its map. Missing where nothing may be changed.
@@ -28,7 +29,7 @@ const HASH_FIELD = ["lastWrite", "counter", "expiries", "large"];
 /**
  * The collections of a key that are read by element: the large ones, and all that hold nothing but plain elements.
  * @param {KeyState} state
- * @returns {Kind[]}
+ * @returns {(Kind | "STREAM")[]}
  */
 function collectionsOf({ plain, content }) {
   if (!content) return [];
@@ -38,7 +39,7 @@ function collectionsOf({ plain, content }) {
   );
   const alone = plain.types.length === 1 && !plain.values.length;
   return plain.types.flatMap((type) => {
-    if (type === "SORTED_SET" || type === "LIST") return [type];
+    if (type === "SORTED_SET" || type === "LIST" || type === "STREAM") return [type];
     if (type === "SET" && (alone || content.large.includes(type))) return [type];
     return type === "MAP" && ((alone && flat) || content.large.includes(type)) ? ["HASH"] : [];
   });
@@ -67,6 +68,7 @@ export function DataTypes({ target, state, content, version }) {
     { class: "stack wide" },
     kinds.map((kind) => {
       const about = state.collection?.kind === kind ? state.collection : undefined;
+      if (kind === "STREAM") return h(Stream, { key: kind, target, about, version });
       return h(Collection, { key: kind, target, kind, about, version });
     }),
     parts(rest, target.writable ? update : undefined),

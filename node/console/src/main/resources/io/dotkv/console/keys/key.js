@@ -13,6 +13,7 @@ import { POLL_MILLIS, useLoad } from "../ui/load.js";
 import { card, empty, hint, shown, tabs, ttlField } from "../ui/parts.js";
 import { button, div } from "../ui/tags.js";
 import { DataTypes, soleCollection } from "./data-types.js";
+import { databaseIn, nameOf } from "./databases.js";
 import { Explain } from "./explain.js";
 import { History } from "./history.js";
 import { deleteKey, readKey, writeOf } from "./store.js";
@@ -24,15 +25,17 @@ const POLLED_CHARACTERS = 32_000;
 
 /** @param {{target: Target, params: Params, weaker: Child}} props */
 export function KeyView({ target, params, weaker }) {
-  const tab = params.tab ?? "";
-  const links = Object.entries(TABS).map(([id, label]) => {
+  // Only database 0 has a history.
+  const offered = Object.entries(TABS).filter(([id]) => id !== "history" || !databaseIn(params));
+  const tab = offered.some(([id]) => id === params.tab) ? params.tab : "";
+  const links = offered.map(([id, label]) => {
     return { label, href: link("keys", { ...params, tab: id }), current: id === tab };
   });
   const view = () => {
     if (tab === "replicas") return h(Explain, { target });
     return tab === "history" ? h(History, { target }) : h(Contents, { target, weaker });
   };
-  return card(inline(target.key, Infinity), null, tabs("Views of the key", links), view());
+  return card(inline(nameOf(target.key), Infinity), null, tabs("Views of the key", links), view());
 }
 
 /** @param {{target: Target, weaker: Child}} props */
@@ -92,7 +95,11 @@ function deleteButton(target, state) {
   return h(ActionButton, {
     label: "Delete",
     class: "danger",
-    ask: { title: "Delete this key?", text: [inline(target.key), " loses all its contents for good."], verb: "Delete" },
+    ask: {
+      title: "Delete this key?",
+      text: [inline(nameOf(target.key)), " loses all its contents for good."],
+      verb: "Delete",
+    },
     done: "Deleted",
     run: async (requestId) => {
       const write = writeOf(target, requestId);

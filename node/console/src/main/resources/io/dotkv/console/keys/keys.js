@@ -4,13 +4,15 @@ import { h } from "preact";
 import { useState } from "preact/hooks";
 import { escaped, keyOf, toField } from "../api/bytes.js";
 import { get } from "../api/client.js";
+import { accessOf } from "../app/access.js";
 import { bytesIn, prefixIn, PrefixSearch } from "../app/prefix.js";
 import { link } from "../app/route.js";
 import { useSession } from "../app/session.js";
 import { inline } from "../ui/bytes-view.js";
-import { usePages } from "../ui/load.js";
-import { choice, empty, hint, pageHead, pager, shown, tabs } from "../ui/parts.js";
+import { useLoad, usePages } from "../ui/load.js";
+import { choice, empty, hint, note, pageHead, pager, shown, tabs } from "../ui/parts.js";
 import { a, button, div, li, section, ul } from "../ui/tags.js";
+import { databaseIn, DATABASES, nameOf, storedKey } from "./databases.js";
 import { Feed } from "./feed.js";
 import { KeyView } from "./key.js";
 import { NewKey } from "./new-key.js";
@@ -27,7 +29,8 @@ let chosen = /** @type {Levels} */ ({ reads: "QUORUM", writes: "QUORUM" });
 
 /** @param {{params: Params}} props */
 export function Keys({ params }) {
-  const { access } = useSession();
+  const database = databaseIn(params);
+  const access = accessOf(useSession().access, database);
   const [levels, setLevels] = useState(chosen);
   const choose = (/** @type {Partial<Levels>} */ next) => setLevels((chosen = { ...levels, ...next }));
   const space = params.in ?? "";
@@ -40,17 +43,20 @@ export function Keys({ params }) {
     pageHead(
       "Keys",
       "Find, read and change what the cluster stores.",
+      !space &&
+        choice("Database", String(database), (next) => (location.hash = link("keys", { database: next })), DATABASES),
       !space && reader && choice("Read at", levels.reads, (reads) => choose({ reads }), LEVELS),
       !space && access.writable.length > 0 && choice("Write at", levels.writes, (writes) => choose({ writes }), LEVELS),
     ),
     reader && tabs("Kinds of keys", links),
-    space === "feed" && reader ? h(Feed, { params }) : h(Browser, { params, levels, choose }),
+    space === "feed" && reader ? h(Feed, { params }) : h(Browser, { key: database, params, levels, choose }),
   );
 }
 
 /** @param {{params: Params, levels: Levels, choose: (levels: Partial<Levels>) => void}} props */
 function Browser({ params, levels, choose }) {
-  const { access } = useSession();
+  const database = databaseIn(params);
+  const access = accessOf(useSession().access, database);
   const strict = params.in === "strict";
   const reader = access.readable.length > 0;
   const prefix = prefixIn(params, access.readable);
@@ -60,12 +66,16 @@ function Browser({ params, levels, choose }) {
       const page = { pageToken, pageSize: PAGE_SIZE, keysOnly: true };
       const { entries, nextPageToken } = await (strict
         ? get("/v1/strict", { ...page, prefix: typeof prefix === "string" ? prefix : escaped(prefix) }, signal)
-        : get("/v1/keys", { ...page, ...toField("prefix", prefix), consistency: levels.reads }, signal));
-      return { items: entries.map(keyOf), nextPageToken };
+        : get(
+            "/v1/keys",
+            { ...page, ...toField("prefix", storedKey(database, prefix)), consistency: levels.reads },
+            signal,
+          ));
+      return { items: entries.map(keyOf).map(nameOf), nextPageToken };
     },
     [strict, escaped(prefix), levels.reads],
   );
-  const here = { in: params.in, prefix: params.prefix };
+  const here = { in: params.in, database: params.database, prefix: params.prefix };
   const weaker =
     !strict &&
     levels.reads !== "ONE" &&
@@ -77,10 +87,10 @@ function Browser({ params, levels, choose }) {
     if (!params.key) return div({ class: "card" }, empty("No key is open", hint("Choose one from the list.")));
     const key = bytesIn(params.key);
     if (!access.reads(key)) return div({ class: "card" }, empty("Your roles do not allow reading this key"));
-    const target = { key, ...levels, writable: access.writes(key), changed: pages.reload };
+    const target = { key: storedKey(database, key), ...levels, writable: access.writes(key), changed: pages.reload };
     return strict ? h(StrictKey, { key: params.key, target }) : h(KeyView, { key: params.key, target, params, weaker });
   };
-  if (!reader) return detail();
+  if (!reader) return creating ? detail() : div({ class: "card" }, empty("Your roles cover no keys of this database"));
 
   const item = (/** @type {import("../api/bytes.js").Bytes} */ key) => {
     const id = escaped(key);
@@ -94,6 +104,7 @@ function Browser({ params, levels, choose }) {
       { class: "card stack list", "aria-label": "List of keys" },
       access.writable.length > 0 &&
         a({ class: "button primary", href: link("keys", { ...here, new: "1" }) }, "New key"),
+      database > 0 && h(HiddenNote, { probe: storedKey(database, prefix.length ? prefix : "?") }),
       h(PrefixSearch, { view: "keys", params, granted: access.readable, again: pages.reload }),
       shown(
         pages,
@@ -106,5 +117,13 @@ function Browser({ params, levels, choose }) {
       pager(pages),
     ),
     div({ class: "stack detail" }, a({ class: "back", href: link("keys", here) }, "← All keys"), detail()),
+  );
+}
+
+/** @param {{probe: import("../api/bytes.js").Bytes}} props */
+function HiddenNote({ probe }) {
+  const { data } = useLoad((signal) => get("/v1/collections/describe", toField("key", probe), signal), []);
+  return (
+    data?.hidden && note("warn", "Redis clients find the strict keys under this number, and do not see these keys.")
   );
 }

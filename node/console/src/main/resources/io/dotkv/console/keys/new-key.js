@@ -5,6 +5,7 @@ import { h } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { escaped, toField } from "../api/bytes.js";
 import { post } from "../api/client.js";
+import { accessOf } from "../app/access.js";
 import { bytesIn } from "../app/prefix.js";
 import { link } from "../app/route.js";
 import { useSession } from "../app/session.js";
@@ -13,6 +14,7 @@ import { BytesField, bytesOf, draftOf } from "../ui/bytes-field.js";
 import { names, ttlOf } from "../ui/format.js";
 import { card, choice, field, note, ttlField } from "../ui/parts.js";
 import { div } from "../ui/tags.js";
+import { databaseIn, storedKey } from "./databases.js";
 import { elementFields, elementOf, KINDS, NO_ELEMENT } from "./elements.js";
 import { fileField } from "./editor.js";
 import { exists, put, writeOf } from "./store.js";
@@ -25,7 +27,8 @@ const EXISTS = "This key has a value already. Open it to change it.";
 
 /** @param {{params: Params, levels: Levels, prefix: Bytes, created: () => void}} props */
 export function NewKey({ params, levels, prefix, created }) {
-  const { access } = useSession();
+  const database = databaseIn(params);
+  const access = accessOf(useSession().access, database);
   const strict = params.in === "strict";
   const [name, setName] = useState(draftOf(access.writes(prefix) ? prefix : access.writable[0]));
   const [type, setType] = useState(TYPES[0][0]);
@@ -40,11 +43,12 @@ export function NewKey({ params, levels, prefix, created }) {
   const run = async (/** @type {string} */ requestId) => {
     const key = bytesOf(name);
     if (!access.writes(key)) throw new Error(`Your roles allow only keys that begin with ${names(access.writable)}.`);
-    const write = writeOf({ key, writes: levels.writes }, requestId);
+    const stored = storedKey(database, key);
+    const write = writeOf({ key: stored, writes: levels.writes }, requestId);
     // A condition needs the role read.
     const reader = access.reads(key);
     // A retry would find its own first attempt.
-    if (reader && !strict && checked.current !== requestId && (await exists(key, levels.reads)))
+    if (reader && !strict && checked.current !== requestId && (await exists(stored, levels.reads)))
       throw new Error(EXISTS);
     checked.current = requestId;
     if (type === "COUNTER") {
@@ -60,7 +64,13 @@ export function NewKey({ params, levels, prefix, created }) {
       if (answer?.conditionFailed) throw new Error(EXISTS);
     }
     created();
-    if (reader) location.hash = link("keys", { in: params.in, prefix: params.prefix, key: escaped(key) });
+    if (reader)
+      location.hash = link("keys", {
+        in: params.in,
+        database: params.database,
+        prefix: params.prefix,
+        key: escaped(key),
+      });
   };
   const contents = () => {
     if (type === "COUNTER") {

@@ -22,7 +22,7 @@ import { Problem } from "../api/problem.js";
  */
 
 const ANSWER_BYTES = 16 << 20;
-const COLLECTIONS = ["SET", "MAP", "SORTED_SET", "LIST"];
+const COLLECTIONS = ["SET", "MAP", "SORTED_SET", "LIST", "STREAM"];
 
 /**
  * @param {Target} target
