@@ -183,9 +183,9 @@ final class ImportTest extends CommandTest {
         canned.onText("INFO", "# Keyspace\ndb16:keys=1");
         assertThat(expect(6, "import --all-databases", url).err()).contains("only 0 to 15");
 
-        canned.onText("INFO", "# Keyspace\ndb0:keys=1\ndb1:keys=1\ndb7:keys=1");
+        canned.onText("INFO", "number_of_libraries:2\n# Keyspace\ndb0:keys=1\ndb1:keys=1\ndb7:keys=1");
         assertThat(expect(0, "import --all-databases", url).err())
-                .contains("database 1 is the strict one")
+                .contains("database 1 is the strict one", "has functions")
                 .doesNotContain("database 7");
         assertThat(expect(0, "dump").out()).hasLineCount(3).contains("\"database\":1,", "\"database\":7,");
     }

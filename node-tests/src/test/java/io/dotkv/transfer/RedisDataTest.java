@@ -3,7 +3,9 @@ package io.dotkv.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.gson.JsonPrimitive;
 import io.dotkv.cli.CommandTest;
+import io.dotkv.cli.input.BadLine;
 import io.dotkv.launcher.RespClient;
 import io.dotkv.launcher.node.SharedNode;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
@@ -157,6 +159,12 @@ final class RedisDataTest extends CommandTest {
             assertThat(call(15, "k/", "HPEXPIRETIME @hash FIELDS 1 brief")).containsExactly("[3789547200500]");
             assertThat(List.of(use(0, "k/"), use(15, "k/"))).isEqualTo(wanted);
         }
+    }
+
+    @Test
+    void aTimeMayHaveASpaceAndAnOffsetWithoutAColon() throws BadLine {
+        assertThat(ContentParser.time(new JsonPrimitive("2090-01-31 13:00:00+0100")))
+                .isEqualTo("2090-01-31T12:00:00Z");
     }
 
     @Test

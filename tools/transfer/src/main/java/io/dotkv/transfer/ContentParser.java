@@ -42,6 +42,8 @@ final class ContentParser {
     private static final Pattern SCORE =
             Pattern.compile("-?(Infinity|[0-9]{1,400}(\\.[0-9]{1,400})?([eE][-+]?[0-9]{1,4})?)");
 
+    private static final Pattern OFFSET = Pattern.compile("([+-][0-9]{2})([0-9]{2})$");
+
     private ContentParser() {}
 
     static Content<Bytes> content(JsonElement json) throws BadLine {
@@ -170,7 +172,7 @@ final class ContentParser {
 
     static Instant time(@Nullable JsonElement json) throws BadLine {
         try {
-            Instant time = json == null ? Instant.EPOCH : Instant.parse(text(json));
+            Instant time = json == null ? Instant.EPOCH : Instant.parse(inIsoForm(text(json)));
             if (!time.isBefore(EARLIEST) && !time.isAfter(LATEST)) {
                 return time;
             }
@@ -178,6 +180,11 @@ final class ContentParser {
             // It is refused as one out of range is.
         }
         throw new BadLine("its expiresAt is not a time such as 2030-01-31T12:00:00Z");
+    }
+
+    /** Databases and Python write a space before the time, and offsets such as +0100. */
+    private static String inIsoForm(String time) {
+        return OFFSET.matcher(time.replace(' ', 'T')).replaceFirst("$1:$2");
     }
 
     static long number(@Nullable JsonElement json, String type) throws BadLine {

@@ -56,6 +56,8 @@ public final class ImportCommand extends ConsoleCommand {
 
     private static final Pattern DATABASE = Pattern.compile("(?m)^db(\\d{1,9}):keys=(\\d{1,18})");
 
+    private static final Pattern LIBRARIES = Pattern.compile("(?m)^number_of_libraries:[1-9]");
+
     /* A list, because the parser would print a word that is too many, with the password in it. */
     @Parameters(
             paramLabel = "URL",
@@ -181,6 +183,9 @@ public final class ImportCommand extends ConsoleCommand {
             refused.refuse(
                     ExitCode.REFUSED, "INFO of " + url + " does not tell its databases. Import each with --database");
             return refused;
+        }
+        if (LIBRARIES.matcher(info).find()) {
+            console.say("the source has functions, which an import leaves out.");
         }
         long expected = 0;
         for (Matcher found = DATABASE.matcher(info); found.find(); ) {
