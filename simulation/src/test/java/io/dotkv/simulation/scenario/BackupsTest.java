@@ -2,8 +2,12 @@ package io.dotkv.simulation.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.DataType;
@@ -16,6 +20,7 @@ import io.dotkv.replication.api.LockOperation;
 import io.dotkv.replication.api.RestoreJob;
 import io.dotkv.replication.api.RestoreResult;
 import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.strict.Leases;
 import io.dotkv.replication.strict.Locks;
 import io.dotkv.simulation.ScriptedNode;
@@ -92,6 +97,31 @@ class BackupsTest {
             c.pass(SimulatedCluster.MILLI);
         }
         assertThat(rows).isEmpty();
+    }
+
+    @Test
+    void theFloatSharesOfSeveralNodesComeBackAndGoOnAddingUp() {
+        c.pass(10 * SECOND);
+        c.cut("n3", "n1", "n2");
+        c.pass(20 * SECOND);
+        addFloat(n1, "k", "0.25", 1);
+        addFloat(n3, "k", "0.25", 2);
+        c.heal();
+        c.pass(30 * SECOND);
+
+        assertThat(c.done(snapshot(n1)).format()).isEqualTo(3);
+        assertThat(rows.getFirst().row().leaves()).hasSize(2);
+        c.done(restore(n3, "copy"));
+        addFloat(n1, "copy", "0.1", 3);
+
+        assertThat(n1.at(Consistency.ALL).content("copy").values()).containsExactly(Bytes.utf8("0.6"));
+    }
+
+    private void addFloat(ScriptedNode node, String key, String amount, long id) {
+        Command add = new Command(Verbs.named("incrbyfloat"), Key.of(key), List.of(Bytes.utf8(amount)));
+        c.done(node.replication()
+                .run(new RunCommands(
+                        List.of(add), Consistency.ONE, new CommandId(1, id), 0, false, node.deadlineNanos())));
     }
 
     @Test
