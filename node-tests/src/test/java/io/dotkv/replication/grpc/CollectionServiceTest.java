@@ -129,4 +129,23 @@ class CollectionServiceTest {
         assertThatThrownBy(() -> call(rpc, fields.replace("LONG", "k".repeat(4001))))
                 .hasMessageContainingAll("INVALID_ARGUMENT", complaint);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            AppendEntry      | key:'k'                                          | fields has 1 to
+            AppendEntry      | key:'k',fields:[{name:'a'}]                      | needs a name and a value
+            AppendEntry      | key:'k',id:'maxlen',fields:[{name:'',value:''}]  | id of an entry
+            TrimEntries      | key:'k'                                          | max_size is missing
+            ExpireFields     | key:'k'                                          | members has 1 to
+            ListStreamGroups | key:'k'                                          | no such key
+            ReadRecords      | key:'k',kind:'STREAM',pageToken:'x'              | page_token
+            LoadRecords      | key:'k'                                          | kind must be
+            LoadRecords      | key:'k',kind:'STREAM',records:[{name:'AQ=='}]    | no record of a stream
+            LoadRecords      | key:'k',kind:'HASH',records:[{rank:'AQ=='}]      | has 8 bytes
+            Scan             | key:'k',kind:'LIST',minId:'1'                    | min_id does not apply
+            """)
+    void aBadRequestForAStreamOrForFieldsSaysWhy(String rpc, String request, String why) {
+        assertThatThrownBy(() -> call(rpc, request)).hasMessageContaining(why);
+        assertThatThrownBy(() -> call(rpc, "")).hasMessageContaining("INVALID_ARGUMENT");
+    }
 }
