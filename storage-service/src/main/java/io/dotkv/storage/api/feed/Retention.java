@@ -28,7 +28,7 @@ public record Retention(SortedMap<Bytes, Long> millis, long partitionBytes) {
             return of(key.bytes());
         }
         ElementRows rows = ElementRows.of(key);
-        return rows == null ? 0 : of(rows.owner().bytes());
+        return rows == null || rows.owner().isReserved() ? 0 : of(rows.owner().bytes());
     }
 
     private long of(Bytes key) {
