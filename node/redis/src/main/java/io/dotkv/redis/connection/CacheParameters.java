@@ -10,7 +10,6 @@ import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.SettingsRegister;
 import io.dotkv.redis.session.Session;
 import io.dotkv.replication.api.Access;
-import io.dotkv.replication.api.Evictions;
 import io.dotkv.replication.api.Operation;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -83,6 +82,10 @@ public record CacheParameters(SettingsRegister register) {
             return part.apply(register.current().cache(session.database())).toString();
         }
 
+        /**
+         * A client may write keys that must stay as soon as it has the reply. So the old policy must have ended, also
+         * if another request has replaced it.
+         */
         @Override
         public CompletionStage<Reply> set(Session session, String value) {
             UnaryOperator<CacheLimit> change = parser.apply(value);
@@ -100,18 +103,12 @@ public record CacheParameters(SettingsRegister register) {
                                     name,
                                     "the strict database is never a cache; select another one, or move it with --redis-strict-database");
                         }
-                        pauseNanos.set(pauseNanos(before, after));
+                        pauseNanos.set(SPREAD_NANOS);
                         return settings.withCache(database, after);
                     }))
                     .thenApply(Errors::orThrow)
+                    .thenCompose(_ -> register.oldPoliciesEnded())
                     .thenApplyAsync(_ -> Reply.OK, task -> session.scheduler().schedule(task, pauseNanos.get()));
-        }
-
-        /** A client may write keys that must stay as soon as it has the reply. So the old policy must have ended. */
-        private static long pauseNanos(CacheLimit before, CacheLimit after) {
-            return before.policy() == EvictionPolicy.NOEVICTION || before.policy() == after.policy()
-                    ? SPREAD_NANOS
-                    : Evictions.LEASE_NANOS;
         }
     }
 }

@@ -5,11 +5,14 @@ import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.NotAgreedException;
+import io.dotkv.cluster.api.state.EvictionPolicy;
 import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.cluster.api.state.SettingsChange;
 import io.dotkv.cluster.api.state.SettingsRecord;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.api.Evictions;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.UpgradeGate;
@@ -20,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +49,7 @@ public final class SettingsRegister implements AgreedSettings {
     private volatile SettingsRecord newest = SettingsRecord.NONE;
     private volatile @Nullable ClusterView view;
     private volatile boolean isOptionTold;
+    private volatile CompletionStage<Void> oldPoliciesEnded = CompletableFuture.completedFuture(null);
 
     /** @param option the strict database that this node was started with */
     public SettingsRegister(Cluster cluster, Scheduler scheduler, BooleanSupplier isUpgrading, OptionalInt option) {
@@ -69,12 +74,32 @@ public final class SettingsRegister implements AgreedSettings {
         if (agreed.revision() > newest.revision()) {
             int strict = agreed.value().strictDatabase();
             boolean hasMoved = strict != current().strictDatabase();
+            if (mayEndPolicy(agreed)) {
+                CompletableFuture<Void> ended = new CompletableFuture<>();
+                oldPoliciesEnded = ended;
+                scheduler.schedule(() -> ended.complete(null), Evictions.LEASE_NANOS);
+            }
             newest = agreed;
             if (hasMoved) {
                 LOG.info("the strict database of the Redis port is {}", KeyspaceSettings.shown(strict));
                 warnOfOutdatedOption();
             }
         }
+    }
+
+    /** A revision that this node has missed may have had any policy. */
+    private boolean mayEndPolicy(SettingsRecord next) {
+        return next.revision() > newest.revision() + 1
+                || IntStream.range(0, DatabaseKeys.COUNT).anyMatch(database -> {
+                    EvictionPolicy before = current().cache(database).policy();
+                    return before != EvictionPolicy.NOEVICTION
+                            && before != next.value().cache(database).policy();
+                });
+    }
+
+    /** Completes when no node can begin an eviction under a policy that the {@link #current} settings have replaced. */
+    public CompletionStage<Void> oldPoliciesEnded() {
+        return oldPoliciesEnded;
     }
 
     private void warnOfOutdatedOption() {
