@@ -85,7 +85,24 @@ final class StreamVerbs {
         StreamId id = requested == null
                 ? StreamIds.automatic(stream.lastId().max(old.lastAutomatic()), slot.nowMillis(), actor)
                 : requested.above(stream.lastId());
-        return new Writer(old.actor(), old.token(), old.count() + 1, id, requested == null ? id : old.lastAutomatic());
+        return new Writer(
+                old.actor(), old.token(), nextNumber(stream, old), id, requested == null ? id : old.lastAutomatic());
+    }
+
+    /**
+     * The number of a writer's next entry. A concurrent {@code COPY} or {@code RENAME} onto the key can bring back an
+     * older record of the writer, so entries above its count may exist. An exponential search passes them.
+     */
+    private static long nextNumber(SlotStream stream, Writer writer) {
+        long taken = writer.count();
+        long stride = 1;
+        for (; stream.entry(new Origin(writer.token(), taken + stride)) != null; stride *= 2) {
+            taken += stride;
+        }
+        for (stride /= 2; stride > 0; stride /= 2) {
+            taken += stream.entry(new Origin(writer.token(), taken + stride)) != null ? stride : 0;
+        }
+        return taken + 1;
     }
 
     /** The writer comes last: a replica that has all events before that record has had the entry. */

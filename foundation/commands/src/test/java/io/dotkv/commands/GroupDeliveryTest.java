@@ -81,6 +81,19 @@ class GroupDeliveryTest {
         assertThat(here.run(".xready g >")).isEqualTo("0");
     }
 
+    @Test
+    void anOlderCopyOfAWritersRecordDoesNotLetItOverwriteItsEntries() {
+        here.run("xadd 1 f v");
+        List<Element> copied = here.written;
+        IntStream.rangeClosed(2, 7).forEach(id -> here.run("xadd " + id + " f v"));
+
+        here.receive(copied);
+        here.run("xadd 8 f v");
+
+        assertThat(here.run("xlen")).isEqualTo("8");
+        assertThat(here.run(".xinfo-stream")).contains("entries-added 8");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"1-1", "5000-16777217", "5000-9007199254740991", "5000-18446744073709551615"})
     void twoWritersThatContinueFromOneIdChooseDifferentIds(String last) {
