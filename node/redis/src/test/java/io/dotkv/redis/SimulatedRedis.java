@@ -12,6 +12,7 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.redis.blocking.WaitingLines;
+import io.dotkv.redis.database.AgreedSettings;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.keys.DataCommands;
@@ -60,6 +61,7 @@ public final class SimulatedRedis implements AutoCloseable {
     private final List<Sessions> nodes = new ArrayList<>();
     private final List<Bus> buses;
     private boolean areBusesStalled;
+    private boolean isUpgrading;
     private KeyspaceSettings settings = KeyspaceSettings.DEFAULT;
 
     public SimulatedRedis() {
@@ -102,6 +104,11 @@ public final class SimulatedRedis implements AutoCloseable {
         settings = new KeyspaceSettings(number, settings.caches(), settings.strictOptions());
     }
 
+    /** From now on, the sessions believe that the cluster has a node of an older format. */
+    public void beginUpgrade() {
+        isUpgrading = true;
+    }
+
     /** Lets virtual time pass. */
     public void pass(Duration duration) {
         time.runFor(duration.toNanos());
@@ -114,7 +121,7 @@ public final class SimulatedRedis implements AutoCloseable {
                 api,
                 time,
                 new SeededRandom(node),
-                new DatabaseSettings(Consistency.QUORUM, 5 * SECOND, 1 << 20, Long.MAX_VALUE, () -> settings),
+                new DatabaseSettings(Consistency.QUORUM, 5 * SECOND, 1 << 20, Long.MAX_VALUE, new Agreed()),
                 Databases.Listeners.of(lines)));
         DataCommands.addTo(sessions, lines, bus.bookmarks(), NAMES::size);
         new PubSubCommands(bus, 1 << 20).addTo(sessions.commands());
@@ -144,6 +151,19 @@ public final class SimulatedRedis implements AutoCloseable {
                         .directExecutor()
                         .build());
         return bus;
+    }
+
+    private final class Agreed implements AgreedSettings {
+
+        @Override
+        public KeyspaceSettings current() {
+            return settings;
+        }
+
+        @Override
+        public boolean isUpgrading() {
+            return isUpgrading;
+        }
     }
 
     private final class Stalling implements ClientInterceptor {

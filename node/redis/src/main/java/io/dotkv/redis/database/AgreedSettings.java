@@ -17,6 +17,11 @@ public interface AgreedSettings {
         return false;
     }
 
+    /** The same, but false if this node only lacks news of a cluster that has finished its upgrade. */
+    default boolean hasOlderNode() {
+        return isUpgrading();
+    }
+
     /** Whether this node's option is about to move the strict database. */
     default boolean isMoving() {
         return false;

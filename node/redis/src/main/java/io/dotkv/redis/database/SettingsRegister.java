@@ -149,6 +149,12 @@ public final class SettingsRegister implements AgreedSettings {
     }
 
     @Override
+    public boolean hasOlderNode() {
+        ClusterView known = view;
+        return isUpgrading() && newest.revision() == 0 && known != null && hasOwnBoot(known);
+    }
+
+    @Override
     public boolean isMoving() {
         return !isOptionTold
                 && view != null
@@ -167,13 +173,14 @@ public final class SettingsRegister implements AgreedSettings {
      */
     private boolean isKnown() {
         ClusterView known = view;
-        return known != null
-                && (newest.revision() > 0
-                        || isUpgrading()
-                        || known.agreement()
-                                .flatMap(agreed -> agreed.state().member(known.self()))
-                                .filter(member -> member.boot() > 0)
-                                .isPresent());
+        return known != null && (newest.revision() > 0 || isUpgrading() || hasOwnBoot(known));
+    }
+
+    private static boolean hasOwnBoot(ClusterView known) {
+        return known.agreement()
+                .flatMap(agreed -> agreed.state().member(known.self()))
+                .filter(member -> member.boot() > 0)
+                .isPresent();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.dotkv.redis.keys;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
@@ -33,7 +34,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -53,15 +53,20 @@ final class CopyCommands {
                         "rename",
                         3,
                         TWO,
-                        moving((words, keyspace) ->
-                                rename(words, keyspace, true).thenApply(_ -> Reply.OK)),
+                        moving((session, request, keyspace) -> rename(session, request.after(0), keyspace, true)
+                                .thenApply(_ -> Reply.OK)),
                         Flag.WRITE),
                 RENAMING);
         table.add(
                 CommandSpec.program(
-                        "renamenx", 3, TWO, moving((words, keyspace) -> rename(words, keyspace, false)), Flag.WRITE),
+                        "renamenx",
+                        3,
+                        TWO,
+                        moving((session, request, keyspace) -> rename(session, request.after(0), keyspace, false)),
+                        Flag.WRITE),
                 RENAMING);
-        table.add(CommandSpec.program("smove", 4, TWO, moving(CopyCommands::moveMember), Flag.WRITE));
+        table.add(CommandSpec.program(
+                "smove", 4, TWO, moving((_, request, keyspace) -> moveMember(request.after(0), keyspace)), Flag.WRITE));
         table.add(
                 new CommandSpec(
                         "copy",
@@ -90,13 +95,14 @@ final class CopyCommands {
                 : StepEvents.storing(EventClass.GENERIC, name + "_to").of(step, executed);
     }
 
-    private static Handler.OnKeys moving(BiFunction<List<Bytes>, Keyspace, CompletionStage<Reply>> move) {
+    private static Handler.OnKeys moving(Handler.OnKeys move) {
         return (session, request, keyspace) -> session.caller()
                 .require(Access.Role.READ_WRITE, request.words().subList(1, 2))
-                .thenCompose(_ -> move.apply(request.after(0), keyspace));
+                .thenCompose(_ -> move.run(session, request, keyspace));
     }
 
-    private static CompletionStage<Reply> rename(List<Bytes> keys, Keyspace keyspace, boolean replaces) {
+    private static CompletionStage<Reply> rename(
+            Session session, List<Bytes> keys, Keyspace keyspace, boolean replaces) {
         return Described.all(keys, keyspace).thenCompose(both -> {
             Described source = both.getFirst();
             CommandException.unless(source.kind() != null, "ERR no such key");
@@ -105,7 +111,8 @@ final class CopyCommands {
                 return ReplyParts.done(0);
             }
             return requireOneKind(source, keyspace)
-                    .thenCompose(_ -> copyAll(source, keyspace, both.getLast().key(), keyspace))
+                    .thenCompose(_ ->
+                            copyAll(session, source, keyspace, both.getLast().key(), keyspace))
                     .thenCompose(_ -> keyspace.barrier())
                     .thenCompose(_ -> keyspace.require(Command.of(Verbs.DEL, source.key())))
                     .thenApply(_ -> Reply.of(1));
@@ -182,14 +189,30 @@ final class CopyCommands {
                 .thenCompose(both -> both.getFirst().kind() == null
                                 || (!options.replaces && both.getLast().kind() != null)
                         ? ReplyParts.done(0)
-                        : copyAll(both.getFirst(), keyspace, both.getLast().key(), keyspace)
+                        : copyAll(
+                                        session,
+                                        both.getFirst(),
+                                        keyspace,
+                                        both.getLast().key(),
+                                        keyspace)
                                 .thenApply(_ -> Reply.of(1)));
     }
 
-    static CompletionStage<Reply> copyAll(Described source, Keyspace from, Key target, Keyspace keyspace) {
+    /**
+     * A node of format 4 copies the fields of a hash without their expiries. Beside such a node this one does the same,
+     * because a part with an expiry would be refused after earlier parts have replaced the target.
+     */
+    static CompletionStage<Reply> copyAll(
+            Session session, Described source, Keyspace from, Key target, Keyspace keyspace) {
         Destination destination =
                 new Destination(keyspace, target, Objects.requireNonNull(source.kind()), source.expiresMillis());
-        return source.read(from, destination::write).thenCompose(_ -> destination.finish(List.of()));
+        boolean dropsExpiries = source.kind() == Kind.HASH
+                && session.databases().settings().agreed().hasOlderNode();
+        return source.read(
+                        from,
+                        page -> destination.write(
+                                dropsExpiries ? Lists.transform(page, field -> field.expiring(0)) : page))
+                .thenCompose(_ -> destination.finish(List.of()));
     }
 
     private static CompletionStage<Reply> moveMember(List<Bytes> words, Keyspace keyspace) {

@@ -86,7 +86,7 @@ final class DatabaseCopy {
                             : CompletableFuture.completedFuture(null);
                     return checked.thenCompose(_ -> {
                                 hasWritten = true;
-                                return CopyCommands.copyAll(original, from, target.key, to);
+                                return CopyCommands.copyAll(session, original, from, target.key, to);
                             })
                             .thenCompose(_ -> to.settle())
                             .thenApply(_ -> DONE);
