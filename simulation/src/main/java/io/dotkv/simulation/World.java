@@ -291,7 +291,7 @@ public final class World implements SimulationContext {
                     newest != null && layout.version() > newest.layout().version();
             newest = state;
             if (isMove) {
-                history.partitionsMove();
+                history.partitionsMove(layout.which(Placement::isMoving));
                 trace.event("", layout + ": " + layout.which(Placement::isMoving) + " move, " + layout.placementOf(0));
             }
         }
