@@ -224,6 +224,20 @@ class DuplicateWritesTest {
     }
 
     @Test
+    void theNameOfAnAdditionIsFoundThoughItsSenderGotItWithAFullAnswer() {
+        Delta first = add(dan, 5);
+        dan.put("other", "v");
+        dan.checkpoint();
+        cyd.pull(dan);
+
+        ben.pull(cyd);
+        ben.pull(dan);
+
+        assertThat(ben.replica.localWrites().known(NAME)).isEqualTo(first.events());
+        assertThat(ben.asking().unnamed().isEmpty()).isTrue();
+    }
+
+    @Test
     void whoDoesNotKnowANameEitherSaysSo() {
         Delta first = put(ann, "v");
         repair(ann, cyd);

@@ -5,6 +5,7 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.types.Addition;
 import io.dotkv.storage.api.IdentifiedWrite;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.WriteId;
@@ -76,6 +77,9 @@ public final class WriteIds {
 
     /** What comes now are rows that were pulled, or the names that follow the rows of a full answer. */
     public void begin(PullMessage.Rows rows, DotSet clock) {
+        if (rows.whole().isEmpty()) {
+            rows.deltas().forEach(this::expectNamesOfAdditions);
+        }
         for (IdentifiedWrite write : rows.names()) {
             if (!write.isWithoutRow()) {
                 write.dots()
@@ -85,6 +89,16 @@ public final class WriteIds {
                 held.computeIfAbsent(rows.answer(), any -> new ArrayList<>()).add(write);
                 heldCount++;
             }
+        }
+    }
+
+    /**
+     * The sender's log has no name for an event that came to it in a full answer. Without its name, a retried addition
+     * would stay counted twice, so the node that made the event is asked.
+     */
+    private void expectNamesOfAdditions(Delta pulled) {
+        if (pulled.leaves().stream().anyMatch(leaf -> Addition.isCounter(leaf.path()))) {
+            unnamed.addAll(pulled.events());
         }
     }
 
