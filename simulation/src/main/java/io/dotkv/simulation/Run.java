@@ -51,7 +51,7 @@ public final class Run {
         this.others = switch (options.workload()) {
             case BASIC -> DeletingClient.takesPart(seed) ? List.of(new DeletingClient(clientPorts())) : List.of();
             case STRICT -> List.of(new StrictClients(clientPorts()), new BurstClients(clientPorts()));
-            case REDIS -> List.of(new RedisClients(clientPorts()), new CacheClients(clientPorts()));
+            case REDIS -> List.of(new RedisClients(clientPorts()));
             case DATABASES -> List.of(new DatabaseClients(clientPorts()), new CacheClients(clientPorts()));
             case FEEDS ->
                 List.of(

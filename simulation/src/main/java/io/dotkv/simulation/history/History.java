@@ -28,7 +28,7 @@ public final class History {
     private final DiscardedEvents discardedEvents = new DiscardedEvents();
     private final Set<Key> commanded = new TreeSet<>();
     private final Set<PartitionId> moved = new TreeSet<>();
-private boolean moves;
+    private boolean moves;
 
     /** @param losses how many replicas may lose what they have before the others have it again */
     public History(int partitions, int losses) {
@@ -37,9 +37,14 @@ private boolean moves;
     }
 
     /** Partitions move to other members. */
-    public void partitionsMove(Collection<PartitionId> moving) { moves = true; moved.addAll(moving); }
+    public void partitionsMove(Collection<PartitionId> moving) {
+        moves = true;
+        moved.addAll(moving);
+    }
 
-public boolean hasMoved(Key key) { return moved.contains(partitionOf(key)); }
+    public boolean hasMoved(Key key) {
+        return moved.contains(partitionOf(key));
+    }
 
     /** Whether partitions have moved, so that the node of an attempt may not be there to settle it. */
     public boolean havePartitionsMoved() {

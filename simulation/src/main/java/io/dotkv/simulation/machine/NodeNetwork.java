@@ -12,6 +12,9 @@ import java.util.function.Function;
 
 /** The network of a run, with the connections of the data path that are open in it. One thread. */
 public final class NodeNetwork extends SimulatedNetwork<NodeProcess> {
+    /** After so long a process notices a connection whose other end has gone unheard. */
+    public static final long KEEP_ALIVE_NANOS = 15_000_000_000L;
+
     private final SimulatedTime time;
     private final RandomSource random;
     private final Trace trace;

@@ -16,7 +16,6 @@ import java.util.function.Consumer;
  */
 final class SimulatedConnection {
     private static final long RETRY_NANOS = 200_000_000;
-    private static final long KEEP_ALIVE_NANOS = 15_000_000_000L;
 
     private final NodeNetwork network;
     private final NodeProcess client;
@@ -90,7 +89,7 @@ final class SimulatedConnection {
         }
         NodeProcess other = process == client ? server : client;
         boolean told = network.isOpen(process.host(), other.host());
-        long afterNanos = told ? network.weather().delayNanos(network.random()) : KEEP_ALIVE_NANOS;
+        long afterNanos = told ? network.weather().delayNanos(network.random()) : NodeNetwork.KEEP_ALIVE_NANOS;
         other.in(afterNanos, () -> breakOff("the other process has ended"));
     }
 
@@ -159,7 +158,7 @@ final class SimulatedConnection {
 
         private void stall() {
             long nowNanos = network.nowNanos();
-            if (stalledSinceNanos >= 0 && nowNanos - stalledSinceNanos >= KEEP_ALIVE_NANOS) {
+            if (stalledSinceNanos >= 0 && nowNanos - stalledSinceNanos >= NodeNetwork.KEEP_ALIVE_NANOS) {
                 breakOff("nothing gets through");
                 return;
             }

@@ -3,6 +3,7 @@ package io.dotkv.simulation.workload;
 import com.google.common.collect.Iterators;
 import io.dotkv.kernel.Key;
 import io.dotkv.simulation.history.FinalState;
+import io.dotkv.simulation.machine.NodeNetwork;
 import io.dotkv.simulation.redis.CommandHistory;
 import io.dotkv.simulation.redis.LinearHistory;
 import io.dotkv.simulation.redis.MergingHistory;
@@ -28,6 +29,7 @@ public final class RedisClients implements CheckedClients {
     private final CommandHistory strict;
     private final CommandHistory merging = new MergingHistory();
     private final List<CompletableFuture<?>> clients = new ArrayList<>();
+    private final CompletableFuture<Void> connectionsSound = new CompletableFuture<>();
     private boolean isOver;
 
     public RedisClients(ClientPorts ports) {
@@ -48,6 +50,9 @@ public final class RedisClients implements CheckedClients {
     @Override
     public void end() {
         isOver = true;
+        // A connection to a process that has ended in a cut is a fault until it has been replaced.
+        ports.client()
+                .in(NodeNetwork.KEEP_ALIVE_NANOS + 1_000 * ClientPorts.MILLI, () -> connectionsSound.complete(null));
         // A replica removes an expired value only when its own clock agrees.
         rounds.setClocksAlike();
     }
@@ -63,6 +68,7 @@ public final class RedisClients implements CheckedClients {
                         merging,
                         "CommandsMerge",
                         "Database 0 loses nothing acknowledged, and nothing removed returns."))
+                .thenCompose(_ -> connectionsSound)
                 .thenCompose(_ ->
                         CommandRounds.all(IntStream.range(0, CALM_CLIENTS).mapToObj(_ -> {
                             Iterator<Integer> calls =

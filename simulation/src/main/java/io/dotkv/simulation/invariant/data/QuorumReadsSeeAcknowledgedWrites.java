@@ -27,16 +27,19 @@ public record QuorumReadsSeeAcknowledgedWrites(History history, int replicas) im
             // A sloppy write can lose its only replica. It then waits at a fallback, which reads do not ask.
             if (write.required() > history.losses()
                     && write.endedNanos() <= read.beganNanos()
-                    && write.required() + read.required() > replicas && !mayAwaitHandoff(write)) {
+                    && write.required() + read.required() > replicas
+                    && !mayAwaitHandoff(write)) {
                 check(read, write, write.dot().orElseThrow(), verdict);
             }
         }
     }
 
     /** A new replica votes when it has the writes of every majority. Others can still be at a former replica only. */
-private boolean mayAwaitHandoff(ClientWrite write) { return 2 * write.required() <= replicas && history.hasMoved(write.key()); }
+    private boolean mayAwaitHandoff(ClientWrite write) {
+        return 2 * write.required() <= replicas && history.hasMoved(write.key());
+    }
 
-private void check(ClientRead read, ClientWrite write, Dot dot, Verdict verdict) {
+    private void check(ClientRead read, ClientWrite write, Dot dot, Verdict verdict) {
         if (write.isPut()
                 && !history.showsValueOf(read.key(), read.values(), dot)
                 && !history.isReplaced(read.key(), dot)) {
