@@ -188,7 +188,7 @@ record CollectionCalls(
                 write(
                         CollectionServiceGrpc.getLoadRecordsMethod(),
                         id -> request.setRequestId(id).build()),
-                _ -> request.getRecordsCount());
+                unused -> request.getRecordsCount());
     }
 
     CompletableFuture<Boolean> delete() {
