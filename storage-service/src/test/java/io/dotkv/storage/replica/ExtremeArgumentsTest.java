@@ -13,6 +13,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -78,6 +79,7 @@ class ExtremeArgumentsTest {
 
     @BeforeEach
     void meet() {
+        ann.replica.maintenance().peers().announced(Feature.CURRENT_FORMAT);
         ann.replica.maintenance().agreed(Retirements.NONE, ann.actor());
         ann.replica.maintenance().peers().others(List.of(ben.node()));
         ann.replica.maintenance().peers().reported(ben.node(), ben.asking(), 0);

@@ -35,7 +35,7 @@ class ComposeFileTest {
 
     /** These follow from where the node runs; each has an assertion of its own. */
     private static final List<String> OF_THE_PLACE =
-            List.of("LISTEN", "REDIS", "INSECURE", "ADVERTISE", "DATA", "SEEDS", "PARENT_PID");
+            List.of("LISTEN", "REDIS", "REDIS_ADVERTISE", "INSECURE", "ADVERTISE", "DATA", "SEEDS", "PARENT_PID");
 
     @Test
     void thereIsAContainerForEachNodeOfTheDemo() throws IOException {
@@ -56,6 +56,8 @@ class ComposeFileTest {
     @Test
     void everyNodeIsReachedOnTheSamePortOfThisMachineAsInTheDemo() throws IOException {
         for (DemoNode node : DEMO) {
+            assertThat(environment(node))
+                    .containsEntry("REDIS_ADVERTISE", settingsInTheDemo(node).get("REDIS"));
             String redis = settingsInTheDemo(node).get("REDIS")
                     + environment(node).getOrDefault("REDIS", "").replace("0.0.0.0", "");
             assertThat(service(node).get("ports"))
