@@ -22,27 +22,18 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kubernetes.PodSupervisor;
 import io.dotkv.node.NodeAssembly;
-import io.dotkv.redis.pubsub.ExpiryEvents;
-import io.dotkv.redis.pubsub.KeyspaceEvents;
-import io.dotkv.redis.tracking.Invalidations;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.feed.ConsumerGroup;
 import io.dotkv.replication.grpc.GrpcPullPrompt;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.server.CallObservers;
 import io.dotkv.server.LayerService;
-import io.dotkv.server.connection.FileLimits;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageDescription;
-import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.grpc.StorageGrpcService;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
-import io.dotkv.storage.identity.EngineIdentityStore;
-import io.dotkv.storage.identity.FileIdentityStore;
-import io.dotkv.storage.identity.IdentityStore;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.system.ThreadWorkers;
 import io.dotkv.telemetry.activity.ActivitySurvey;
@@ -245,21 +236,10 @@ final class Layers {
     }
 
     private void buildStorage() throws IOException {
-        NodeSettings.StorageChoice choice = settings.storage();
-        Engine engine = choice.engine()
-                .open(new EngineSettings(
-                        choice.engine().placeIn(NodeSettings.storageIn(settings.data())),
-                        settings.memory().blockCache(),
-                        settings.memory().memtables(),
-                        FileLimits.ofProcess().engineFiles(),
-                        choice.compression(),
-                        settings.storageSettings().threads().shards()));
-        IdentityStore identity = engine.isDurable()
-                ? new FileIdentityStore(NodeSettings.identityIn(settings.data()), choice.acceptsCopy())
-                : new EngineIdentityStore(engine);
+        OpenedEngine opened = OpenedEngine.of(settings);
         storage = assembly.storage(
-                metrics.metered(engine),
-                identity,
+                metrics.metered(opened.engine()),
+                opened.identity(),
                 settings.storageSettings(),
                 Ports.machineBoot(),
                 new ThreadWorkers(ports.loops()::current, ports.loops()::one));
@@ -354,26 +334,17 @@ final class Layers {
                 new ClientServices(settings, ports, metrics, this::self).of(local, diagnostics);
         clientApi = offered.api();
         services.addAll(offered.services());
-        buildBus(members);
-        local.evictions().onEviction(new KeyspaceEvents(bus())::evicted);
+        buildBus(members, local);
     }
 
     /** Also without the Redis port: keys expire here that clients of other nodes want to hear of. */
-    private void buildBus(Cluster members) {
+    private void buildBus(Cluster members, LocalReplication local) {
         Bus own = new Bus(
                 new BusPorts(settings.name(), ports.clock(), ports.watches(), channels::replication),
                 settings.memory().busBytes(),
                 settings.keyspaceEvents());
         bus = own;
-        ExpiryEvents expiry = new ExpiryEvents(own);
-        if (storage != null) {
-            storage.onExpiry(expiry);
-            storage.onRows(new Invalidations(own));
-        }
-        var _ = members.watch(view -> {
-            own.follow(view.members());
-            expiry.follow(view);
-        });
+        BusSources.connect(own, members, storage, local);
         assembly.onClose(own::close);
         offer(own.service(), this::self);
     }

@@ -8,7 +8,6 @@ import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
 import io.dotkv.storage.api.DatabaseSize;
 import io.dotkv.storage.api.ExpiryListener;
-import io.dotkv.storage.api.HintPage;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Partitioning;
@@ -78,6 +77,7 @@ public final class LocalStorage implements Storage {
     private final PeriodicWork periodic;
     private final CopyGate copies;
     private final HintStore hints;
+    private final HintCalls hintCalls;
     private final PaxosCalls paxos;
     private final RoomCheck room;
     private final Caches caches;
@@ -123,6 +123,7 @@ public final class LocalStorage implements Storage {
         this.writes = new ReplicaWrites(quarantine, environment.clock());
         this.copies = new CopyGate(environment.clock(), environment.workers().timer());
         this.hints = new HintStore(engine, engineHealth, settings.maxHintBytes());
+        this.hintCalls = new HintCalls(hints, engineHealth, environment.clock());
         this.rowReads = new RowReads(readers, quarantine, closed::get);
         this.snapshotReads = new SnapshotReads(engine, readers, environment, quarantine, opener.released());
         this.paxos = new PaxosCalls(this::read, quarantine, opener.released()::contains);
@@ -166,8 +167,8 @@ public final class LocalStorage implements Storage {
             case Requests.Digest it -> it.answeredBy(answer(state -> snapshotReads.digest(state, it)));
             case Requests.Damaged it -> it.answeredBy(done(quarantine.first(DAMAGED_AT_ONCE)));
             case Requests.Mend it -> it.answeredBy(unlessClosed(state -> writes.mend(state, it)));
-            case Requests.KeepHint it -> it.answeredBy(keepHint(it));
-            case Requests.NextHints it -> it.answeredBy(nextHints(it));
+            case Requests.KeepHint it -> it.answeredBy(byReader(state -> hintCalls.keep(state, it)));
+            case Requests.NextHints it -> it.answeredBy(byReader(state -> hintCalls.next(state, it)));
             case Requests.FenceHints it -> it.answeredBy(byReader(_ -> Outcome.done(hints.fence(it.first()))));
             case Requests.Fullness it -> it.answeredBy(byReader(_ -> Outcome.done(room.fullness())));
             case Requests.ChooseVictims it ->
@@ -276,31 +277,6 @@ public final class LocalStorage implements Storage {
     public CompletionStage<Outcome<Integer>> pull(
             Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
         return answer(state -> snapshotReads.pull(state, request, copies.sending(request, taker)));
-    }
-
-    /** A call that was meant for an earlier process must not open a registration whose fences are forgotten. */
-    private CompletionStage<Outcome<HintPage>> nextHints(Requests.NextHints request) {
-        return byReader(state ->
-                state.actor() == null ? Outcome.refused(state.withoutBoot()) : Outcome.done(hints.next(request)));
-    }
-
-    private CompletionStage<Outcome<Long>> keepHint(Requests.KeepHint request) {
-        return byReader(state -> {
-            if (environment.clock().monotonicNanos() - request.deadlineNanos() > 0) {
-                return Outcome.refused(state.expired());
-            }
-            if (engineHealth.shedsWrites() || engineHealth.failure() != null) {
-                return Outcome.refused(
-                        state.refuse(Refusal.Reason.OVERLOADED, "the engine takes no writes at present"));
-            }
-            try {
-                return hints.keep(request);
-            } catch (DamagedDataException e) {
-                return Outcome.refused(state.damaged(e));
-            } catch (EngineException e) {
-                return Outcome.unknown(String.valueOf(e.getMessage()));
-            }
-        });
     }
 
     private CompletionStage<Outcome<StorageDescription>> describe() {

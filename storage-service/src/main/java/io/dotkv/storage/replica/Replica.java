@@ -67,7 +67,7 @@ public final class Replica {
     private final ReplicaSettings settings;
     private final Life life;
     private final ExpirySweep expiry;
-    private final PeerFormats formats;
+    private final DurableParts parts;
     private final GroupProposer proposer;
     private final ElementIndexes indexes;
     private final ReplicaMemory memory;
@@ -105,7 +105,7 @@ public final class Replica {
         PullTaker pulls = new PullTaker(rows, log, catchUp, retired, answers);
         this.replicatedWrites = new ReplicatedWrites(rows, retirement, pulls, engine, settings.rangeBytes());
         HistoryWriter history = new HistoryWriter(partition, rows, settings.history());
-        this.formats = new PeerFormats(engine, store.keys());
+        PeerFormats formats = new PeerFormats(engine, store.keys());
         PeerProgress peers = new PeerProgress(formats);
         this.indexes = new ElementIndexes(rows, engine, store.keys());
         rows.staging().listen(indexes);
@@ -119,6 +119,7 @@ public final class Replica {
         this.maintenance =
                 new ReplicaMaintenance(rows, retirement, catchUp, new ReplicaMaintenance.Sweeps(expiry, excess), peers);
         this.localWrites = new LocalWrites(collections, settings.keyLimits());
+        this.parts = new DurableParts(store, rows, log, indexes, expiry, retired, formats, life);
         this.readers = new ReadView(engine, store, present());
     }
 
@@ -340,36 +341,11 @@ public final class Replica {
 
     /** Adds everything staged to the batch; whether there was anything. Readers see it after {@link #written()}. */
     public boolean flush(Engine.Batch batch) {
-        if (abandoned) {
+        if (abandoned || parts.areUnchanged()) {
             return false;
         }
-        Staging staging = rows.staging();
-        if (staging.isEmpty()
-                && rows.writes().isEmpty()
-                && !log.isCheckpointDue()
-                && !expiry.index().isChanged()
-                && !rows.answers().isChanged()
-                && !catchUp.isVoteChanging()
-                && !life.placement().isChanging()
-                && !formats.isChanged()
-                && !indexes.isChanged()
-                && !retired.isChanged()) {
-            return false;
-        }
-        mustSync = retired.isChanged() || log.raisesFloor() || staging.hasGroups();
-        staging.strip(log.clock());
-        indexes.addTo(batch, expiry.index());
-        staging.addTo(batch, store.keys(), expiry.index());
-        rows.writes().addTo(batch);
-        rows.answers().addTo(batch);
-        rows.writeIds().addTo(batch, store.keys());
-        retired.addTo(batch, store.keys());
-        formats.addTo(batch, store.keys());
-        log.addTo(batch, store.keys(), staging.eventCount());
-        catchUp.addTo(batch, store.keys());
-        mustSync |= catchUp.isVoteChanging();
-        mustSync |= life.placement().addTo(batch, store.keys());
-        readers.show(readers.now().during(staging.changes()));
+        mustSync = parts.addTo(batch);
+        readers.show(readers.now().during(rows.staging().changes()));
         return true;
     }
 

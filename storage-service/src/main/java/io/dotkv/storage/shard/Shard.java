@@ -19,8 +19,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The single writer for the replicas of some partitions. It takes what waits in its bounded queue, computes it against
@@ -36,7 +34,6 @@ import org.slf4j.LoggerFactory;
  * {@link #isOver}.
  */
 public final class Shard {
-    private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
     /** A small change of a large row holds the whole row; a batch ends when its rows have so many bytes. */
     static final long BATCH_BYTES = 8 << 20;
 
@@ -122,7 +119,7 @@ public final class Shard {
         if (failure != null) {
             task.refused(Refusal.Reason.ENGINE_FAILED, failure);
         } else if (stopping) {
-            stop(task);
+            TaskNews.stop(task);
         } else if (!offer(task)) {
             task.refused(Refusal.Reason.OVERLOADED, "too many requests are queued");
         } else {
@@ -140,10 +137,6 @@ public final class Shard {
             pending.remove(task.announcedKey());
         }
         return isQueued;
-    }
-
-    private static void stop(Task task) {
-        task.refused(Refusal.Reason.STOPPING, "the storage is stopping");
     }
 
     /** The time of the next write, later than all that were seen. Tasks only. */
@@ -226,7 +219,7 @@ public final class Shard {
                 staysOpen &= task.leavesBatchOpen();
             }
             if (isAnyBegun(Task::tellsWhenStaged)) {
-                tellBegun(Task::staged);
+                TaskNews.deliver(driver, begun, Task::staged);
             }
         } catch (RuntimeException | Error e) {
             fail(e);
@@ -261,7 +254,7 @@ public final class Shard {
             });
         } finally {
             begun = interrupted;
-            tell(List.copyOf(others), Shard::stop);
+            TaskNews.stopAll(List.copyOf(others));
         }
         String failure = engineHealth.failure();
         if (failure != null) {
@@ -291,7 +284,7 @@ public final class Shard {
             fail(e);
             return;
         }
-        tellBegun(Task::durable);
+        TaskNews.deliver(driver, begun, Task::durable);
         onChange.run();
         onCommit.accept(begun.size());
         begun = List.of();
@@ -302,8 +295,8 @@ public final class Shard {
         EngineException failure = failureOf(e);
         engineHealth.fail(failure);
         batch.fail();
-        tellBegun(task -> task.failed(String.valueOf(failure.getMessage())));
-        tell(backlog.clear(), Shard::stop);
+        TaskNews.deliver(driver, begun, task -> task.failed(String.valueOf(failure.getMessage())));
+        TaskNews.stopAll(backlog.clear());
         begun = List.of();
     }
 
@@ -320,27 +313,6 @@ public final class Shard {
             }
         }
         return false;
-    }
-
-    /** A batch is handed to the driver as a whole. For a single task that would only add a hand-over. */
-    private void tellBegun(Consumer<Task> news) {
-        List<Task> tasks = begun;
-        if (tasks.size() > 1) {
-            driver.deliver(() -> tell(tasks, news));
-        } else {
-            tell(tasks, news);
-        }
-    }
-
-    /** A task that cannot take its news does not keep the others from theirs. */
-    private static void tell(List<Task> tasks, Consumer<Task> news) {
-        for (Task task : tasks) {
-            try {
-                news.accept(task);
-            } catch (RuntimeException e) {
-                LOG.error("A response could not be delivered.", e);
-            }
-        }
     }
 
     /** In how many nanoseconds upkeep is due; 0 or less when it is. */
@@ -394,13 +366,13 @@ public final class Shard {
 
     private void end() {
         finished = true;
-        tell(backlog.clear(), Shard::stop);
+        TaskNews.stopAll(backlog.clear());
         abandonQueue();
     }
 
     private void abandonQueue() {
         List<Task> abandoned = new ArrayList<>();
         queue.drainTo(abandoned, Integer.MAX_VALUE);
-        tell(abandoned, Shard::stop);
+        TaskNews.stopAll(abandoned);
     }
 }

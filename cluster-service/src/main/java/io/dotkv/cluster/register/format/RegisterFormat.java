@@ -6,10 +6,8 @@ import static io.dotkv.cluster.register.format.RegisterFields.readFlag;
 import static io.dotkv.cluster.register.format.RegisterFields.readId;
 import static io.dotkv.cluster.register.format.RegisterFields.readList;
 import static io.dotkv.cluster.register.format.RegisterFields.readMap;
-import static io.dotkv.cluster.register.format.RegisterFields.readNode;
 import static io.dotkv.cluster.register.format.RegisterFields.readNumber;
 import static io.dotkv.cluster.register.format.RegisterFields.readStart;
-import static io.dotkv.cluster.register.format.RegisterFields.readText;
 import static io.dotkv.cluster.register.format.RegisterFields.writeAcceptor;
 import static io.dotkv.cluster.register.format.RegisterFields.writeBallot;
 import static io.dotkv.cluster.register.format.RegisterFields.writeFlag;
@@ -17,7 +15,6 @@ import static io.dotkv.cluster.register.format.RegisterFields.writeId;
 import static io.dotkv.cluster.register.format.RegisterFields.writeList;
 import static io.dotkv.cluster.register.format.RegisterFields.writeMap;
 import static io.dotkv.cluster.register.format.RegisterFields.writeStart;
-import static io.dotkv.cluster.register.format.RegisterFields.writeText;
 
 import io.dotkv.cluster.api.layout.NumberedLayout;
 import io.dotkv.cluster.api.layout.Placement;
@@ -31,14 +28,10 @@ import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.cluster.api.state.MoveSettings;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.cluster.api.state.SettingsRecord;
-import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.PartitionId;
-import io.dotkv.kernel.Retirement;
 import io.dotkv.kernel.Retirements;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
-import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.encoding.NewerFormatException;
 import java.util.List;
@@ -233,16 +226,19 @@ public final class RegisterFormat {
         writer.writeBytes(state.clusterKey());
         writer.writeVarint(state.version());
         writer.writeVarint(state.nextNumber());
-        writeList(writer, state.members(), RegisterFormat::writeMember);
-        writeList(writer, state.departures(), RegisterFormat::writeDeparture);
+        writeList(writer, state.members(), MemberFormat::writeMember);
+        writeList(writer, state.departures(), MemberFormat::writeDeparture);
         LayoutFormat.write(writer, state.layout());
         writeList(writer, state.acceptors().present(), RegisterFields::writeAcceptor);
         writeList(writer, state.acceptors().former(), RegisterFields::writeAcceptor);
         writeMap(writer, state.retirements().floors(), RegisterFields::writeNumber, RegisterFields::writeNumber);
         long layout = state.layout().version();
-        writeList(writer, state.retirements().pending().values(), (to, each) -> writeRetirement(to, each, layout));
+        writeList(
+                writer,
+                state.retirements().pending().values(),
+                (to, each) -> RetirementFormat.writeRetirement(to, each, layout));
         writer.writeVarint(state.layout().replicas());
-        writeMap(writer, roles(state), RegisterFields::writeNumber, RegisterFormat::writeRole);
+        writeMap(writer, roles(state), RegisterFields::writeNumber, MemberFormat::writeRole);
         int version = versionOf(state);
         if (version > NO_MOVE_SETTINGS) {
             writeFlag(writer, state.moves().isPaused());
@@ -250,7 +246,7 @@ public final class RegisterFormat {
             writeMap(writer, fallbacks(state), RegisterFields::writeNumber, ByteWriter::writeVarint);
         }
         if (version > NO_CONFIGURED_ROLES) {
-            writeMap(writer, configured(state), RegisterFields::writeNumber, RegisterFormat::writeRole);
+            writeMap(writer, configured(state), RegisterFields::writeNumber, MemberFormat::writeRole);
         }
         if (version > NO_ACCESS_POLICY) {
             writer.writeVarint(state.access().revision());
@@ -275,7 +271,7 @@ public final class RegisterFormat {
     private static List<RegisteredMember> readConfigured(ByteReader reader, int version, List<RegisteredMember> members)
             throws MalformedException {
         Map<Integer, MemberRole> roles = version > NO_CONFIGURED_ROLES
-                ? readMap(reader, RegisterFields::readNumber, RegisterFormat::readRole)
+                ? readMap(reader, RegisterFields::readNumber, MemberFormat::readRole)
                 : new TreeMap<>();
         return members.stream()
                 .map(member -> member.withConfigured(
@@ -308,20 +304,19 @@ public final class RegisterFormat {
         Bytes clusterKey = reader.readBytes();
         long stateVersion = reader.readVarint();
         int nextNumber = readNumber(reader);
-        List<RegisteredMember> members = readList(reader, ClusterState.MAX_MEMBERS, RegisterFormat::readMember);
-        List<DepartedMember> departures = readList(reader, reader.remaining(), RegisterFormat::readDeparture);
+        List<RegisteredMember> members = readList(reader, ClusterState.MAX_MEMBERS, MemberFormat::readMember);
+        List<DepartedMember> departures = readList(reader, reader.remaining(), MemberFormat::readDeparture);
         NumberedLayout layout = LayoutFormat.read(reader);
         Acceptors acceptors = new Acceptors(
                 readList(reader, Acceptors.MOST, RegisterFields::readAcceptor),
                 readList(reader, Acceptors.MOST, RegisterFields::readAcceptor));
-        Retirements retirements = readRetirements(reader);
+        Retirements retirements = RetirementFormat.readRetirements(reader);
         if (version == FIXED_LAYOUT) {
-            retirements = withAllEnds(retirements, layout);
+            retirements = RetirementFormat.withAllEnds(retirements, layout);
             layout = layout.withReplicas(Math.max(layout.replicas(), FIXED_REPLICAS));
         } else {
             layout = layout.withReplicas(readNumber(reader));
-            SortedMap<Integer, MemberRole> roles =
-                    readMap(reader, RegisterFields::readNumber, RegisterFormat::readRole);
+            SortedMap<Integer, MemberRole> roles = readMap(reader, RegisterFields::readNumber, MemberFormat::readRole);
             members = members.stream()
                     .map(member -> member.withRole(roles.getOrDefault(member.number(), MemberRole.USUAL)))
                     .toList();
@@ -351,99 +346,5 @@ public final class RegisterFormat {
                 version > NO_SETTINGS
                         ? new SettingsRecord(reader.readVarint(), SettingsFormat.decode(reader.readBytes()))
                         : SettingsRecord.NONE);
-    }
-
-    /** Retirements with the ends of all partitions of the node, also of those that have no dots of it. */
-    private static Retirements withAllEnds(Retirements retirements, NumberedLayout layout) {
-        Retirements complete = retirements;
-        for (Retirement pending : retirements.pending().values()) {
-            complete = complete.with(pending.within(layout.which(placement -> placement.hasEventsOf(pending.node()))));
-        }
-        return complete;
-    }
-
-    private static void writeMember(ByteWriter writer, RegisteredMember member) {
-        writeText(writer, member.node().name());
-        writer.writeVarint(member.number());
-        writeId(writer, member.instance());
-        writer.writeVarint(member.boot());
-        writer.writeLong(member.life());
-        writer.writeLong(member.formerLife());
-        writeId(writer, member.storageId());
-    }
-
-    private static void writeRole(ByteWriter writer, MemberRole role) {
-        writeText(writer, role.zone());
-        writer.writeVarint(role.capacity());
-        writeFlag(writer, role.leaving());
-    }
-
-    private static MemberRole readRole(ByteReader reader) throws MalformedException {
-        return new MemberRole(readText(reader, MemberRole.MAX_ZONE_LENGTH), readNumber(reader), readFlag(reader));
-    }
-
-    private static RegisteredMember readMember(ByteReader reader) throws MalformedException {
-        return new RegisteredMember(
-                readNode(reader),
-                readNumber(reader),
-                readId(reader),
-                readNumber(reader),
-                reader.readLong(),
-                reader.readLong(),
-                readId(reader),
-                MemberRole.USUAL,
-                MemberRole.USUAL,
-                0);
-    }
-
-    private static void writeDeparture(ByteWriter writer, DepartedMember departure) {
-        writeText(writer, departure.node().name());
-        writer.writeVarint(departure.number());
-        writeId(writer, departure.instance());
-        writeFlag(writer, departure.how() == DepartedMember.How.REMOVED);
-    }
-
-    private static DepartedMember readDeparture(ByteReader reader) throws MalformedException {
-        return new DepartedMember(
-                readNode(reader),
-                readNumber(reader),
-                readId(reader),
-                readFlag(reader) ? DepartedMember.How.REMOVED : DepartedMember.How.LEFT);
-    }
-
-    private static Retirements readRetirements(ByteReader reader) throws MalformedException {
-        SortedMap<Integer, Integer> floors = readMap(reader, RegisterFields::readNumber, RegisterFields::readNumber);
-        SortedMap<Integer, Retirement> pending = new TreeMap<>();
-        for (Retirement retirement : readList(reader, reader.remaining(), RegisterFormat::readRetirement)) {
-            if (pending.put(retirement.node(), retirement) != null) {
-                throw new MalformedException("two retirements of node number " + retirement.node());
-            }
-        }
-        return new Retirements(0, floors, pending);
-    }
-
-    private static void writeRetirement(ByteWriter writer, Retirement retirement, long layout) {
-        writer.writeVarint(retirement.first().node());
-        writer.writeVarint(retirement.first().boot());
-        writer.writeLong(retirement.attempt());
-        writer.writeVarint(layout);
-        writeFlag(writer, retirement.isCommitted());
-        writeMap(
-                writer,
-                retirement.ends(),
-                (to, partition) -> to.writeVarint(partition.number()),
-                Encoding::writeDotSet);
-    }
-
-    private static Retirement readRetirement(ByteReader reader) throws MalformedException {
-        Actor first = new Actor(readNumber(reader), readNumber(reader));
-        long attempt = reader.readLong();
-        reader.readVarint();
-        Retirement.State state = readFlag(reader) ? Retirement.State.COMMITTED : Retirement.State.OPEN;
-        return new Retirement(
-                first,
-                attempt,
-                state,
-                readMap(reader, each -> new PartitionId(readNumber(each)), Encoding::readDotSet));
     }
 }

@@ -1,6 +1,5 @@
 package io.dotkv.redis.port;
 
-import com.google.common.base.Ascii;
 import io.dotkv.commands.Reply;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Errors;
@@ -135,7 +134,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         }
         Request request;
         while (state == State.READING && (request = decoder.next(in, login.isStranger())) != null) {
-            if (isHttp(request)) {
+            if (HttpDetection.isHttp(request)) {
                 cut(Cut.HTTP);
                 return;
             }
@@ -147,15 +146,6 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
                 refuse(Cut.NO_ROOM, NO_ROOM);
             }
         }
-    }
-
-    /** A web page can make a browser send commands in the body of a request to localhost. */
-    private static boolean isHttp(Request request) {
-        byte[] name = request.words().getFirst().array();
-        boolean mayBe = (name.length == 4 && (name[1] | ' ') == 'o') || (name.length == 5 && name[4] == ':');
-        return mayBe
-                && (Ascii.equalsIgnoreCase(request.name(), "post")
-                        || request.name().equals("host:"));
     }
 
     private void dispatch() {
