@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.dotkv.client.DotKv;
 import io.dotkv.client.call.RefusedException;
+import io.dotkv.client.data.Content;
+import io.dotkv.client.data.DataType;
 import io.dotkv.client.data.Page;
+import io.dotkv.client.data.StreamEntry;
 import io.dotkv.launcher.node.SharedNode;
 import java.time.Instant;
 import java.util.Collections;
@@ -49,6 +52,17 @@ class CollectionKeysTest {
                 .isThrownBy(call::run)
                 .extracting(RefusedException::reason)
                 .isEqualTo(reason);
+    }
+
+    @Test
+    void aStreamIsInspectedAndReadWithoutAConstantInTheReleasedEnums() {
+        String id = collections.stream("k").append(Map.of("page", "home"));
+        assertRefused("WRONG_KIND", () -> collections.describe("k"));
+        assertThat(collections.inspect("k")).contains(new StoredInfo(StoredKind.STREAM, 1, Optional.empty()));
+        Content<String> content = db.types().read("k").content();
+        assertThat(content.types()).containsExactly(DataType.UNKNOWN);
+        assertThat(content.list()).isEmpty();
+        assertThat(content.stream()).extracting(StreamEntry::id).containsExactly(id);
     }
 
     @Test

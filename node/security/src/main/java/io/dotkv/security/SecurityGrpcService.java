@@ -78,7 +78,8 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
         Caller caller = Login.callerOf(Login.KEY.get());
         out.onNext(WhoAmIResponse.newBuilder()
                 .setCaller(caller.toString())
-                .addAllGrants(caller.user().getGrantsList())
+                .addAllGrants(ShownGrants.of(caller.user(), request.getKnowsDatabases())
+                        .getGrantsList())
                 .build());
         out.onCompleted();
     }
@@ -103,7 +104,7 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
         answer(
                 out,
                 () -> register.update(AccessPolicy::message).thenApply(_ -> {
-                    Policy.Builder policy = register.current().message().toBuilder();
+                    Policy.Builder policy = ShownGrants.of(register.current().message(), request.getKnowsDatabases());
                     policy.getTokensBuilderList().forEach(token -> token.setSha256(Secrets.id(token.getSha256())));
                     return GetPolicyResponse.newBuilder().setPolicy(policy).build();
                 }));
@@ -114,7 +115,8 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
         answer(
                 out,
                 () -> CompletableFuture.completedFuture(ExportPolicyResponse.newBuilder()
-                        .setPolicy(register.current().message().toBuilder().clearTokens())
+                        .setPolicy(ShownGrants.of(register.current().message(), request.getKnowsDatabases())
+                                .clearTokens())
                         .build()));
     }
 

@@ -1,12 +1,13 @@
 package io.dotkv.transfer;
 
 import io.dotkv.cli.format.PageCursor;
+import io.dotkv.cli.format.TypeNames;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.call.Consistency;
-import io.dotkv.client.collections.CollectionInfo;
 import io.dotkv.client.collections.CollectionKeys;
-import io.dotkv.client.collections.CollectionKind;
 import io.dotkv.client.collections.ElementRange;
+import io.dotkv.client.collections.StoredInfo;
+import io.dotkv.client.collections.StoredKind;
 import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
@@ -32,12 +33,12 @@ record ClusterElements(DotKv db, Consistency level) implements LargeKeys {
         if (page.content().large().contains(DataType.LIST)) {
             list(key, parts);
         }
-        boolean hasStream = page.content().large().contains(DataType.STREAM);
+        boolean hasStream = page.content().large().contains(TypeNames.STREAM);
         boolean hasOthers =
-                page.content().large().stream().anyMatch(type -> type != DataType.LIST && type != DataType.STREAM);
+                page.content().large().stream().anyMatch(type -> type != DataType.LIST && type != TypeNames.STREAM);
         while (hasOthers && page.nextToken().isPresent()) {
             page = types.readPage(key, page.nextToken());
-            if (!page.content().has(DataType.LIST) && !page.content().has(DataType.STREAM)) {
+            if (!page.content().has(DataType.LIST) && !page.content().has(TypeNames.STREAM)) {
                 parts.take(page.content(), page.expiresAt());
             }
         }
@@ -52,9 +53,9 @@ record ClusterElements(DotKv db, Consistency level) implements LargeKeys {
     }
 
     private void stream(Bytes key, Parts parts) throws IOException {
-        Optional<Instant> expiresAt = collections().describe(key).flatMap(CollectionInfo::expiresAt);
+        Optional<Instant> expiresAt = collections().inspect(key).flatMap(StoredInfo::expiresAt);
         PageCursor<StoredRecord> pages =
-                new PageCursor<>(token -> collections().readRecords(key, CollectionKind.STREAM, token));
+                new PageCursor<>(token -> collections().readRecords(key, StoredKind.STREAM, token));
         while (pages.hasNext()) {
             parts.take(Contents.STREAM, pages.next(), expiresAt);
         }
@@ -62,7 +63,7 @@ record ClusterElements(DotKv db, Consistency level) implements LargeKeys {
 
     private void list(Bytes key, Parts parts) throws IOException {
         CollectionKeys<Bytes, Bytes> collections = collections();
-        Optional<Instant> expiresAt = collections.describe(key).flatMap(CollectionInfo::expiresAt);
+        Optional<Instant> expiresAt = collections.inspect(key).flatMap(StoredInfo::expiresAt);
         PageCursor<Bytes> pages = PageCursor.of(ElementRange.ALL, ElementRange::after, collections.list(key)::page);
         while (pages.hasNext()) {
             parts.take(Contents.ofList(pages.next()), expiresAt);

@@ -2,13 +2,14 @@ package io.dotkv.transfer;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.dotkv.cli.format.TypeNames;
 import io.dotkv.client.call.ErrorCode;
 import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.collections.AsyncCollectionKeys;
 import io.dotkv.client.collections.AsyncStoredHash;
 import io.dotkv.client.collections.AsyncStoredList;
-import io.dotkv.client.collections.CollectionKind;
 import io.dotkv.client.collections.Scored;
+import io.dotkv.client.collections.StoredKind;
 import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
@@ -39,7 +40,7 @@ import java.util.stream.Stream;
 public final class CollectionWriter {
     /** The types that can be large. */
     static final Set<DataType> TYPES =
-            Set.of(DataType.SET, DataType.MAP, DataType.SORTED_SET, DataType.LIST, DataType.STREAM);
+            Set.of(DataType.SET, DataType.MAP, DataType.SORTED_SET, DataType.LIST, TypeNames.STREAM);
 
     private static final long CALL_BYTES = 512 << 10;
 
@@ -56,7 +57,7 @@ public final class CollectionWriter {
     static boolean isNeededFor(Content<Bytes> content) {
         return content.has(DataType.SORTED_SET)
                 || content.has(DataType.LIST)
-                || content.has(DataType.STREAM)
+                || content.has(TypeNames.STREAM)
                 || !otherElements(content).isEmpty()
                 || !otherFields(content).isEmpty();
     }
@@ -107,7 +108,7 @@ public final class CollectionWriter {
      */
     void add(Content<Bytes> elements, DumpEntry.Part part, Predicate<Bytes> isLeftOut) {
         score(elements.sortedSet());
-        load(CollectionKind.STREAM, part.records());
+        load(StoredKind.STREAM, part.records());
         addMembers(Sets.filter(elements.set(), name -> !isLeftOut.test(name)));
         put(Maps.filterKeys(Contents.fields(elements), name -> !isLeftOut.test(name)));
         if (elements.has(DataType.LIST)) {
@@ -139,7 +140,7 @@ public final class CollectionWriter {
                         : popAll(list).thenApply(_ -> true));
     }
 
-    public void load(CollectionKind kind, List<StoredRecord> records) {
+    public void load(StoredKind kind, List<StoredRecord> records) {
         inBatches(records, StoredRecord::sizeBytes, batch -> collections.loadRecords(key, kind, batch));
     }
 
@@ -157,7 +158,7 @@ public final class CollectionWriter {
                         field.expiries().getFirst().expiresAt()));
             }
         });
-        load(CollectionKind.HASH, values);
+        load(StoredKind.HASH, values);
         put(counters);
         counters.forEach((name, field) -> calls.add(
                 () -> hash().expire(List.of(name), field.expiries().getFirst().expiresAt())));
@@ -223,6 +224,7 @@ public final class CollectionWriter {
     private static Optional<Instant> expiryOf(Content<Bytes> content) {
         Stream<Content.Expiry<Bytes>> own = content.expiries().stream()
                 .filter(expiry -> TYPES.contains(expiry.type())
+                        && expiry.type() != TypeNames.STREAM
                         && expiry.element().filter(Contents::isUpdatable).isEmpty());
         return Stream.concat(own, otherFields(content).values().stream().flatMap(field -> field.expiries().stream()))
                 .map(Content.Expiry::expiresAt)

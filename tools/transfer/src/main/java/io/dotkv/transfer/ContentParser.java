@@ -34,7 +34,7 @@ final class ContentParser {
 
     /** By their numbers in the API, which count from 1. */
     private static final List<String> TYPES =
-            List.of("REGISTER LAST_WRITE COUNTER SET REMOVE_WINS_SET FLAG DISABLE_WINS_FLAG MAP SORTED_SET LIST STREAM"
+            List.of("REGISTER LAST_WRITE COUNTER SET REMOVE_WINS_SET FLAG DISABLE_WINS_FLAG MAP SORTED_SET LIST"
                     .split(" ", -1));
 
     private static final String IN_FIELD =
@@ -164,7 +164,7 @@ final class ContentParser {
                 return type;
             }
         }
-        if (name.matches("-?[0-9]+|DATA_TYPE_UNSPECIFIED")) {
+        if (name.matches("-?[0-9]+|DATA_TYPE_UNSPECIFIED|STREAM")) {
             return DataType.UNKNOWN;
         }
         throw malformed("Invalid enum value: " + name + " for enum type: dotkv.replication.v1.DataType");

@@ -2,6 +2,7 @@ package io.dotkv.transfer;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.dotkv.cli.format.TypeNames;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Content;
 import io.dotkv.client.data.DataType;
@@ -18,7 +19,7 @@ final class Contents {
 
     /** Of a line with records of a stream. */
     static final Content<Bytes> STREAM = new Content<>(
-            Set.of(DataType.STREAM), List.of(), Optional.empty(), 0, Set.of(), Set.of(), Map.of(), List.of());
+            Set.of(TypeNames.STREAM), List.of(), Optional.empty(), 0, Set.of(), Set.of(), Map.of(), List.of());
 
     private Contents() {}
 

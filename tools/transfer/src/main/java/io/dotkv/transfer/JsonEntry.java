@@ -11,6 +11,7 @@ import com.google.gson.stream.MalformedJsonException;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.format.ContentJson;
 import io.dotkv.cli.format.Fields;
+import io.dotkv.cli.format.TypeNames;
 import io.dotkv.cli.input.BadLine;
 import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
@@ -48,7 +49,7 @@ final class JsonEntry {
                 .with("database", Optional.of(entry.database()).filter(number -> number != 0))
                 .bytes("key", "rawKey", entry.name());
         entry.part().ifPresent(part -> line.with("offset", part.offset()).with("expiresAt", part.expiresAt()));
-        if (entry.content().has(DataType.STREAM)) {
+        if (entry.content().has(TypeNames.STREAM)) {
             return Json.of(line.with(
                     "stream", Lists.transform(entry.part().orElseThrow().records(), StreamJson::write)));
         }

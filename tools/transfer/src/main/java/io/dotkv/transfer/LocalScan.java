@@ -1,6 +1,7 @@
 package io.dotkv.transfer;
 
 import io.dotkv.cli.format.PageCursor;
+import io.dotkv.cli.format.TypeNames;
 import io.dotkv.cli.input.TextInput;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.admin.storage.StoredRow;
@@ -134,7 +135,7 @@ record LocalScan(DotKv db, Endpoint node, Bytes prefix, int pageSize) {
             case MAP -> DataType.MAP;
             case SORTED_SET -> DataType.SORTED_SET;
             case LIST -> DataType.LIST;
-            case STREAM -> DataType.STREAM;
+            case STREAM -> TypeNames.STREAM;
         };
     }
 }

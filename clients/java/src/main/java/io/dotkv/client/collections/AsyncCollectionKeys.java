@@ -1,6 +1,8 @@
 package io.dotkv.client.collections;
 
 import io.dotkv.client.call.Consistency;
+import io.dotkv.client.call.ErrorCode;
+import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.data.Page;
 import io.dotkv.client.internal.Caller;
@@ -88,6 +90,13 @@ public final class AsyncCollectionKeys<K, V> {
 
     /** As {@link CollectionKeys#describe}. */
     public CompletionStage<Optional<CollectionInfo>> describe(K key) {
+        return Stages.map(
+                calls(key).describe(Kind.KIND_UNSPECIFIED),
+                answer -> infoOf(answer).map(AsyncCollectionKeys::unlessStream));
+    }
+
+    /** As {@link CollectionKeys#inspect}. */
+    public CompletionStage<Optional<StoredInfo>> inspect(K key) {
         return Stages.map(calls(key).describe(Kind.KIND_UNSPECIFIED), AsyncCollectionKeys::infoOf);
     }
 
@@ -117,12 +126,12 @@ public final class AsyncCollectionKeys<K, V> {
     }
 
     /** As {@link CollectionKeys#readRecords}. */
-    public CompletionStage<Page<StoredRecord>> readRecords(K key, CollectionKind kind, Optional<String> token) {
+    public CompletionStage<Page<StoredRecord>> readRecords(K key, StoredKind kind, Optional<String> token) {
         return calls(key).records(Kind.valueOf(kind.name()), token.orElse(""));
     }
 
     /** As {@link CollectionKeys#loadRecords}. */
-    public CompletionStage<Integer> loadRecords(K key, CollectionKind kind, List<StoredRecord> records) {
+    public CompletionStage<Integer> loadRecords(K key, StoredKind kind, List<StoredRecord> records) {
         return calls(key).load(Kind.valueOf(kind.name()), records);
     }
 
@@ -130,12 +139,23 @@ public final class AsyncCollectionKeys<K, V> {
         return new CollectionCalls(caller, settings.key(key), settings.level(), requestId);
     }
 
-    private static Optional<CollectionInfo> infoOf(DescribeResponse answer) {
+    private static CollectionInfo unlessStream(StoredInfo info) {
+        if (info.kind() == StoredKind.STREAM) {
+            throw new RefusedException(
+                    "The key holds a stream, for which describe has no kind. Call inspect.",
+                    ErrorCode.FAILED_PRECONDITION,
+                    "WRONG_KIND",
+                    null);
+        }
+        return new CollectionInfo(CollectionKind.valueOf(info.kind().name()), info.size(), info.expiresAt());
+    }
+
+    private static Optional<StoredInfo> infoOf(DescribeResponse answer) {
         if (answer.getKind() == Kind.KIND_UNSPECIFIED) {
             return Optional.empty();
         }
-        return Optional.of(new CollectionInfo(
-                CollectionKind.valueOf(answer.getKind().name()),
+        return Optional.of(new StoredInfo(
+                StoredKind.valueOf(answer.getKind().name()),
                 answer.getSize(),
                 answer.hasExpiresAt() ? Optional.of(Times.instant(answer.getExpiresAt())) : Optional.empty()));
     }

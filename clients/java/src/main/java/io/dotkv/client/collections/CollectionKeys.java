@@ -94,6 +94,11 @@ public final class CollectionKeys<K, V> {
     }
 
     /** The kind, size and expiry of what a key holds; empty if it holds nothing. */
+    public Optional<StoredInfo> inspect(K key) {
+        return Blocking.await(async.inspect(key));
+    }
+
+    /** As {@link #inspect}, for the kinds of {@link CollectionKind}. A stream is refused with {@code WRONG_KIND}. */
     public Optional<CollectionInfo> describe(K key) {
         return Blocking.await(async.describe(key));
     }
@@ -124,12 +129,12 @@ public final class CollectionKeys<K, V> {
     }
 
     /** A page of all that a stream or hash stores. The first page has no token. */
-    public Page<StoredRecord> readRecords(K key, CollectionKind kind, Optional<String> token) {
+    public Page<StoredRecord> readRecords(K key, StoredKind kind, Optional<String> token) {
         return Blocking.await(async.readRecords(key, kind, token));
     }
 
     /** Writes records, and returns their number. Delete a stream before its first records. */
-    public int loadRecords(K key, CollectionKind kind, List<StoredRecord> records) {
+    public int loadRecords(K key, StoredKind kind, List<StoredRecord> records) {
         return Blocking.await(async.loadRecords(key, kind, records));
     }
 }

@@ -7,6 +7,5 @@ public enum CollectionKind {
     SORTED_SET,
     LIST,
     /** No collection, but a plain value or a counter. */
-    STRING,
-    STREAM
+    STRING
 }

@@ -1,6 +1,8 @@
 package io.dotkv.client.data;
 
 import java.time.Instant;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +27,6 @@ import java.util.Set;
  * @param large the large collections, of which this has only some elements, or none. Only feeds and paged reads name
  *     any
  * @param positions one for each value of a part of a large list. The list is in their order
- * @param stream the entries of the stream, in the order of their ids
  */
 public record Content<V>(
         Set<DataType> types,
@@ -40,40 +41,7 @@ public record Content<V>(
         Map<V, Double> sortedSet,
         List<V> list,
         Set<DataType> large,
-        List<Bytes> positions,
-        List<StreamEntry<V>> stream) {
-
-    /** A content without entries of a stream. */
-    public Content(
-            Set<DataType> types,
-            List<V> register,
-            Optional<V> lastWrite,
-            long counter,
-            Set<V> set,
-            Set<V> removeWinsSet,
-            Map<String, Content<V>> map,
-            List<Expiry<V>> expiries,
-            Map<Bytes, Content<V>> rawMap,
-            Map<V, Double> sortedSet,
-            List<V> list,
-            Set<DataType> large,
-            List<Bytes> positions) {
-        this(
-                types,
-                register,
-                lastWrite,
-                counter,
-                set,
-                removeWinsSet,
-                map,
-                expiries,
-                rawMap,
-                sortedSet,
-                list,
-                large,
-                positions,
-                List.of());
-    }
+        List<Bytes> positions) {
 
     /** A content with only the types that {@code update} writes. */
     public Content(
@@ -130,6 +98,31 @@ public record Content<V>(
                         Set.of(),
                         Map.of(),
                         List.of());
+    }
+
+    /** The same with a stream of these entries. Among the types, a stream is {@link DataType#UNKNOWN}. */
+    public Content<V> withStream(List<StreamEntry<V>> entries) {
+        Set<DataType> all = EnumSet.of(DataType.UNKNOWN);
+        all.addAll(types);
+        return new Content<>(
+                Collections.unmodifiableSet(all),
+                register,
+                lastWrite,
+                counter,
+                set,
+                removeWinsSet,
+                map,
+                expiries,
+                rawMap,
+                sortedSet,
+                new ListWithStream<>(list, entries),
+                large,
+                positions);
+    }
+
+    /** The entries of the stream, in the order of their ids. They are no component, so {@code equals} ignores them. */
+    public List<StreamEntry<V>> stream() {
+        return list instanceof ListWithStream<V> carrier ? carrier.entries() : List.of();
     }
 
     /** Whether no type is there. */

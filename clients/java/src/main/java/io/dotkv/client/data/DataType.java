@@ -22,8 +22,8 @@ public enum DataType {
     SORTED_SET,
     /** A list. */
     LIST,
-    /** A type of a newer node. */
-    UNKNOWN,
-    /** A stream. */
-    STREAM
+    /**
+     * A type without a constant here: a stream, whose entries {@link Content#stream} has, or a type of a newer node.
+     */
+    UNKNOWN
 }

@@ -33,7 +33,7 @@ public final class ContentMessages {
                 .getElementsList()
                 .forEach(each -> sortedSet.put(
                         Messages.decode(codec, each.getValueBytes().concat(each.getRawValue())), each.getScore()));
-        return new Content<>(
+        Content<V> decoded = new Content<>(
                 typesIn(content),
                 content.getRegister().getValuesList().stream()
                         .map(value -> decode(value, codec))
@@ -54,10 +54,12 @@ public final class ContentMessages {
                 Collections.unmodifiableSet(new LinkedHashSet<>(types(content.getLargeList()))),
                 content.getList().getPositionsList().stream()
                         .map(Messages::bytes)
-                        .toList(),
-                content.getStream().getEntriesList().stream()
-                        .map(entry -> decode(entry, codec))
                         .toList());
+        return content.hasStream()
+                ? decoded.withStream(content.getStream().getEntriesList().stream()
+                        .map(entry -> decode(entry, codec))
+                        .toList())
+                : decoded;
     }
 
     public static <V> StreamEntry<V> decode(io.dotkv.proto.replication.v1.StreamEntry entry, Codec<V> codec) {
@@ -83,7 +85,6 @@ public final class ContentMessages {
             case MAP -> content.hasMap();
             case SORTED_SET -> content.hasSortedSet();
             case LIST -> content.hasList();
-            case STREAM -> content.hasStream();
             case UNKNOWN -> false;
         });
         return Collections.unmodifiableSet(types);
@@ -128,8 +129,7 @@ public final class ContentMessages {
             case MAP -> DataType.MAP;
             case SORTED_SET -> DataType.SORTED_SET;
             case LIST -> DataType.LIST;
-            case STREAM -> DataType.STREAM;
-            case DATA_TYPE_UNSPECIFIED, UNRECOGNIZED -> DataType.UNKNOWN;
+            case STREAM, DATA_TYPE_UNSPECIFIED, UNRECOGNIZED -> DataType.UNKNOWN;
         };
     }
 }

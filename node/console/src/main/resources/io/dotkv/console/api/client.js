@@ -122,7 +122,9 @@ async function send(method, url, body, signal) {
   // Relative to the page, which a proxy may serve below a path.
   const response = await fetch(`.${url}`, { method, headers, body, signal, cache: "no-store" });
   if (response.ok) return response;
-  if ([401, 403].includes(response.status) && url !== "/v1/whoami") refusals.dispatchEvent(new Event("denied"));
+  if ([401, 403].includes(response.status) && !url.startsWith("/v1/whoami")) {
+    refusals.dispatchEvent(new Event("denied"));
+  }
   throw Problem.parse(response.status, await response.text());
 }
 

@@ -7,8 +7,8 @@ import io.dotkv.cli.api.Table;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.format.GroupCommand;
 import io.dotkv.cli.keys.ExpiryOptions;
-import io.dotkv.client.collections.CollectionInfo;
 import io.dotkv.client.collections.CollectionKeys;
+import io.dotkv.client.collections.StoredInfo;
 import io.dotkv.client.data.Bytes;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -35,10 +35,10 @@ public final class CollectionCommand extends GroupCommand {
 
         @Override
         int run(CollectionKeys<Bytes, Bytes> collections, Bytes key) {
-            return collections.describe(key).map(this::print).orElseGet(() -> lacks("no collection"));
+            return collections.inspect(key).map(this::print).orElseGet(() -> lacks("no collection"));
         }
 
-        private int print(CollectionInfo info) {
+        private int print(StoredInfo info) {
             String kind = info.kind().name().toLowerCase(Locale.ROOT).replace('_', '-');
             switch (options.form()) {
                 case JSON ->

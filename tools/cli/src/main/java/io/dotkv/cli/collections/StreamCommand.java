@@ -130,7 +130,7 @@ public final class StreamCommand extends KindCommand<StreamEntry<Bytes>> {
     static final class Groups extends OnCollection.Lookup {
         @Override
         int run(CollectionKeys<Bytes, Bytes> collections, Bytes key) {
-            if (collections.describe(key).isEmpty()) {
+            if (collections.inspect(key).isEmpty()) {
                 return lacks("no stream");
             }
             ElementLine.print(

@@ -8,6 +8,7 @@ import io.dotkv.cli.format.ContentLines;
 import io.dotkv.cli.format.Fields;
 import io.dotkv.cli.format.Output;
 import io.dotkv.cli.format.StrictJson;
+import io.dotkv.cli.format.TypeNames;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.feeds.ChangeBatch;
 import io.dotkv.client.feeds.ChangeKind;
@@ -96,7 +97,7 @@ record ChangePrinter(Console console, Output form, Optional<String> source) {
     }
 
     private static Fields json(ChangedElement element) {
-        Fields fields = new Fields().with("type", element.type().name()).with("id", element.id());
+        Fields fields = new Fields().with("type", TypeNames.of(element.type())).with("id", element.id());
         element.name().ifPresent(name -> fields.bytes("name", "rawName", name));
         return fields;
     }

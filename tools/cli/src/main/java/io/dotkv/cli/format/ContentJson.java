@@ -83,14 +83,14 @@ public enum ContentJson {
                                             .toList())
                             .with("positions", unlessEmpty(this == DUMP ? List.of() : content.positions())));
         }
-        if (content.has(DataType.STREAM)) {
+        if (content.has(TypeNames.STREAM)) {
             json.with(
                     "stream",
                     Map.of(
                             "entries",
                             content.stream().stream().map(ContentJson::entry).toList()));
         }
-        json.with("large", unlessEmpty(this == DUMP ? List.of() : content.large()));
+        json.with("large", unlessEmpty(this == DUMP ? List.of() : TypeNames.of(content.large())));
     }
 
     public static Fields entry(StreamEntry<Bytes> entry) {
@@ -125,7 +125,7 @@ public enum ContentJson {
 
     private Fields expiry(Content.Expiry<Bytes> expiry) {
         return new Fields()
-                .with("type", expiry.type().name())
+                .with("type", TypeNames.of(expiry.type()))
                 .with(
                         "element",
                         shown(

@@ -46,6 +46,6 @@ public final class ContentLines {
 
     /** The name of a type in commands. */
     public static String name(DataType type) {
-        return type.name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return TypeNames.of(type).toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

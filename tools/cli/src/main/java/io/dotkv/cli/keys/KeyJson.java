@@ -2,6 +2,7 @@ package io.dotkv.cli.keys;
 
 import io.dotkv.cli.format.ContentJson;
 import io.dotkv.cli.format.Fields;
+import io.dotkv.cli.format.TypeNames;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.keys.DeleteResult;
 import io.dotkv.client.keys.Explanation;
@@ -24,7 +25,7 @@ final class KeyJson {
                 .with("values", values(key))
                 .with("context", key.context())
                 .with("answeredBy", answeredBy)
-                .with("types", key.types())
+                .with("types", TypeNames.of(key.types()))
                 .with("leftOut", key.leftOut());
     }
 
@@ -32,7 +33,7 @@ final class KeyJson {
         return key(entry.key())
                 .with("values", values(entry))
                 .with("context", entry.context())
-                .with("types", entry.types())
+                .with("types", TypeNames.of(entry.types()))
                 .with("leftOut", entry.leftOut());
     }
 
@@ -81,7 +82,7 @@ final class KeyJson {
                 .with("values", key.values().stream().map(KeyJson::placement).toList())
                 .with("findings", key.findings())
                 .with("unlistedValues", key.unlistedValues())
-                .with("types", key.types());
+                .with("types", TypeNames.of(key.types()));
     }
 
     private static Fields replica(Explanation.Replica replica) {

@@ -5,7 +5,7 @@ import static io.dotkv.cli.api.UsageException.refuse;
 import com.google.common.base.Strings;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.UsageException;
-import io.dotkv.client.admin.security.RoleGrant;
+import io.dotkv.client.admin.security.DatabaseGrant;
 import io.dotkv.client.admin.security.RoleGrant.Role;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -43,14 +43,14 @@ final class RoleArguments {
     }
 
     /** The role, or a usage error. */
-    RoleGrant grant() {
+    DatabaseGrant grant() {
         Role named = EnumSet.range(Role.READ, Role.ADMIN).stream()
                 .filter(each -> name(each).equals(role))
                 .findFirst()
                 .orElseThrow(() -> new UsageException(
                         "ROLE is one of: admin, operate, read, write, read-write; not '" + role + "'"));
         refuse(hasPrefix(named) && prefix == null, "the role " + role + " needs a prefix; write '' for all keys");
-        return new RoleGrant(named, Strings.nullToEmpty(prefix), databases);
+        return new DatabaseGrant(named, Strings.nullToEmpty(prefix), databases);
     }
 
     private static boolean hasPrefix(Role role) {
@@ -61,7 +61,7 @@ final class RoleArguments {
         return role.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    static String text(List<RoleGrant> grants) {
+    static String text(List<DatabaseGrant> grants) {
         return grants.isEmpty()
                 ? "-"
                 : grants.stream()

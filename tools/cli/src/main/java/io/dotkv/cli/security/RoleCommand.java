@@ -4,7 +4,7 @@ import io.dotkv.cli.api.Table;
 import io.dotkv.cli.format.GroupCommand;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.admin.security.PolicyChange;
-import io.dotkv.client.admin.security.SecurityPolicy;
+import io.dotkv.client.admin.security.UserGrants;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +27,7 @@ public final class RoleCommand extends GroupCommand {
 
         @Override
         void run(DotKv db) {
-            update(db, "The role is granted.", PolicyChange.grant(role.user(), role.grant()));
+            update(db, "The role is granted.", PolicyChange.grantInDatabases(role.user(), role.grant()));
         }
     }
 
@@ -38,7 +38,7 @@ public final class RoleCommand extends GroupCommand {
 
         @Override
         void run(DotKv db) {
-            update(db, "The role is revoked.", PolicyChange.revoke(role.user(), role.grant()));
+            update(db, "The role is revoked.", PolicyChange.revokeInDatabases(role.user(), role.grant()));
         }
     }
 
@@ -47,7 +47,7 @@ public final class RoleCommand extends GroupCommand {
 
         @Override
         void run(DotKv db) {
-            List<SecurityPolicy.User> users = db.admin().security().policy().users();
+            List<UserGrants> users = db.admin().security().grants();
             Table table = new Table().row("USER", "ROLE");
             users.forEach(user ->
                     user.grants().forEach(grant -> table.row(user.name(), RoleArguments.text(List.of(grant)))));

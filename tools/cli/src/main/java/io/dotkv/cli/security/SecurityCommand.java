@@ -4,7 +4,7 @@ import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.Table;
 import io.dotkv.cli.format.GroupCommand;
 import io.dotkv.client.DotKv;
-import io.dotkv.client.admin.security.CallerInfo;
+import io.dotkv.client.admin.security.CallerGrants;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -59,7 +59,7 @@ public final class SecurityCommand extends GroupCommand {
 
         @Override
         void run(DotKv db) {
-            CallerInfo caller = db.admin().security().whoAmI();
+            CallerGrants caller = db.admin().security().ownGrants();
             show(
                     SecurityJson.of(caller),
                     new Table().row("CALLER", "ROLES").row(caller.name(), RoleArguments.text(caller.grants())));

@@ -1,11 +1,13 @@
 package io.dotkv.cli.security;
 
 import io.dotkv.cli.format.Fields;
-import io.dotkv.client.admin.security.CallerInfo;
+import io.dotkv.client.admin.security.CallerGrants;
 import io.dotkv.client.admin.security.CertificateId;
+import io.dotkv.client.admin.security.DatabaseGrant;
 import io.dotkv.client.admin.security.RoleGrant;
 import io.dotkv.client.admin.security.SecurityPolicy;
 import io.dotkv.client.admin.security.SecurityStatus;
+import io.dotkv.client.admin.security.UserGrants;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,7 +15,7 @@ import java.util.Optional;
 final class SecurityJson {
     private SecurityJson() {}
 
-    static Fields ofUsers(List<SecurityPolicy.User> users) {
+    static Fields ofUsers(List<UserGrants> users) {
         return policy().with("users", users.stream().map(SecurityJson::of).toList());
     }
 
@@ -39,10 +41,8 @@ final class SecurityJson {
                 .with("revocations", List.of());
     }
 
-    private static Fields of(SecurityPolicy.User user) {
-        return new Fields()
-                .with("name", user.name())
-                .with("grants", of(user.grants()))
+    private static Fields of(UserGrants user) {
+        return withGrants(new Fields().with("name", user.name()), user.grants())
                 .with(
                         "limits",
                         user.limits()
@@ -51,13 +51,22 @@ final class SecurityJson {
                                         .with("bytesInFlight", limits.bytesInFlight())));
     }
 
-    private static List<Fields> of(List<RoleGrant> grants) {
-        return grants.stream()
-                .map(grant -> new Fields()
-                        .with("role", Fields.constant(grant.role(), "ROLE"))
-                        .with("prefix", grant.prefix())
-                        .with("databases", Optional.of(grant.databases()).filter(some -> !some.isEmpty())))
+    /** A script that reads only {@code grants} must not take a role in some databases for one in all. */
+    private static Fields withGrants(Fields owner, List<DatabaseGrant> grants) {
+        List<Fields> plain = grants.stream()
+                .map(DatabaseGrant::toRoleGrant)
+                .map(grant -> of(grant.role(), grant.prefix()))
                 .toList();
+        List<Fields> restricted = grants.stream()
+                .filter(DatabaseGrant::isRestricted)
+                .map(grant -> of(grant.role(), grant.prefix()).with("databases", grant.databases()))
+                .toList();
+        return owner.with("grants", plain)
+                .with("databaseGrants", Optional.of(restricted).filter(some -> !some.isEmpty()));
+    }
+
+    private static Fields of(RoleGrant.Role role, String prefix) {
+        return new Fields().with("role", Fields.constant(role, "ROLE")).with("prefix", prefix);
     }
 
     private static Fields of(SecurityPolicy.Token token) {
@@ -73,8 +82,8 @@ final class SecurityJson {
         return new Fields().with("serial", id.serial()).with("issuer", id.issuer());
     }
 
-    static Fields of(CallerInfo caller) {
-        return new Fields().with("caller", caller.name()).with("grants", of(caller.grants()));
+    static Fields of(CallerGrants caller) {
+        return withGrants(new Fields().with("caller", caller.name()), caller.grants());
     }
 
     static Fields of(SecurityStatus.Report report) {

@@ -6,6 +6,7 @@ import io.dotkv.cli.format.GroupCommand;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.admin.security.PolicyChange;
 import io.dotkv.client.admin.security.SecurityPolicy;
+import io.dotkv.client.admin.security.UserGrants;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -76,9 +77,9 @@ public final class UserCommand extends GroupCommand {
 
         @Override
         void run(DotKv db) {
-            List<SecurityPolicy.User> users = db.admin().security().policy().users();
+            List<UserGrants> users = db.admin().security().grants();
             Table table = new Table().row("USER", "ROLES", "REQUESTS/S", "BYTES IN FLIGHT");
-            for (SecurityPolicy.User user : users) {
+            for (UserGrants user : users) {
                 SecurityPolicy.Limits limits = user.limits().orElse(SecurityPolicy.Limits.DEFAULT);
                 table.row(
                         user.name(),

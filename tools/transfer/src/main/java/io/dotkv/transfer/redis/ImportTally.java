@@ -5,7 +5,7 @@ import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.format.Output;
 import io.dotkv.cli.format.Progress;
-import io.dotkv.client.collections.CollectionKind;
+import io.dotkv.client.collections.StoredKind;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.transfer.Tally;
@@ -27,7 +27,7 @@ final class ImportTally {
     private final Progress progress;
     private final long expectedKeys;
     private final long startNanos = System.nanoTime();
-    private final Tally<CollectionKind> imported = new Tally<>();
+    private final Tally<StoredKind> imported = new Tally<>();
     private final Tally<NotImported.Why> skipped = new Tally<>();
     private final List<Map<String, Object>> listed = new ArrayList<>();
     private long elements;
@@ -54,7 +54,7 @@ final class ImportTally {
         return Optional.ofNullable(lastKey).map(Codec.binary().inDatabase(database)::encode);
     }
 
-    synchronized void imported(Bytes key, CollectionKind kind) {
+    synchronized void imported(Bytes key, StoredKind kind) {
         lastKey = key;
         imported.add(kind);
         showProgress();

@@ -9,7 +9,7 @@ import io.dotkv.client.call.ErrorCode;
 import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.call.UnknownOutcomeException;
 import io.dotkv.client.collections.CollectionKeys;
-import io.dotkv.client.collections.CollectionKind;
+import io.dotkv.client.collections.StoredKind;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.keys.Keys;
@@ -44,7 +44,7 @@ final class OrdinaryTarget implements ImportTarget {
     @Override
     public void replace(SourceKey key, List<SourceItem> first, IntConsumer counted) {
         var _ = collections.delete(key.name());
-        if (key.kind() == CollectionKind.STRING) {
+        if (key.kind() == StoredKind.STRING) {
             var _ = strings.put(
                     key.name(),
                     first.getFirst().first(),

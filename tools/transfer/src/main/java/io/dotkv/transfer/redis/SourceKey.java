@@ -2,7 +2,7 @@ package io.dotkv.transfer.redis;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
-import io.dotkv.client.collections.CollectionKind;
+import io.dotkv.client.collections.StoredKind;
 import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.kernel.collections.StreamRecords;
@@ -31,7 +31,7 @@ final class SourceKey implements AutoCloseable {
     private final SourceConnection source;
     private final Semaphore turn;
     private final Bytes name;
-    private final CollectionKind kind;
+    private final StoredKind kind;
     private final Optional<Instant> expiresAt;
     private @Nullable SourceStream stream;
     private String cursor = "0";
@@ -78,7 +78,7 @@ final class SourceKey implements AutoCloseable {
     }
 
     private SourceKey(
-            SourceConnection source, Semaphore turn, Bytes name, CollectionKind kind, Optional<Instant> expiresAt) {
+            SourceConnection source, Semaphore turn, Bytes name, StoredKind kind, Optional<Instant> expiresAt) {
         this.source = source;
         this.turn = turn;
         this.name = name;
@@ -95,13 +95,13 @@ final class SourceKey implements AutoCloseable {
         if (type.equals("none") || leftMillis < -1) {
             return Optional.empty();
         }
-        CollectionKind kind = switch (type) {
-            case "string" -> CollectionKind.STRING;
-            case "set" -> CollectionKind.SET;
-            case "hash" -> CollectionKind.HASH;
-            case "zset" -> CollectionKind.SORTED_SET;
-            case "list" -> CollectionKind.LIST;
-            case "stream" -> CollectionKind.STREAM;
+        StoredKind kind = switch (type) {
+            case "string" -> StoredKind.STRING;
+            case "set" -> StoredKind.SET;
+            case "hash" -> StoredKind.HASH;
+            case "zset" -> StoredKind.SORTED_SET;
+            case "list" -> StoredKind.LIST;
+            case "stream" -> StoredKind.STREAM;
             default -> throw new NotImported(NotImported.Why.TYPE, "DotKV has no type " + type);
         };
         return Optional.of(new SourceKey(
@@ -116,7 +116,7 @@ final class SourceKey implements AutoCloseable {
         return name;
     }
 
-    CollectionKind kind() {
+    StoredKind kind() {
         return kind;
     }
 
@@ -237,7 +237,7 @@ final class SourceKey implements AutoCloseable {
 
     /** How many elements a page adds to the key. Of the records of a stream, only the entries count. */
     int elementsIn(List<SourceItem> page) {
-        return kind == CollectionKind.STREAM
+        return kind == StoredKind.STREAM
                 ? (int) page.stream()
                         .filter(item -> StreamRecords.isEntry(RecordCodec.stored(item.rank)))
                         .count()
@@ -246,7 +246,7 @@ final class SourceKey implements AutoCloseable {
 
     /** Why a cluster with a node of an earlier release cannot take its records. */
     NotImported needsUpgrade() {
-        boolean isStream = kind == CollectionKind.STREAM;
+        boolean isStream = kind == StoredKind.STREAM;
         return new NotImported(
                 isStream ? NotImported.Why.TYPE : NotImported.Why.FIELD_EXPIRY,
                 (isStream ? "streams" : "fields that expire") + " need all nodes of the cluster to be upgraded");

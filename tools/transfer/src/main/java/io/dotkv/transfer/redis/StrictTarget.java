@@ -3,7 +3,7 @@ package io.dotkv.transfer.redis;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.collections.CollectionKeys;
-import io.dotkv.client.collections.CollectionKind;
+import io.dotkv.client.collections.StoredKind;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.strict.Strict;
@@ -80,13 +80,13 @@ final class StrictTarget implements ImportTarget {
             requireUpgrade(key, name);
         }
         var _ = strict.put(name, Bytes.copyOf(encoded.array()), options);
-        counted.accept(key.kind() == CollectionKind.STRING ? 0 : elements);
+        counted.accept(key.kind() == StoredKind.STRING ? 0 : elements);
     }
 
     /** A strict put takes any bytes, and an older node would show these as a string. Such a node refuses this read. */
     private void requireUpgrade(SourceKey key, String name) {
         try {
-            var _ = collections.readRecords(name, CollectionKind.STREAM, Optional.empty());
+            var _ = collections.readRecords(name, StoredKind.STREAM, Optional.empty());
         } catch (RefusedException refused) {
             if (!refused.reason().equals("WRONG_KIND")) {
                 throw Compatibility.needsUpgrade(refused) ? key.needsUpgrade() : refused;
@@ -94,7 +94,7 @@ final class StrictTarget implements ImportTarget {
         }
     }
 
-    private static Command commandOf(CollectionKind kind, List<SourceItem> page) {
+    private static Command commandOf(StoredKind kind, List<SourceItem> page) {
         Verb verb = switch (kind) {
             case STRING -> Verbs.SET;
             case SET -> Verbs.SADD;

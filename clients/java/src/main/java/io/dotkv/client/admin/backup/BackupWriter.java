@@ -148,9 +148,12 @@ final class BackupWriter {
     /** Empty if no endpoint offers it. */
     private Optional<Policy> policy() {
         try {
-            return Optional.of(
-                    calls.call(SecurityServiceGrpc.getExportPolicyMethod(), ExportPolicyRequest.getDefaultInstance())
-                            .getPolicy());
+            return Optional.of(calls.call(
+                            SecurityServiceGrpc.getExportPolicyMethod(),
+                            ExportPolicyRequest.newBuilder()
+                                    .setKnowsDatabases(true)
+                                    .build())
+                    .getPolicy());
         } catch (DotKvException failure) {
             if (failure.code() != ErrorCode.UNIMPLEMENTED) {
                 throw failure;

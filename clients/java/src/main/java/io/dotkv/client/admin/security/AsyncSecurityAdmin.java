@@ -51,9 +51,29 @@ public final class AsyncSecurityAdmin {
 
     /** See {@link SecurityAdmin#whoAmI()}. */
     public CompletionStage<CallerInfo> whoAmI() {
+        return Stages.map(self(), self -> new CallerInfo(self.name(), PolicyMessages.roleGrants(self.grants())));
+    }
+
+    /** See {@link SecurityAdmin#ownGrants()}. */
+    public CompletionStage<CallerGrants> ownGrants() {
+        return self();
+    }
+
+    private CompletableFuture<CallerGrants> self() {
         return Stages.map(
-                caller.call(Call.read(SecurityServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())),
-                answer -> new CallerInfo(answer.getCaller(), PolicyMessages.decode(answer.getGrantsList())));
+                caller.call(Call.read(
+                        SecurityServiceGrpc.getWhoAmIMethod(),
+                        WhoAmIRequest.newBuilder().setKnowsDatabases(true).build())),
+                answer -> new CallerGrants(answer.getCaller(), PolicyMessages.decode(answer.getGrantsList())));
+    }
+
+    /** See {@link SecurityAdmin#grants()}. */
+    public CompletionStage<List<UserGrants>> grants() {
+        return Stages.map(
+                newest(),
+                policy -> policy.getUsersList().stream()
+                        .map(PolicyMessages::grantsOf)
+                        .toList());
     }
 
     /** See {@link SecurityAdmin#status()}. */
@@ -142,7 +162,8 @@ public final class AsyncSecurityAdmin {
     public CompletionStage<Bytes> export() {
         return Stages.map(
                 caller.call(Call.read(
-                        SecurityServiceGrpc.getExportPolicyMethod(), ExportPolicyRequest.getDefaultInstance())),
+                        SecurityServiceGrpc.getExportPolicyMethod(),
+                        ExportPolicyRequest.newBuilder().setKnowsDatabases(true).build())),
                 answer -> Messages.bytes(answer.getPolicy().toByteString()));
     }
 
@@ -189,7 +210,9 @@ public final class AsyncSecurityAdmin {
 
     private CompletableFuture<Policy> newest() {
         return Stages.map(
-                caller.call(Call.read(SecurityServiceGrpc.getGetPolicyMethod(), GetPolicyRequest.getDefaultInstance())),
+                caller.call(Call.read(
+                        SecurityServiceGrpc.getGetPolicyMethod(),
+                        GetPolicyRequest.newBuilder().setKnowsDatabases(true).build())),
                 GetPolicyResponse::getPolicy);
     }
 

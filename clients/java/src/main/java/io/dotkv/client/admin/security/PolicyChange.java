@@ -32,11 +32,21 @@ public final class PolicyChange {
 
     /** Gives a role to a user. */
     public static PolicyChange grant(String user, RoleGrant grant) {
+        return grantInDatabases(user, DatabaseGrant.inAll(grant));
+    }
+
+    /** Gives a role in some databases to a user. All nodes must be upgraded. */
+    public static PolicyChange grantInDatabases(String user, DatabaseGrant grant) {
         return of(Change.newBuilder().setGrant(PolicyMessages.encode(user, grant)));
     }
 
     /** Takes back a role, exactly as it was granted. */
     public static PolicyChange revoke(String user, RoleGrant grant) {
+        return revokeInDatabases(user, DatabaseGrant.inAll(grant));
+    }
+
+    /** Takes back a role, with exactly the databases for which it was granted. */
+    public static PolicyChange revokeInDatabases(String user, DatabaseGrant grant) {
         return of(Change.newBuilder().setRevoke(PolicyMessages.encode(user, grant)));
     }
 

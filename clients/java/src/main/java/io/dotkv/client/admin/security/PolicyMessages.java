@@ -30,8 +30,17 @@ final class PolicyMessages {
     }
 
     private static SecurityPolicy.User decode(User user) {
+        UserGrants whole = grantsOf(user);
+        return new SecurityPolicy.User(whole.name(), roleGrants(whole.grants()), whole.limits());
+    }
+
+    static List<RoleGrant> roleGrants(List<DatabaseGrant> grants) {
+        return grants.stream().map(DatabaseGrant::toRoleGrant).toList();
+    }
+
+    static UserGrants grantsOf(User user) {
         Limits limits = user.getLimits();
-        return new SecurityPolicy.User(
+        return new UserGrants(
                 user.getName(),
                 decode(user.getGrantsList()),
                 user.hasLimits()
@@ -40,9 +49,9 @@ final class PolicyMessages {
                         : Optional.empty());
     }
 
-    static List<RoleGrant> decode(List<Grant> grants) {
+    static List<DatabaseGrant> decode(List<Grant> grants) {
         return grants.stream()
-                .map(grant -> new RoleGrant(
+                .map(grant -> new DatabaseGrant(
                         Enums.getIfPresent(RoleGrant.Role.class, grant.getRole().name())
                                 .or(RoleGrant.Role.UNKNOWN),
                         grant.getPrefix(),
@@ -98,7 +107,7 @@ final class PolicyMessages {
     }
 
     /** The node refuses a grant without a role. */
-    static User encode(String user, RoleGrant grant) {
+    static User encode(String user, DatabaseGrant grant) {
         return User.newBuilder()
                 .setName(user)
                 .addGrants(Grant.newBuilder()

@@ -1,30 +1,17 @@
 package io.dotkv.client.admin.security;
 
-import java.util.List;
-
 /**
- * A role of a user.
+ * A role of a user in all databases. A {@link DatabaseGrant} can name some.
  *
  * @param role what the user may do
  * @param prefix for the roles on keys: their beginning, empty for all keys. Empty for the other roles.
- * @param databases for the roles on keys: the numbers of their databases, empty for all databases
  */
-public record RoleGrant(Role role, String prefix, List<Integer> databases) {
+public record RoleGrant(Role role, String prefix) {
     /** May see the status and all data, make plans and backups, and start convergence and scrubs. */
     public static final RoleGrant OPERATE = new RoleGrant(Role.OPERATE, "");
 
     /** May do everything. */
     public static final RoleGrant ADMIN = new RoleGrant(Role.ADMIN, "");
-
-    /** Puts the databases in order. */
-    public RoleGrant {
-        databases = databases.stream().distinct().sorted().toList();
-    }
-
-    /** A role in all databases. */
-    public RoleGrant(Role role, String prefix) {
-        this(role, prefix, List.of());
-    }
 
     /** May read, scan and watch the keys with this prefix. */
     public static RoleGrant read(String prefix) {
@@ -53,7 +40,10 @@ public record RoleGrant(Role role, String prefix, List<Integer> databases) {
         OPERATE,
         /** See {@link RoleGrant#ADMIN}. */
         ADMIN,
-        /** A role that this library does not know. It cannot be granted. */
+        /**
+         * A role that this library does not know, or one that holds only in some databases, which
+         * {@link SecurityAdmin#grants} shows. It cannot be granted.
+         */
         UNKNOWN
     }
 }

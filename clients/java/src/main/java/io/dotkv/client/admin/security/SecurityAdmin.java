@@ -33,6 +33,16 @@ public final class SecurityAdmin {
         return Blocking.await(async.whoAmI());
     }
 
+    /** As {@link #whoAmI}, with the databases in which each role holds. */
+    public CallerGrants ownGrants() {
+        return Blocking.await(async.ownGrants());
+    }
+
+    /** The users of the newest policy in order of name, with the databases in which each role holds. */
+    public List<UserGrants> grants() {
+        return Blocking.await(async.grants());
+    }
+
     /** Asks every member how it is protected. */
     public SecurityStatus status() {
         return Blocking.await(async.status());
