@@ -116,6 +116,7 @@ soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, a
 	$(MAKE) lint
 	$(MAKE) compat ARGS=-Ddotkv.figures=full
 	$(MAKE) cases
+	$(MAKE) programs
 	$(MAKE) test TESTS=DrillTest,RollingUpgradeTest ARGS=-Ddotkv.cores=32
 	tools/peers/large-machine stalls
 	$(MAKE) test TESTS='Storage*Test,LocalStorageTest,UpdateTest' ARGS=-Ddotkv.engine=log
@@ -137,6 +138,10 @@ soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, a
 .PHONY: cases
 cases: jdk $(DISTRIBUTION) ## run the scripts of the folder CASES, which try the built program from outside; make soak takes CASES too
 	@JAVA_HOME="$(JDK)" .ci/soak/cases "$(CASES)"
+
+.PHONY: programs
+programs: jdk $(DISTRIBUTION) ## run the guide's table of programs for Redis with the driver PROGRAMS; make soak takes PROGRAMS too
+	@JAVA_HOME="$(JDK)" .ci/soak/programs-check "$(PROGRAMS)" || [ $$? = 77 ]
 
 .PHONY: seeds
 seeds: jdk ## record new seeds for the planted faults that their recorded seeds no longer show
