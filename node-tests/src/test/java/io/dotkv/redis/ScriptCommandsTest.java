@@ -141,10 +141,29 @@ class ScriptCommandsTest {
                 RespClient other = one.client(0)) {
             assertThat(List.of(
                             other.text("EVAL", "return 1", 0),
+                            other.text("FCALL", "f", 0),
+                            other.text("FUNCTION", "LOAD", "#!lua name=off\n"),
                             other.text("EVALSHA_RO", "unknown", 0),
                             other.text("SCRIPT", "LOAD", "return 1")))
                     .containsOnly("-ERR scripts are switched off on this node by --redis-no-scripts");
             assertThat(other.call("SET", "unscripted", 1)).isEqualTo("OK");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aScriptAddsToAStreamAndConsumesItWithoutBlocking(int database) {
+        String consume = """
+                local key = KEYS[1]
+                redis.call('xgroup', 'create', key, 'g', '$', 'mkstream')
+                local id = redis.call('xadd', key, '*', 'job', 'mail')
+                local function take() return redis.call('xreadgroup', 'group', 'g', 'c', 'block', 0, 'streams', key, '>') end
+                local entry = take()[1][2][1]
+                return {entry[1] == id, entry[2], not take(), redis.call('xack', key, 'g', id)}
+                """;
+        client.call("SELECT", database);
+        assertThat(client.call("EVAL", consume, 1, "script:stream"))
+                .isEqualTo(List.of(1L, List.of("job", "mail"), 1L, 1L));
+        assertThat(client.call("XLEN", "script:stream")).isEqualTo(1L);
     }
 }

@@ -156,6 +156,15 @@ final class RedisAccessTest {
 
             assertThat(client.text("GET", "salary:1")).startsWith("-NOPERM");
             assertThat(client.text("MEMORY", "USAGE", "salary:1")).startsWith("-NOPERM");
+            String library =
+                    "#!lua name=peek\nredis.register_function('peek', function(_, a) return redis.call('get', a[1]) end)";
+            assertThat(client.text("FUNCTION", "LOAD", library)).startsWith("-NOPERM");
+            assertThat(client.text("FUNCTION", "FLUSH")).startsWith("-NOPERM");
+            try (RespClient admin = connect(root.issue("node/n2", 44))) {
+                assertThat(admin.call("FUNCTION", "LOAD", library)).isEqualTo("peek");
+            }
+            assertThat(client.call("FCALL", "peek", 0, "cart:none")).isNull();
+            assertThat(client.text("FCALL", "peek", 0, "salary:1")).startsWith("-NOPERM");
             assertThat(client.text("CONFIG", "SET", "maxmemory-policy", "allkeys-lru"))
                     .startsWith("-NOPERM");
             awaitAudit("writes", "cart:1");
@@ -171,6 +180,8 @@ final class RedisAccessTest {
             client.call("AUTH", manage("token create idle"));
 
             assertThat(client.text("EVAL", "return 1", 0)).startsWith("-NOPERM");
+            assertThat(client.text("FCALL", "f", 0)).startsWith("-NOPERM");
+            assertThat(client.text("FUNCTION", "LIST")).startsWith("-NOPERM");
             assertThat(client.text("SCRIPT", "LOAD", "return 1")).startsWith("-NOPERM");
         }
     }

@@ -4,6 +4,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.AdminOperation;
 import io.dotkv.replication.api.AnswerSink;
 import io.dotkv.replication.api.AnswerSpace;
@@ -14,6 +15,7 @@ import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.FeedOperation;
+import io.dotkv.replication.api.FunctionCatalog;
 import io.dotkv.replication.api.ListRequest;
 import io.dotkv.replication.api.LockOperation;
 import io.dotkv.replication.api.Operation;
@@ -128,6 +130,7 @@ final class SampleOperations {
     /** These need the role write for some key. */
     static List<Operation<?>> onLeases() {
         return List.of(
+                new StrictOperation.ReadFunctions(Access.Role.WRITE, 0),
                 new LockOperation.Grant(1, 0),
                 new LockOperation.KeepAlive("lease", 0),
                 new LockOperation.Revoke("lease", 0));
@@ -150,6 +153,7 @@ final class SampleOperations {
         RestoreJob job = new RestoreJob(
                 "", new BackupOperation.Source("", 1, 0), Bytes.EMPTY, Bytes.EMPTY, RestoreJob.Mode.ONCE, 0);
         return List.of(
+                new StrictOperation.WriteFunctions(FunctionCatalog.EMPTY, 0, 0),
                 new BackupOperation.BeginRestore(job, 0),
                 new BackupOperation.RestoreRows(job, "", 0, List.of(), true, 0));
     }

@@ -250,4 +250,21 @@ final class RedisDataTest extends CommandTest {
         assertThat(expect(0, "hash scan k/hash -o json").out())
                 .contains("\"a\",\"expiresAt\":\"2080-01-01T00:00:00Z\"", "\"b\"}");
     }
+
+    @Test
+    void aRestoreWithoutAPrefixBringsFunctionsBack() {
+        String library = "#!lua name=saved\nredis.register_function('saved', function() return %d end)";
+        redis.call("FUNCTION", "LOAD", library.formatted(1));
+        expect(0, "backup create " + folder);
+        redis.call("FUNCTION", "LOAD", "REPLACE", library.formatted(2));
+
+        expect(0, "restore --mode missing " + folder);
+        expect(0, "restore --prefix k/ --mode overwrite " + folder);
+        assertThat(String.valueOf(redis.call("FUNCTION", "LIST", "WITHCODE"))).contains("return 2");
+        expect(0, "restore --mode overwrite " + folder);
+        assertThat(String.valueOf(redis.call("FUNCTION", "LIST", "WITHCODE"))).contains("return 1");
+
+        assertThat(call(0, "", "FCALL saved 0\nFUNCTION FLUSH")).containsExactly("1", "OK");
+        assertThat(folder.resolve("backup-000001/manifest.json")).content().startsWith("{\"format\":3");
+    }
 }

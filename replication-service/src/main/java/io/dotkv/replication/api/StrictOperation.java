@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A linearizable operation on strict keys or a sequence. */
+/** A linearizable operation on strict keys, a sequence, or the functions of the Redis port. */
 public sealed interface StrictOperation<R> extends Operation<R> {
 
     /** A strict key, with its value if it has one. */
@@ -133,4 +133,35 @@ public sealed interface StrictOperation<R> extends Operation<R> {
 
     /** Consecutive numbers, both ends included. */
     record Block(long first, long last) {}
+
+    /**
+     * Reads the encoded {@link FunctionCatalog}.
+     *
+     * @param role with which the caller runs scripts
+     */
+    record ReadFunctions(Role role, long deadlineNanos) implements StrictOperation<Entry> {
+        @Override
+        public List<Access> access() {
+            return List.of(role.anywhere());
+        }
+
+        @Override
+        public boolean isNew() {
+            return true;
+        }
+    }
+
+    /** Replaces the catalog if it still has a version, which is 0 without libraries. Says whether it did. */
+    record WriteFunctions(FunctionCatalog catalog, long version, long deadlineNanos)
+            implements StrictOperation<Boolean> {
+        @Override
+        public List<Access> access() {
+            return List.of(Role.ADMIN.anywhere());
+        }
+
+        @Override
+        public boolean isNew() {
+            return true;
+        }
+    }
 }

@@ -7,6 +7,7 @@ import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.replication.api.FunctionCatalog;
 import io.dotkv.storage.api.RowPage.KeyedRow;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.Proposal;
@@ -39,11 +40,12 @@ public final class BackupFormat {
     }
 
     private static boolean isNewGroup(KeyedRow saved) {
+        boolean isCatalog = saved.key().equals(FunctionCatalog.ROW);
         try {
-            return saved.key().bytes().startsWith(KeySpace.KEYS.prefix())
+            return (isCatalog || saved.key().bytes().startsWith(KeySpace.KEYS.prefix()))
                     && Proposal.newest(List.of(saved.row())).stream()
                             .flatMap(newest -> newest.group().entries().values().stream())
-                            .anyMatch(entry -> MemoryValue.isNew(entry.value()));
+                            .anyMatch(entry -> isCatalog || MemoryValue.isNew(entry.value()));
         } catch (MalformedException _) {
             // A restore refuses the row in any format.
             return false;

@@ -6,6 +6,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.FunctionCatalog;
 import io.dotkv.replication.api.RestoreJob;
 import io.dotkv.replication.api.RestoreResult;
 import io.dotkv.replication.api.Result;
@@ -21,10 +22,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
- * Restores strict keys and sequences by ordinary transactions. Ballots and versions of the source are not used. Any
- * thread.
+ * Restores strict keys, sequences and functions by ordinary transactions. Ballots and versions of the source are not
+ * used. Any thread.
  */
 final class GroupRestorer {
     private final StrictKeys keys;
@@ -46,6 +48,11 @@ final class GroupRestorer {
             return live.entries().isEmpty()
                     ? Result.done(RestoreResult.EXPIRED)
                     : restoreKeys(job, live, deadlineNanos);
+        } else if (saved.key().equals(FunctionCatalog.ROW)) {
+            return job.prefix().isEmpty() && job.target().isEmpty()
+                    ? restoreFunctions(
+                            job, FunctionCatalog.decode(newest.group().entry(Bytes.EMPTY)), deadlineNanos)
+                    : Result.done(RestoreResult.NOT_SELECTED);
         } else if (!saved.key().bytes().startsWith(KeySpace.SEQUENCES.prefix())) {
             return Result.done(RestoreResult.SESSION);
         }
@@ -57,6 +64,32 @@ final class GroupRestorer {
         return Result.then(
                 raise(row, LongMath.saturatedAdd(newest.group().number(), sequenceGap), deadlineNanos),
                 raised -> Result.done(raised ? RestoreResult.SEQUENCE : RestoreResult.EQUAL));
+    }
+
+    /** Libraries are restored by name, as keys are. None is written if the cluster could not hold the result. */
+    private CompletionStage<Result<RestoreResult>> restoreFunctions(
+            RestoreJob job, FunctionCatalog saved, long deadlineNanos) {
+        Function<Group, List<Transaction.Change>> needed = group -> {
+            FunctionCatalog present = catalogIn(group);
+            FunctionCatalog merged =
+                    job.mode() == RestoreJob.Mode.OVERWRITE ? present.with(saved) : saved.with(present);
+            return merged.equals(present) || merged.problem().isPresent()
+                    ? List.of()
+                    : List.of(new Transaction.Put(Bytes.EMPTY, merged.encode(), 0));
+        };
+        return write(
+                FunctionCatalog.ROW,
+                needed,
+                group -> catalogIn(group).libraries().containsAll(saved.libraries()),
+                deadlineNanos);
+    }
+
+    private static FunctionCatalog catalogIn(Group group) {
+        try {
+            return FunctionCatalog.decode(group.entry(Bytes.EMPTY));
+        } catch (MalformedException e) {
+            throw new IllegalStateException("the cluster's own functions cannot be read", e);
+        }
     }
 
     /** A new prefix can change the tags of the keys, and so their groups. */
@@ -86,6 +119,11 @@ final class GroupRestorer {
                         : group.entry(put.key()).isEmpty())
                 .map(Transaction.Change.class::cast)
                 .toList();
+        return write(row, needed, group -> puts.stream().allMatch(put -> has(group, put)), deadlineNanos);
+    }
+
+    private CompletionStage<Result<RestoreResult>> write(
+            Key row, Function<Group, List<Transaction.Change>> needed, Predicate<Group> isEqual, long deadlineNanos) {
         return Result.then(
                 change(row, needed, deadlineNanos),
                 changed -> changed
@@ -93,9 +131,7 @@ final class GroupRestorer {
                         : Result.then(
                                 keys.read(row, deadlineNanos),
                                 now -> Result.done(
-                                        puts.stream().allMatch(put -> has(now.group(), put))
-                                                ? RestoreResult.EQUAL
-                                                : RestoreResult.KEPT)));
+                                        isEqual.test(now.group()) ? RestoreResult.EQUAL : RestoreResult.KEPT)));
     }
 
     private static boolean has(Group group, Transaction.Put put) {

@@ -3,6 +3,7 @@ package io.dotkv.replication.strict;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.FunctionCatalog;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.Replication;
 import io.dotkv.replication.api.Result;
@@ -33,16 +34,35 @@ public final class StrictOperations {
     /** Any thread. */
     public CompletionStage<?> begin(Principal caller, StrictOperation<?> operation) {
         return switch (operation) {
-            case StrictOperation.Get(Bytes key, long deadlineNanos) -> {
-                var read = keys.read(KeySpace.KEYS.row(KeySpace.groupOf(key)), deadlineNanos);
-                yield Result.cancelling(read, read.thenApply(result -> result.map(chosen -> entry(chosen, key))));
-            }
+            case StrictOperation.Get(Bytes key, long deadlineNanos) ->
+                read(KeySpace.KEYS.row(KeySpace.groupOf(key)), key, deadlineNanos);
+            case StrictOperation.ReadFunctions read -> read(FunctionCatalog.ROW, Bytes.EMPTY, read.deadlineNanos());
+            case StrictOperation.WriteFunctions write -> writeFunctions(write);
             case StrictOperation.Transact transact -> transact(caller, transact);
             case StrictOperation.ScanGroups scan ->
                 scans.page(scan.prefix(), scan.token(), scan.after(), scan.groups(), scan.deadlineNanos());
             case StrictOperation.Next next ->
                 sequences.next(next.name(), next.count(), next.cache(), next.after(), next.deadlineNanos());
         };
+    }
+
+    private CompletionStage<Result<StrictOperation.Entry>> read(Key row, Bytes key, long deadlineNanos) {
+        var read = keys.read(row, deadlineNanos);
+        return Result.cancelling(read, read.thenApply(result -> result.map(chosen -> entry(chosen, key))));
+    }
+
+    private CompletionStage<Result<Boolean>> writeFunctions(StrictOperation.WriteFunctions write) {
+        Transaction.Change change = write.catalog().libraries().isEmpty()
+                ? new Transaction.Delete(Bytes.EMPTY)
+                : new Transaction.Put(Bytes.EMPTY, write.catalog().encode(), 0);
+        Transaction replace = Transaction.of(change, new Transaction.HasVersion(Bytes.EMPTY, write.version()));
+        return told(
+                keys.write(FunctionCatalog.ROW, replace, write.deadlineNanos()),
+                chosen -> switch (chosen.receipt().orElseThrow().status()) {
+                    case APPLIED -> new Result.Done<>(true);
+                    case CONDITION_FAILED -> new Result.Done<>(false);
+                    case GROUP_FULL, NOT_A_NUMBER, OUT_OF_BOUNDS -> impossible("the libraries are too large");
+                });
     }
 
     /** A write as its client is told of it. Only two reasons mean that it may have been applied. */

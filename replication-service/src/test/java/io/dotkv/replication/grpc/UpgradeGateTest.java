@@ -7,9 +7,12 @@ import io.dotkv.commands.CommandId;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
+import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.FunctionCatalog;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.RunCommands;
+import io.dotkv.replication.api.StrictOperation;
 import io.dotkv.replication.api.UpgradeGate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -38,5 +41,13 @@ class UpgradeGateTest {
         assertThat(UpgradeGate.refusal(read).message()).startsWith("Database 2 needs all nodes");
         assertThat(UpgradeGate.oldPart(new Operation.Read(OLD, Consistency.ONE, 0)))
                 .isNotNull();
+    }
+
+    @Test
+    void functionsAreNeitherReadNorWritten() {
+        assertThat(UpgradeGate.oldPart(new StrictOperation.ReadFunctions(Access.Role.READ, 0)))
+                .isNull();
+        assertThat(UpgradeGate.oldPart(new StrictOperation.WriteFunctions(FunctionCatalog.EMPTY, 0, 0)))
+                .isNull();
     }
 }

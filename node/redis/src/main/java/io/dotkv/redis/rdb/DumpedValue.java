@@ -31,6 +31,15 @@ public record DumpedValue(Kind kind, List<Element> elements) {
      * @throws CommandException if the payload is damaged, of an unknown type, or too large
      */
     public static DumpedValue decode(Bytes payload, long token, PayloadBudget budget) {
+        RdbInput in = opened(payload, budget);
+        int version =
+                ByteBuffer.wrap(payload.array()).order(ByteOrder.LITTLE_ENDIAN).getChar(in.remaining());
+        RdbType type = RdbType.of(in.next(), version);
+        return new DumpedValue(type.kind, new PayloadReader(in, type, budget).read(token));
+    }
+
+    /** Checks the version and the checksum, and gives what precedes them. */
+    static RdbInput opened(Bytes payload, PayloadBudget budget) {
         ByteBuffer all = ByteBuffer.wrap(payload.array()).order(ByteOrder.LITTLE_ENDIAN);
         int end = payload.length() - FOOTER_BYTES;
         CommandException.unless(
@@ -38,9 +47,7 @@ public record DumpedValue(Kind kind, List<Element> elements) {
                         && RdbType.isKnownVersion(all.getChar(end))
                         && all.getLong(end + Short.BYTES) == checksum(payload),
                 "ERR DUMP payload version or checksum are wrong");
-        RdbInput in = new RdbInput(payload.array(), end, budget);
-        RdbType type = RdbType.of(in.next(), all.getChar(end));
-        return new DumpedValue(type.kind, new PayloadReader(in, type, budget).read(token));
+        return new RdbInput(payload.array(), end, budget);
     }
 
     /** The payload, in the plainest encoding of the kind. */

@@ -28,7 +28,7 @@ enum RdbType {
     HASH_WITH_EXPIRIES(22, Kind.HASH);
 
     private static final int REDIS_5 = 9;
-    private static final int REDIS_7_2 = 11;
+    static final int REDIS_7_2 = 11;
     private static final int REDIS_7_4 = 12;
     static final int VALKEY_9 = 80;
 

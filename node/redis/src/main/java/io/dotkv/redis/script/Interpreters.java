@@ -39,11 +39,13 @@ final class Interpreters {
     /**
      * A {@link CommandException}, thrown or as the end of the stage, says that nothing of the script has run.
      *
-     * @param invocation null if the script is only compiled, which replies OK
+     * @param invocation null if the script is only compiled, which replies OK. A library then replies its functions
      * @param loop ends a run that does not end by itself; this is called on it
      */
     CompletionStage<Reply> run(String user, LuaScript script, @Nullable Invocation invocation, Scheduler loop) {
-        ScriptSteps steps = new ScriptSteps(user, script, invocation, new ScriptBudget(limits, memory, nanos), pool);
+        ScriptBudget budget =
+                new ScriptBudget(limits, memory, nanos, invocation == null ? () -> null : invocation.killedBy());
+        ScriptSteps steps = new ScriptSteps(user, script, invocation, budget, pool);
         if (!steps.isCompiled()) {
             compilations.increment();
         }

@@ -13,12 +13,13 @@ import java.util.List;
  *
  * @param sha its SHA-1, in lower case
  * @param isReadOnly whether its first line has the flag {@code no-writes}
+ * @param isLibrary whether it registers functions, of which a run calls one
  */
-record LuaScript(Bytes source, String sha, boolean isReadOnly) {
+record LuaScript(Bytes source, String sha, boolean isReadOnly, boolean isLibrary) {
 
     private static final Bytes SHEBANG = Bytes.utf8("#!");
     private static final String FLAGS = "flags=";
-    private static final String NO_WRITES = "no-writes";
+    static final String NO_WRITES = "no-writes";
 
     /** All but the first are about checks that a node does not make. */
     private static final List<String> KNOWN_FLAGS =
@@ -30,7 +31,11 @@ record LuaScript(Bytes source, String sha, boolean isReadOnly) {
             throw new CommandException("ERR a script has at most " + ScriptLimits.MAX_SOURCE_BYTES + " bytes");
         }
         boolean isReadOnly = source.startsWith(SHEBANG) && flagsOf(source).contains(NO_WRITES);
-        return new LuaScript(source, shaOf(source), isReadOnly);
+        return new LuaScript(source, shaOf(source), isReadOnly, false);
+    }
+
+    static LuaScript ofLibrary(Bytes source) {
+        return new LuaScript(source, shaOf(source), false, true);
     }
 
     /* The protocol names scripts by it. */

@@ -5,6 +5,7 @@ import io.dotkv.kernel.ByteBudget;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,10 @@ final class ScriptBudget {
     /** How long a script has to end by itself after its time. */
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    static final String COMPUTED_TOO_LONG = "ERR the script has computed for more than ";
+
     private enum Excess {
+        KILLED,
         COMPUTING,
         TOTAL_TIME,
         OWN_MEMORY,
@@ -30,6 +34,7 @@ final class ScriptBudget {
     private final ScriptLimits limits;
     private final ByteBudget shared;
     private final LongSupplier nanos;
+    private final Supplier<@Nullable String> killedBy;
     private final long arrivedNanos;
     private long computedNanos;
     private long resumedNanos;
@@ -39,7 +44,8 @@ final class ScriptBudget {
     private @Nullable Excess excess;
 
     /** @throws CommandException if the node has no memory for another script */
-    ScriptBudget(ScriptLimits limits, ByteBudget shared, LongSupplier nanos) {
+    ScriptBudget(ScriptLimits limits, ByteBudget shared, LongSupplier nanos, Supplier<@Nullable String> killedBy) {
+        this.killedBy = killedBy;
         this.limits = limits;
         this.shared = shared;
         this.nanos = nanos;
@@ -58,6 +64,11 @@ final class ScriptBudget {
         computedNanos += nanos.getAsLong() - resumedNanos;
     }
 
+    /** For how long a script that has been resumed has computed. */
+    long spentNanos() {
+        return computedNanos + nanos.getAsLong() - resumedNanos;
+    }
+
     /** Whether a script that has been resumed may go on. */
     boolean isLeft() {
         long now = nanos.getAsLong();
@@ -65,6 +76,8 @@ final class ScriptBudget {
             excess = Excess.COMPUTING;
         } else if (excess == null && now - arrivedNanos > limits.totalNanos()) {
             excess = Excess.TOTAL_TIME;
+        } else if (excess == null && killedBy.get() != null) {
+            excess = Excess.KILLED;
         }
         return excess == null;
     }
@@ -105,7 +118,8 @@ final class ScriptBudget {
     private CommandException errorOf(Excess what) {
         return new CommandException(
                 switch (what) {
-                    case COMPUTING -> "ERR the script has computed for more than " + millis(limits.computingNanos());
+                    case KILLED -> "ERR Script killed by user with " + killedBy.get() + "...";
+                    case COMPUTING -> COMPUTED_TOO_LONG + millis(limits.computingNanos());
                     case TOTAL_TIME -> "ERR the script has run for more than " + millis(limits.totalNanos());
                     case OWN_MEMORY -> "OOM the script needs more than " + limits.memoryOfOneBytes() + " bytes";
                     case SHARED_MEMORY ->

@@ -1,50 +1,52 @@
 package io.dotkv.redis.script;
 
-import com.google.common.primitives.Longs;
+import static io.dotkv.redis.script.ScriptRunner.userOf;
+
+import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
-import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
-import io.dotkv.replication.api.Access;
-import io.dotkv.replication.api.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /** {@code EVAL}, {@code EVALSHA}, their forms that only read, and {@code SCRIPT}. */
 public final class ScriptCommands {
 
     private static final int SHOWN_BYTES = 128;
-    private static final String OFF = "ERR scripts are switched off on this node by --redis-no-scripts";
-    private static final Reply NO_WRITES =
-            new Reply.Failed("ERR Write commands are not allowed from read-only scripts.");
+
     private static final List<String> HELP = List.of(
             "SCRIPT LOAD <script>: keeps a script on this node, and replies its SHA-1.",
             "SCRIPT EXISTS <sha1> [<sha1> ...]: says for each whether this node has it.",
+            "SCRIPT SHOW <sha1>: replies the text of a script.",
+            "SCRIPT KILL: ends the oldest running script on this node, unless it has written.",
             "SCRIPT FLUSH [ASYNC|SYNC]: forgets the scripts of this user on this node.");
 
     private final ScriptCache cache = new ScriptCache();
-    private final Interpreters interpreters;
-    private final boolean isOn;
+    private final ScriptRunner runner;
 
-    private ScriptCommands(ScriptLimits limits, boolean isOn) {
-        this.isOn = isOn;
-        this.interpreters = new Interpreters(limits, System::nanoTime);
+    private ScriptCommands(ScriptRunner runner) {
+        this.runner = runner;
     }
 
-    /** @param isOn false if all that would compile or run a script is refused */
+    /**
+     * Adds these commands and those of functions.
+     *
+     * @param isOn false if all that would compile or run a script is refused
+     */
     public static void addTo(CommandTable table, ScriptLimits limits, boolean isOn) {
-        ScriptCommands scripts = new ScriptCommands(limits, isOn);
+        ScriptRunner runner = new ScriptRunner(limits, isOn);
+        new FunctionCommands(runner).addTo(table);
+        ScriptCommands scripts = new ScriptCommands(runner);
         KeyPositions keys = KeyPositions.counted(2);
         table.add(CommandSpec.program("eval", -3, keys, scripts::eval, Flag.SCRIPT, Flag.NO_SCRIPT));
         table.add(CommandSpec.program("eval_ro", -3, keys, scripts::eval, Flag.SCRIPT, Flag.NO_SCRIPT, Flag.READONLY));
@@ -64,56 +66,22 @@ public final class ScriptCommands {
     }
 
     private CompletionStage<Reply> evalSha(Session session, Request request, Keyspace keyspace) {
-        CommandException.unless(isOn, OFF);
-        LuaScript script = cache.find(userOf(session), lowered(request.words().get(1)));
+        runner.requireOn();
+        return run(cached(userOf(session), request.words().get(1)), session, request, keyspace);
+    }
+
+    private LuaScript cached(String user, Bytes sha) {
+        LuaScript script = cache.find(user, lowered(sha));
         if (script == null) {
             throw new CommandException("NOSCRIPT No matching script.");
         }
-        return run(script, session, request, keyspace);
+        return script;
     }
 
     private CompletionStage<Reply> run(LuaScript script, Session session, Request request, Keyspace keyspace) {
-        List<Bytes> words = request.words();
-        int firstArgument = 3 + keyCount(words);
-        CommandSpec own = session.commands().find(words.getFirst());
-        boolean isReadOnly = script.isReadOnly() || (own != null && own.has(Flag.READONLY));
-        return interpret(
-                session,
-                script,
-                new Invocation(
-                        words.subList(3, firstArgument),
-                        words.subList(firstArgument, words.size()),
-                        (int) session.caller().random().nextLong(),
-                        call -> isReadOnly && writes(session, call)
-                                ? CompletableFuture.completedFuture(NO_WRITES)
-                                : session.call(keyspace, call)));
-    }
-
-    /** A script may name no key, so it passes the roles, quotas and the audit log by itself. */
-    private CompletionStage<Reply> interpret(Session session, LuaScript script, @Nullable Invocation invocation) {
-        CommandException.unless(isOn, OFF);
-        Access.Role role =
-                session.context().caller().has(Access.Role.READ.anywhere()) ? Access.Role.READ : Access.Role.WRITE;
-        return session.execute(new Operation.Authorize(List.of(role.anywhere())))
-                .thenAccept(Errors::orThrow)
-                .thenCompose(_ -> interpreters.run(userOf(session), script, invocation, session.scheduler()));
-    }
-
-    private static int keyCount(List<Bytes> words) {
-        Long count = Longs.tryParse(lowered(words.get(2)));
-        if (count == null) {
-            throw new CommandException("ERR value is not an integer or out of range");
-        } else if (count > words.size() - 3) {
-            throw new CommandException("ERR Number of keys can't be greater than number of args");
-        } else if (count < 0) {
-            throw new CommandException("ERR Number of keys can't be negative");
-        }
-        return count.intValue();
-    }
-
-    private static boolean writes(Session session, Request call) {
-        CommandSpec command = session.commands().find(call.words().getFirst());
-        return command != null && (command.has(Flag.WRITE) || command.has(Flag.EFFECT));
+        int keyCount = ScriptRunner.keyCount(request, Argument.NOT_AN_INTEGER);
+        ScriptRunner.Callee callee = new ScriptRunner.Callee(script, "", script.isReadOnly());
+        return runner.admit(session).thenCompose(_ -> runner.run(callee, keyCount, session, request, keyspace));
     }
 
     private CompletionStage<Reply> script(Session session, Request request) {
@@ -122,12 +90,18 @@ public final class ScriptCommands {
         String user = userOf(session);
         if (action.equals("load") && rest.size() == 1) {
             return load(session, LuaScript.of(rest.getFirst()));
+        } else if (action.equals("kill") && rest.isEmpty()) {
+            return runner.kill(session, false);
         }
         return CompletableFuture.completedFuture(
                 switch (action) {
                     case "exists" -> rest.isEmpty() ? arity(action) : exists(user, rest);
                     case "flush" -> flush(user, rest);
-                    case "load" -> arity(action);
+                    case "show" ->
+                        rest.size() == 1
+                                ? Reply.of(cached(user, rest.getFirst()).source())
+                                : arity(action);
+                    case "load", "kill" -> arity(action);
                     case "help" ->
                         Reply.array(HELP.stream().<Reply>map(Reply.Status::new).toList());
                     default -> new Reply.Failed("ERR unknown subcommand '" + action + "'. Try SCRIPT HELP.");
@@ -136,13 +110,15 @@ public final class ScriptCommands {
 
     private CompletionStage<Reply> load(Session session, LuaScript script) {
         String user = userOf(session);
-        return interpret(session, script, null).thenApply(reply -> {
-            if (reply instanceof Reply.Failed) {
-                return reply;
-            }
-            cache.loaded(user, script);
-            return Reply.text(script.sha());
-        });
+        return runner.admit(session)
+                .thenCompose(_ -> runner.compile(session, script))
+                .thenApply(reply -> {
+                    if (reply instanceof Reply.Failed) {
+                        return reply;
+                    }
+                    cache.loaded(user, script);
+                    return Reply.text(script.sha());
+                });
     }
 
     private Reply exists(String user, List<Bytes> names) {
@@ -162,10 +138,6 @@ public final class ScriptCommands {
 
     private static Reply arity(String action) {
         return new Reply.Failed("ERR wrong number of arguments for 'script|" + action + "' command");
-    }
-
-    private static String userOf(Session session) {
-        return session.context().caller().name();
     }
 
     /** The beginning of a word, as one line in lower case. */

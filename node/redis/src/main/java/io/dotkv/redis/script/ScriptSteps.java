@@ -1,6 +1,7 @@
 package io.dotkv.redis.script;
 
 import com.google.common.collect.Lists;
+import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
@@ -22,9 +23,6 @@ final class ScriptSteps {
     private static final Logger LOG = LoggerFactory.getLogger(ScriptRun.class);
     private static final List<Level> LOG_LEVELS = List.of(Level.DEBUG, Level.DEBUG, Level.INFO, Level.WARN);
     private static final int MAX_LOG_LINES = 16;
-
-    /** How an error begins if the text is no Lua. */
-    private static final String INVALID = "ERR Error compiling script (new function): ";
 
     /** Why a step has stopped. */
     sealed interface Stop {}
@@ -49,7 +47,7 @@ final class ScriptSteps {
 
     /** @param invocation null if the script is only compiled */
     ScriptSteps(String user, LuaScript script, @Nullable Invocation invocation, ScriptBudget budget, SandboxPool pool) {
-        this.name = new ScriptName(user, script.sha());
+        this.name = new ScriptName(user, script.sha(), script.isLibrary());
         this.script = script;
         this.invocation = invocation;
         this.budget = budget;
@@ -117,20 +115,29 @@ final class ScriptSteps {
         stack.reserve();
         stack.pushString(script.source());
         stack.pushNumber(ScriptLimits.MAX_SOURCE_BYTES);
-        return resume(entered, 2);
+        stack.pushString(Bytes.utf8(chunkName()));
+        return resume(entered, 3);
+    }
+
+    private String chunkName() {
+        return script.isLibrary() ? "user_function" : "user_script";
     }
 
     private Stop invoke(Sandbox entered) {
-        if (invocation == null) {
-            return new Returns(Reply.OK);
-        }
         LuaStack stack = entered.stack();
         stack.clear();
+        if (invocation == null) {
+            return script.isLibrary() ? resume(entered, 0) : new Returns(Reply.OK);
+        }
         stack.pushNumber(invocation.seed());
         for (List<Bytes> words : List.of(invocation.keys(), invocation.arguments())) {
             new ToLua(stack, false).push(Reply.array(Lists.transform(words, Reply.Bulk::new)));
         }
-        return resume(entered, 3);
+        if (!script.isLibrary()) {
+            return resume(entered, 3);
+        }
+        stack.pushString(Bytes.utf8(invocation.function()));
+        return resume(entered, 4);
     }
 
     private Stop proceed(Sandbox entered, Reply reply) {
@@ -162,11 +169,11 @@ final class ScriptSteps {
                 }
                 case "raised" -> {
                     long line = (long) stack.number(3);
-                    String where = line > 0 ? " script: on @user_script:" + line + "." : "";
+                    String where = line > 0 ? " script: on @" + chunkName() + ":" + line + "." : "";
                     return new Returns(new Reply.Failed(stack.line(2) + where));
                 }
                 case "invalid" -> {
-                    return new Throws(new CommandException(INVALID + stack.line(2)));
+                    return new Throws(new CommandException(stack.line(2)));
                 }
                 default -> {
                     Bytes answer = answer(question, stack);
@@ -185,6 +192,9 @@ final class ScriptSteps {
             }
             case "sha1" -> {
                 return Bytes.utf8(LuaScript.shaOf(stack.string(2, Integer.MAX_VALUE)));
+            }
+            case "clock" -> {
+                return Argument.of(budget.spentNanos());
             }
             case "write_log" -> log(LOG_LEVELS.get((int) stack.number(2)), stack.line(3));
             case "protocol" -> isResp3 = stack.number(2) == 3;

@@ -5,6 +5,9 @@
  * threads of scripts. A script that calls a command yields, and holds no thread until the reply is there. After the
  * run, the {@link LuaHeap} of the sandbox is restored from a snapshot.
  *
+ * <p>{@link FunctionCommands} finds the library of a function in the {@link FunctionStore}. Scripts and functions then
+ * take the same path, which begins at the {@link ScriptRunner}.
+ *
  * <p>The allocator and the hook of a state end it when its {@link ScriptBudget} is exceeded. What a script sees is
  * built by {@code sandbox.lua}, among the resources of this package.
  *

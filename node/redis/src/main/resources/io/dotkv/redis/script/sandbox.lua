@@ -6,21 +6,20 @@
 -- place has the words of a command.
 
 local ask, getinfo = coroutine.yield, debug.getinfo
-local NAME = "@user_script"
 local PIECE_BYTES = 1024
 local DEEPEST_LIBRARY_CALL = 4096
 
 -- The node takes this hook off, and puts it on every instruction of a script that has to end.
 debug.sethook(function() error("the script is ended", 0) end, "", 2 ^ 30)
 
-local maxSourceBytes, onlyLine
+local maxSourceBytes, onlyLine, chunkName, chunkSource
 
 -- The line that the script is at. A tail call leaves none.
 local function line()
   for level = 2, DEEPEST_LIBRARY_CALL do
     local frame = getinfo(level, "Sl")
     if not frame then break end
-    if frame.source == NAME then return frame.currentline end
+    if frame.source == chunkSource then return frame.currentline end
   end
   return onlyLine
 end
@@ -30,7 +29,7 @@ local host = {}
 
 function host.fail(message)
   local at = line()
-  error(at and "user_script:" .. at .. ": " .. message or message, 0)
+  error(at and chunkName .. ":" .. at .. ": " .. message or message, 0)
 end
 
 function host.badArgument(position, name, why)
@@ -49,6 +48,16 @@ end
 
 function host.integer(value, position, name)
   return (math.modf(host.number(value, position, name)))
+end
+
+local function refuseChange() host.fail("Attempt to modify a readonly table") end
+
+function host.missing(_, name)
+  host.fail("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'")
+end
+
+function host.readOnly(fields)
+  return setmetatable({}, { __index = fields, __newindex = refuseChange, __metatable = false })
 end
 
 local libraries = {}
@@ -164,6 +173,9 @@ local WRONG_ARGUMENTS = "ERR wrong number or type of arguments"
 
 local server = { pcall = command, LOG_DEBUG = 0, LOG_VERBOSE = 1, LOG_NOTICE = 2, LOG_WARNING = 3 }
 
+-- The version that INFO reports.
+server.REDIS_VERSION, server.REDIS_VERSION_NUM = "7.2.4", 0x070204
+
 function server.call(...)
   local reply = command(...)
   if errorText(reply) then error(reply) end
@@ -220,6 +232,11 @@ local globals = with({
   pcall = function(...) return caught(protected(...)) end,
   xpcall = function(body, handler) return handled(handler, protected(body)) end,
   tostring = shown,
+  os = { clock = function() return ask("clock") / 1e9 end },
+  setmetatable = function(...)
+    if rawequal((...), environment) then refuseChange() end
+    return setmetatable(...)
+  end,
   string = with({
     format = format,
     find = lazy("patterns", "find"),
@@ -231,22 +248,24 @@ local globals = with({
   loadstring = function(source) return compile(host.text(source, 1, "loadstring"), "=(string)") end,
   table = with({ insert = insert, sort = lazy("tables", "sort") }, table, "concat foreach foreachi getn maxn remove"),
 }, _G, [[_VERSION assert collectgarbage error gcinfo getmetatable ipairs next pairs rawequal rawget rawset select
-  setmetatable tonumber type unpack]])
+  tonumber type unpack]])
 
 debug.setmetatable("", { __index = globals.string, __metatable = false })
 
 setmetatable(globals, {
   __index = function(_, name)
     if name == "cjson" or name == "cmsgpack" or name == "struct" then return host.library(name) end
-    host.fail("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'")
+    host.missing(nil, name)
   end,
 })
 
-setmetatable(environment, {
+-- A script that asks for the metatable gets one that leads nowhere.
+local scope = {
   __index = globals,
-  __newindex = function() host.fail("Attempt to modify a readonly table") end,
-  __metatable = false,
-})
+  __newindex = refuseChange,
+  __metatable = host.readOnly({ __index = host.readOnly({}) }),
+}
+setmetatable(environment, scope)
 
 -- A library is loaded before the snapshot if the source has one of its words. Otherwise a run loads it on demand.
 local WORDS = {
@@ -262,17 +281,49 @@ local function preload(source)
   end
 end
 
+local function described(raised)
+  return errorText(raised) or "ERR " .. (type(raised) == "table" and "unknown error" or tostring(raised))
+end
+
+-- Runs the body of a library, which sees nothing but the means to register functions. Returns these, or nil and why.
+local function register(body)
+  local registry = host.library("registry")
+  scope.__index = registry.open(with({}, server,
+    "log LOG_DEBUG LOG_VERBOSE LOG_NOTICE LOG_WARNING REDIS_VERSION REDIS_VERSION_NUM"))
+  local ok, raised = pcall(body)
+  scope.__index = globals
+  registry.close()
+  if not ok then return nil, "ERR Error registering functions: " .. described(raised) end
+  if #registry.declarations == 0 then return nil, "ERR No functions registered" end
+  return registry
+end
+
 -- Ends with "returned" and a value, "invalid" and a message, or "raised", a message and a line. The node takes its
--- snapshot at the question "compiled", so each run begins with the answer to that question.
-return function(source, maxBytes)
+-- snapshot at the question "compiled", so each run begins with the answer to that question. A library that
+-- is given no function to call returns its declarations.
+return function(source, maxBytes, name)
   maxSourceBytes, onlyLine = maxBytes, not string.find(source, "\n", 1, true) and 1 or nil
-  local script, problem = compile(source, NAME)
-  if not script then return "invalid", problem end
+  chunkName, chunkSource = name, "@" .. name
+  local isLibrary, registry = name == "user_function", nil
+  local script, problem = compile(source, chunkSource)
+  if not script then
+    return "invalid", "ERR Error compiling " .. (isLibrary and "function: " or "script (new function): ") .. problem
+  end
+  if isLibrary then
+    registry, problem = register(script)
+    if not registry then return "invalid", problem end
+  end
   preload(source)
   -- After a full collection, the next one is so far away that most runs have none.
   collectgarbage()
-  local seed, keys, arguments = ask("compiled")
-  globals.KEYS, globals.ARGV = keys, arguments
+  local seed, keys, arguments, called = ask("compiled")
+  if called then
+    script = function() return registry.callbacks[called](keys, arguments) end
+  elseif isLibrary then
+    return "returned", registry.declarations
+  else
+    globals.KEYS, globals.ARGV = keys, arguments
+  end
   math.randomseed(seed)
   local at
   local ok, result = xpcall(script, function(raised)
@@ -280,5 +331,5 @@ return function(source, maxBytes)
     return raised
   end)
   if ok then return "returned", result end
-  return "raised", errorText(result) or "ERR " .. (type(result) == "table" and "unknown error" or tostring(result)), at
+  return "raised", described(result), at
 end

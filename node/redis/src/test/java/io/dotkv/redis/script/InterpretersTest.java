@@ -198,7 +198,6 @@ class InterpretersTest {
     @ValueSource(
             strings = {
                 "io",
-                "os",
                 "debug",
                 "package",
                 "require",

@@ -60,6 +60,7 @@ class LuaSurfaceTest {
             10 / 2, 1e15, 1700000000.123, 2^53, '10' + 1, _VERSION => 5 1e+15 1700000000.123 9.007199254741e+15 11 Lua 5.1
             unpack(redis.call('x', 3, 0.1, 2^53, 1 / 3, -1 / 0)) => x 3 0.1 9007199254740992 0.3333333333333333 -inf
             ('%d %5.2f %s'):format(3, 2.5, 'x'), bit.tohex(bit.bxor(255, 1)) => 3  2.50 x 000000fe
+            os.clock(), (next(os)), next(os, 'clock'), getmetatable(_G).__index.redis => 0 clock nil nil
             math.mod(7, 3), ('a'):gfind('.')() => 1 a
             server.sha1hex(''), redis.replicate_commands() => da39a3ee5e6b4b0d3255bfef95601890afd80709 true
             redis.error_reply('no').err, redis.error_reply('-MY no').err => ERR no MY no

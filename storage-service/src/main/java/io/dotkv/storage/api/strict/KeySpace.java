@@ -13,7 +13,8 @@ public enum KeySpace {
     WAITERS('w'),
     CONSUMERS('c'),
     RESTORES('r'),
-    RECEIPTS('p');
+    RECEIPTS('p'),
+    FUNCTIONS('f');
 
     /** The most bytes of a strict key. */
     public static final int MAX_KEY_BYTES = Key.MAX_STRICT_BYTES;

@@ -1,0 +1,134 @@
+package io.dotkv.redis.script;
+
+import com.google.common.primitives.Longs;
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.CommandSpec.Flag;
+import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.Operation;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Runs the scripts and functions of sessions, and knows which are running on this node. Any thread. */
+final class ScriptRunner {
+
+    private static final Reply NO_WRITES =
+            new Reply.Failed("ERR Write commands are not allowed from read-only scripts.");
+
+    private final Set<RunningScript> running = ConcurrentHashMap.newKeySet();
+    private final Interpreters interpreters;
+    private final boolean isOn;
+
+    /**
+     * What a request runs.
+     *
+     * @param function the name under which a library has registered it; empty for a script
+     */
+    record Callee(LuaScript script, String function, boolean isReadOnly) {}
+
+    ScriptRunner(ScriptLimits limits, boolean isOn) {
+        this.isOn = isOn;
+        this.interpreters = new Interpreters(limits, System::nanoTime);
+    }
+
+    void requireOn() {
+        CommandException.unless(isOn, "ERR scripts are switched off on this node by --redis-no-scripts");
+    }
+
+    /** A script may name no key, so it passes the roles, quotas and the audit log by itself, before all else. */
+    CompletionStage<Void> admit(Session session) {
+        requireOn();
+        return require(session, roleOf(session));
+    }
+
+    static CompletionStage<Void> require(Session session, Access.Role role) {
+        return session.execute(new Operation.Authorize(List.of(role.anywhere())))
+                .thenAccept(Errors::orThrow);
+    }
+
+    static Access.Role roleOf(Session session) {
+        return session.context().caller().has(Access.Role.READ.anywhere()) ? Access.Role.READ : Access.Role.WRITE;
+    }
+
+    static String userOf(Session session) {
+        return session.context().caller().name();
+    }
+
+    /** Replies OK for a script, and the declarations for a library. */
+    CompletionStage<Reply> compile(Session session, LuaScript script) {
+        requireOn();
+        return interpreters.run(userOf(session), script, null, session.scheduler());
+    }
+
+    /** Runs a request that has been admitted. */
+    CompletionStage<Reply> run(Callee callee, int keyCount, Session session, Request request, Keyspace keyspace) {
+        List<Bytes> words = request.words();
+        boolean isReadOnly = callee.isReadOnly() || asksReadOnly(session, request);
+        RunningScript run = new RunningScript(userOf(session), callee.function(), request, session.nowNanos());
+        Invocation invocation = new Invocation(
+                words.subList(3, 3 + keyCount),
+                words.subList(3 + keyCount, words.size()),
+                (int) session.caller().random().nextLong(),
+                call -> writes(session, call) && (isReadOnly || !run.beginWrite())
+                        ? CompletableFuture.completedFuture(NO_WRITES)
+                        : session.call(keyspace, call),
+                callee.function(),
+                run::killedBy);
+        CompletionStage<Reply> result = interpreters.run(run.user(), callee.script(), invocation, session.scheduler());
+        running.add(run);
+        return result.whenComplete((_, _) -> running.remove(run));
+    }
+
+    /** The oldest run of the session's user. An administrator sees those of all users. */
+    Optional<RunningScript> oldest(Session session, boolean isFunction) {
+        boolean seesAll = session.context().caller().has(Access.Role.ADMIN.anywhere());
+        return running.stream()
+                .filter(run ->
+                        run.isFunction() == isFunction && (seesAll || run.user().equals(userOf(session))))
+                .min(Comparator.comparingLong(RunningScript::beganNanos));
+    }
+
+    CompletionStage<Reply> kill(Session session, boolean isFunction) {
+        return admit(session).thenApply(_ -> {
+            RunningScript run = oldest(session, isFunction)
+                    .orElseThrow(() -> new CommandException("NOTBUSY No scripts in execution right now."));
+            return run.kill()
+                    ? Reply.OK
+                    : new Reply.Failed("UNKILLABLE The script has already written. It ends at its time limit.");
+        });
+    }
+
+    static boolean asksReadOnly(Session session, Request request) {
+        CommandSpec own = session.commands().find(request.words().getFirst());
+        return own != null && own.has(Flag.READONLY);
+    }
+
+    /** @param notANumber the error for a count that is no number */
+    static int keyCount(Request request, String notANumber) {
+        Long count = Longs.tryParse(Argument.shown(request.words().get(2)));
+        if (count == null) {
+            throw new CommandException(notANumber);
+        }
+        CommandException.unless(
+                count <= request.words().size() - 3, "ERR Number of keys can't be greater than number of args");
+        CommandException.unless(count >= 0, "ERR Number of keys can't be negative");
+        return count.intValue();
+    }
+
+    private static boolean writes(Session session, Request call) {
+        CommandSpec command = session.commands().find(call.words().getFirst());
+        return command != null && (command.has(Flag.WRITE) || command.has(Flag.EFFECT));
+    }
+}
