@@ -113,6 +113,9 @@ class EnginesTest {
             }
         }
         // The test kit does not carry the native library of RocksDB, and looks for it among the jars of its user.
-        assertThat(spelling).containsExactlyInAnyOrder("EngineProvider.java", "HeapEngine.java", "NodeJars.java");
+        // MEMORY is also a command of Redis.
+        assertThat(spelling)
+                .containsExactlyInAnyOrder(
+                        "EngineProvider.java", "HeapEngine.java", "NodeJars.java", "ObjectCommands.java");
     }
 }

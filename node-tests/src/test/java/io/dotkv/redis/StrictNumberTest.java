@@ -19,7 +19,8 @@ class StrictNumberTest {
             client.call("CONFIG", "SET", "notify-keyspace-events", "Egx");
             listener.call("PSUBSCRIBE", "__keyevent@*");
             assertThat(client.text("MOVE", "a", 15)).isEqualTo("1");
-            client.call("PEXPIRE", "b", 50);
+            // A replica reports no expiry from before its first upkeep.
+            client.call("PEXPIRE", "b", 3_000);
             assertThat(Stream.generate(listener::read).limit(4).toList().toString())
                     .contains("@15__:move_to, a", "@1__:move_from, a", "@1__:expired, b");
             client.call("SELECT", 15);
