@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.client.admin.backup.BackupStore;
 import io.dotkv.launcher.Run;
+import io.dotkv.proto.security.v1.ExportPolicyRequest;
 import io.dotkv.proto.security.v1.GetPolicyRequest;
 import io.dotkv.proto.security.v1.Grant;
 import io.dotkv.proto.security.v1.Limits;
@@ -15,6 +16,7 @@ import io.dotkv.proto.security.v1.Role;
 import io.dotkv.proto.security.v1.SecurityServiceGrpc;
 import io.dotkv.proto.security.v1.Token;
 import io.dotkv.proto.security.v1.User;
+import io.dotkv.proto.security.v1.WhoAmIRequest;
 import io.dotkv.replication.api.BackupOperation;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.RequestContext;
@@ -27,6 +29,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.InstanceOfAssertFactories;
@@ -67,7 +70,7 @@ final class RestoredUsersTest {
             return Result.done(true);
         }
         restores.incrementAndGet();
-        return Result.done("new");
+        return Result.done(new BackupOperation.RestoreTarget("new", 3));
     }
 
     private static User user(String name, Role role, String prefix) {
@@ -110,6 +113,28 @@ final class RestoredUsersTest {
         assertThat(policy().getUsersList()).containsExactly(OPERATOR, WEB);
         assertThat(whoAmI(node.connect("web", ""))).isEqualTo("user web");
         assertThat(whoAmI(node.connect("revoked", ""))).isEqualTo("CERTIFICATE_REVOKED");
+    }
+
+    @Test
+    void aRoleInSomeDatabasesComesBackAndIsNeverShownAsOneInAll() throws IOException {
+        Grant restricted = WEB.getGrants(0).toBuilder().addDatabases(2).build();
+        backUpAndLose(Policy.newBuilder().addUsers(WEB.toBuilder().setGrants(0, restricted)));
+        node.manage("restore ~/backups --users");
+
+        for (String line : List.of("role list -o json --certs ~/n1", "security whoami -o json --certs ~/web")) {
+            assertThat(node.run(0, line).out().replaceAll("[\\s\"]", ""))
+                    .contains("grants:[{role:ROLE_UNSPECIFIED,prefix:shop/}]")
+                    .contains("databaseGrants:[{role:READ,prefix:shop/,databases:[2]}]");
+        }
+        var admin = SecurityServiceGrpc.newBlockingStub(node.connect("n1", "")).withDeadlineAfter(GuardedNode.PATIENCE);
+        var web = SecurityServiceGrpc.newBlockingStub(node.connect("web", "")).withDeadlineAfter(GuardedNode.PATIENCE);
+        Policy exported =
+                admin.exportPolicy(ExportPolicyRequest.getDefaultInstance()).getPolicy();
+        assertThat(List.of(
+                        policy().getUsers(1).getGrants(0),
+                        exported.getUsers(1).getGrants(0),
+                        web.whoAmI(WhoAmIRequest.getDefaultInstance()).getGrants(0)))
+                .containsOnly(restricted.toBuilder().clearRole().build());
     }
 
     @Test

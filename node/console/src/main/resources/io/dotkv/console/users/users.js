@@ -57,7 +57,8 @@ function ownRoles({ user = "", grants }) {
 
 function AllUsers() {
   const loaded = useLoad(
-    async (signal) => /** @type {Policy} */ ((await get("/v1/security/policy", {}, signal)).policy),
+    async (signal) =>
+      /** @type {Policy} */ ((await get("/v1/security/policy", { knowsDatabases: true }, signal)).policy),
     [],
   );
   const [name, setName] = useState("");
