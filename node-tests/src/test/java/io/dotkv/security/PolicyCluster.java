@@ -1,14 +1,18 @@
 package io.dotkv.security;
 
+import io.dotkv.cluster.api.Addresses;
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.cluster.api.state.AccessChange;
 import io.dotkv.cluster.api.state.AccessRecord;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.Subscription;
 import io.dotkv.proto.security.v1.Policy;
@@ -41,7 +45,9 @@ final class PolicyCluster implements Cluster {
     }
 
     private synchronized ClusterView current() {
-        return new ClusterView(SELF, 1, Optional.of(Agreement.of(state)), List.of());
+        Addresses none = new Addresses(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        Member self = new Member(SELF, 1, Health.ALIVE, none, "n1", 0, "", "", 0).withFormat(Feature.CURRENT_FORMAT);
+        return new ClusterView(SELF, 1, Optional.of(Agreement.of(state)), List.of(self));
     }
 
     @Override
