@@ -76,7 +76,10 @@ final class CommandCoordination {
     }
 
     static String subjectOf(Command command) {
-        return "The command " + command.verb().name() + " on key " + KeyText.of(command.key());
+        String what = command.isLatchOperation()
+                ? "The latching of"
+                : "The command " + command.verb().name() + " on";
+        return what + " key " + KeyText.of(command.key());
     }
 
     /** The operation has come in, or a pause is over. */
