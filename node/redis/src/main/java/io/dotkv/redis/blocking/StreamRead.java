@@ -138,7 +138,11 @@ final class StreamRead implements Pop {
                     return keyspace.run(new Command(
                                     Verbs.XREADGROUP, keyAt(at), member.acknowledges() ? words.subList(0, 4) : words))
                             .thenApply(reply -> {
-                                if (Errors.hasCode(reply, Errors.NOT_APPLIED) && !found.items.isEmpty()) {
+                                // After another error the client finds the entries as pending, but not with NOACK.
+                                boolean endsEarly = member.acknowledges()
+                                        ? Errors.hasCode(reply, Errors.NOT_APPLIED)
+                                        : reply instanceof Reply.Failed;
+                                if (endsEarly && !found.items.isEmpty()) {
                                     return false;
                                 }
                                 found.add(
