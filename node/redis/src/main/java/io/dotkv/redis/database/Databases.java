@@ -81,7 +81,9 @@ public final class Databases {
     /** The numbers that can hold keys. During an upgrade those are 0 and the strict one. */
     public List<Integer> numbers() {
         return IntStream.range(0, count())
-                .filter(number -> number == 0 || number == strictNumber() || !isUpgrading())
+                .filter(number -> number == 0
+                        || number == strictNumber()
+                        || !settings.agreed().hasOlderNode())
                 .boxed()
                 .toList();
     }
