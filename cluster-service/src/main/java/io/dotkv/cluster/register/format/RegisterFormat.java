@@ -226,8 +226,8 @@ public final class RegisterFormat {
         writer.writeBytes(state.clusterKey());
         writer.writeVarint(state.version());
         writer.writeVarint(state.nextNumber());
-        writeList(writer, state.members(), MemberFormat::writeMember);
-        writeList(writer, state.departures(), MemberFormat::writeDeparture);
+        writeList(writer, state.members(), RegisteredMemberFormat::writeMember);
+        writeList(writer, state.departures(), RegisteredMemberFormat::writeDeparture);
         LayoutFormat.write(writer, state.layout());
         writeList(writer, state.acceptors().present(), RegisterFields::writeAcceptor);
         writeList(writer, state.acceptors().former(), RegisterFields::writeAcceptor);
@@ -238,7 +238,7 @@ public final class RegisterFormat {
                 state.retirements().pending().values(),
                 (to, each) -> RetirementFormat.writeRetirement(to, each, layout));
         writer.writeVarint(state.layout().replicas());
-        writeMap(writer, roles(state), RegisterFields::writeNumber, MemberFormat::writeRole);
+        writeMap(writer, roles(state), RegisterFields::writeNumber, RegisteredMemberFormat::writeRole);
         int version = versionOf(state);
         if (version > NO_MOVE_SETTINGS) {
             writeFlag(writer, state.moves().isPaused());
@@ -246,7 +246,7 @@ public final class RegisterFormat {
             writeMap(writer, fallbacks(state), RegisterFields::writeNumber, ByteWriter::writeVarint);
         }
         if (version > NO_CONFIGURED_ROLES) {
-            writeMap(writer, configured(state), RegisterFields::writeNumber, MemberFormat::writeRole);
+            writeMap(writer, configured(state), RegisterFields::writeNumber, RegisteredMemberFormat::writeRole);
         }
         if (version > NO_ACCESS_POLICY) {
             writer.writeVarint(state.access().revision());
@@ -271,7 +271,7 @@ public final class RegisterFormat {
     private static List<RegisteredMember> readConfigured(ByteReader reader, int version, List<RegisteredMember> members)
             throws MalformedException {
         Map<Integer, MemberRole> roles = version > NO_CONFIGURED_ROLES
-                ? readMap(reader, RegisterFields::readNumber, MemberFormat::readRole)
+                ? readMap(reader, RegisterFields::readNumber, RegisteredMemberFormat::readRole)
                 : new TreeMap<>();
         return members.stream()
                 .map(member -> member.withConfigured(
@@ -304,8 +304,8 @@ public final class RegisterFormat {
         Bytes clusterKey = reader.readBytes();
         long stateVersion = reader.readVarint();
         int nextNumber = readNumber(reader);
-        List<RegisteredMember> members = readList(reader, ClusterState.MAX_MEMBERS, MemberFormat::readMember);
-        List<DepartedMember> departures = readList(reader, reader.remaining(), MemberFormat::readDeparture);
+        List<RegisteredMember> members = readList(reader, ClusterState.MAX_MEMBERS, RegisteredMemberFormat::readMember);
+        List<DepartedMember> departures = readList(reader, reader.remaining(), RegisteredMemberFormat::readDeparture);
         NumberedLayout layout = LayoutFormat.read(reader);
         Acceptors acceptors = new Acceptors(
                 readList(reader, Acceptors.MOST, RegisterFields::readAcceptor),
@@ -316,7 +316,8 @@ public final class RegisterFormat {
             layout = layout.withReplicas(Math.max(layout.replicas(), FIXED_REPLICAS));
         } else {
             layout = layout.withReplicas(readNumber(reader));
-            SortedMap<Integer, MemberRole> roles = readMap(reader, RegisterFields::readNumber, MemberFormat::readRole);
+            SortedMap<Integer, MemberRole> roles =
+                    readMap(reader, RegisterFields::readNumber, RegisteredMemberFormat::readRole);
             members = members.stream()
                     .map(member -> member.withRole(roles.getOrDefault(member.number(), MemberRole.USUAL)))
                     .toList();

@@ -17,8 +17,8 @@ import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
 
 /** The encoding of members, their roles and their departures, as {@link RegisterFormat} lays it out. */
-final class MemberFormat {
-    private MemberFormat() {}
+final class RegisteredMemberFormat {
+    private RegisteredMemberFormat() {}
 
     static void writeMember(ByteWriter writer, RegisteredMember member) {
         writeText(writer, member.node().name());
