@@ -1,11 +1,11 @@
 package io.dotkv.redis.connection;
-import io.dotkv.redis.session.Session;
 
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Glob;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.session.Session;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

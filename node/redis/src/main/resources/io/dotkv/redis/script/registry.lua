@@ -1,4 +1,5 @@
--- The functions that the body of a library registers. A declaration is a list of the name, the description and the flags.
+-- The functions that the body of a library registers. A declaration is a list of the name, the description
+-- and the flags.
 
 local host = ...
 local REGISTER = "server.register_function"
