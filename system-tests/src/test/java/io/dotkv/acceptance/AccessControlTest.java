@@ -422,11 +422,18 @@ final class AccessControlTest {
         Calls.await(PATIENCE, "the write is recorded", () -> audit("writes").contains("app/audited/" + name));
     }
 
+    /** The names in a map, and those of the fields of a stream's entry, are no keys. */
+    private static boolean isPartOfValue(Descriptors.FieldDescriptor field) {
+        return field.isMapField() || field.getMessageType().getName().equals("StreamField");
+    }
+
     /** For each field of a message that names a key, at any depth, a message with this key in it. */
     private static Stream<Message> withKey(Descriptors.Descriptor type, String key, int depth) {
         return type.getFields().stream().flatMap(field -> {
             Stream<?> values = field.getJavaType() == JavaType.MESSAGE
-                    ? (depth == 0 || field.isMapField() ? Stream.of() : withKey(field.getMessageType(), key, depth - 1))
+                    ? (depth == 0 || isPartOfValue(field)
+                            ? Stream.of()
+                            : withKey(field.getMessageType(), key, depth - 1))
                     : KEY_FIELD.matcher(field.getName()).matches()
                             ? Stream.of(field.getJavaType() == JavaType.STRING ? key : ByteString.copyFromUtf8(key))
                             : Stream.of();
