@@ -20,11 +20,20 @@ test("roles cover their prefixes, and operate no key", () => {
     { role: "READ_WRITE", prefix: "a/b" },
     { role: "OPERATE", prefix: "" },
   ]);
-  const access = accessOf({ caller: "user ann", grants: grants.map((grant) => ({ ...grant, databases: [] })) });
+  const access = accessOf({
+    caller: "user ann",
+    grants: grants.map((grant) => ({ ...grant, databases: [], roleInDatabases: "ROLE_UNSPECIFIED" })),
+  });
   const keys = ["a", "a/", "a/b", Uint8Array.of(97, 47, 255)];
   assert.deepEqual(keys.map(access.reads), [false, true, true, true]);
   assert.deepEqual(keys.map(access.writes), [false, false, true, false]);
   assert.deepEqual([access.operate, access.admin], [true, false]);
+});
+
+test("a grant for some databases counts only there", () => {
+  const grant = /** @type {const} */ ({ role: "ROLE_UNSPECIFIED", roleInDatabases: "READ", prefix: "" });
+  const identity = { caller: "user ann", grants: [{ ...grant, databases: [2] }] };
+  assert.deepEqual([accessOf(identity, 0).reads("k"), accessOf(identity, 2).reads("k")], [false, true]);
 });
 
 test("rates sum over the nodes, and leave out one that has restarted", () => {

@@ -134,7 +134,10 @@ final class RestoredUsersTest {
                         policy().getUsers(1).getGrants(0),
                         exported.getUsers(1).getGrants(0),
                         web.whoAmI(WhoAmIRequest.getDefaultInstance()).getGrants(0)))
-                .containsOnly(restricted.toBuilder().clearRole().build());
+                .containsOnly(restricted.toBuilder()
+                        .clearRole()
+                        .setRoleInDatabases(restricted.getRole())
+                        .build());
     }
 
     @Test

@@ -78,8 +78,7 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
         Caller caller = Login.callerOf(Login.KEY.get());
         out.onNext(WhoAmIResponse.newBuilder()
                 .setCaller(caller.toString())
-                .addAllGrants(ShownGrants.of(caller.user(), request.getKnowsDatabases())
-                        .getGrantsList())
+                .addAllGrants(ShownGrants.of(caller.user()).getGrantsList())
                 .build());
         out.onCompleted();
     }
@@ -104,7 +103,7 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
         answer(
                 out,
                 () -> register.update(AccessPolicy::message).thenApply(_ -> {
-                    Policy.Builder policy = ShownGrants.of(register.current().message(), request.getKnowsDatabases());
+                    Policy.Builder policy = ShownGrants.of(register.current().message());
                     policy.getTokensBuilderList().forEach(token -> token.setSha256(Secrets.id(token.getSha256())));
                     return GetPolicyResponse.newBuilder().setPolicy(policy).build();
                 }));
@@ -115,8 +114,7 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
         answer(
                 out,
                 () -> CompletableFuture.completedFuture(ExportPolicyResponse.newBuilder()
-                        .setPolicy(ShownGrants.of(register.current().message(), request.getKnowsDatabases())
-                                .clearTokens())
+                        .setPolicy(ShownGrants.of(register.current().message()).clearTokens())
                         .build()));
     }
 

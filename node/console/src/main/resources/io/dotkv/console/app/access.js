@@ -1,8 +1,11 @@
 /** @import { Bytes } from "../api/bytes.js" */
-/** @import { Identity } from "../api/types.js" */
+/** @import { Grant, Identity } from "../api/types.js" */
 import { startsWith } from "../api/bytes.js";
 
 /** @typedef {ReturnType<typeof accessOf>} Access */
+
+/** @param {Grant} grant */
+export const roleOf = (grant) => (grant.databases?.length ? grant.roleInDatabases : grant.role);
 
 /**
  * What the caller may do. It only decides what is shown: the node checks every call.
@@ -15,7 +18,7 @@ export function accessOf({ caller, grants }, database = 0) {
   const admin = !user || grants.some((grant) => grant.role === "ADMIN");
   const here = grants.filter(({ databases }) => !databases?.length || databases.includes(database));
   const prefixes = (/** @type {string} */ role) =>
-    admin ? [""] : [...new Set(here.filter((g) => [role, "READ_WRITE"].includes(g.role)).map((g) => g.prefix))].sort();
+    admin ? [""] : [...new Set(here.filter((g) => [role, "READ_WRITE"].includes(roleOf(g))).map((g) => g.prefix))].sort();
   const [readable, writable] = [prefixes("READ"), prefixes("WRITE")];
   return {
     caller,

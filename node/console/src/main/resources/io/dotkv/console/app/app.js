@@ -31,7 +31,7 @@ export function App() {
 /** @param {AbortSignal} signal */
 async function identify(signal) {
   try {
-    return await get("/v1/whoami", { knowsDatabases: true }, signal);
+    return await get("/v1/whoami", {}, signal);
   } catch (error) {
     const problem = Problem.of(error);
     if (problem.status !== 401) throw problem;

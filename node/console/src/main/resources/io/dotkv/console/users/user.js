@@ -3,6 +3,7 @@
 import { h } from "preact";
 import { useState } from "preact/hooks";
 import { hex, toArray, toBase64 } from "../api/bytes.js";
+import { roleOf } from "../app/access.js";
 import { useSession } from "../app/session.js";
 import { ActionButton, ActionForm } from "../ui/actions.js";
 import { inline } from "../ui/bytes-view.js";
@@ -20,7 +21,9 @@ const roleName = (role) => role.toLowerCase().replace("_", "-");
 const hasPrefix = (role) => role !== "OPERATE" && role !== "ADMIN";
 
 /** @param {Grant} grant */
-export function grantText({ role, prefix, databases }) {
+export function grantText(grant) {
+  const { prefix, databases } = grant;
+  const role = roleOf(grant);
   return span(
     { class: "row" },
     badge(hasPrefix(role) ? "info" : "warn", roleName(role)),
@@ -65,7 +68,7 @@ function Roles({ user: { name, grants }, change, self }) {
       grantText(grant),
       h(ActionButton, {
         label: "Revoke",
-        name: `Revoke ${roleName(grant.role)} ${grant.prefix} of ${name}`,
+        name: `Revoke ${roleName(roleOf(grant))} ${grant.prefix} of ${name}`,
         class: "small",
         ask: self && grant.role === "ADMIN" ? own : undefined,
         done: "Revoked",

@@ -126,15 +126,19 @@ public final class PolicyChanges {
         return Objects.requireNonNull(users.get(name));
     }
 
-    /** With its databases in order, so that equal grants compare equal. */
+    /** With its role in one field and its databases in order, so that equal grants compare equal. */
     private static Grant canonical(Grant grant) {
+        boolean isAsShown = grant.getRole() == Role.ROLE_UNSPECIFIED && grant.getDatabasesCount() > 0;
+        int role = isAsShown ? grant.getRoleInDatabasesValue() : grant.getRoleValue();
         require(
                 grant.getDatabasesList().stream().allMatch(number -> number >= 0 && number < DatabaseKeys.COUNT),
                 "a database has a number from 0 to 15");
         require(
-                grant.getDatabasesCount() == 0 || (grant.getRole() != Role.ADMIN && grant.getRole() != Role.OPERATE),
+                grant.getDatabasesCount() == 0 || (role != Role.ADMIN_VALUE && role != Role.OPERATE_VALUE),
                 "the roles admin and operate are for all databases");
         return grant.toBuilder()
+                .setRoleValue(role)
+                .clearRoleInDatabases()
                 .clearDatabases()
                 .addAllDatabases(new TreeSet<>(grant.getDatabasesList()))
                 .build();

@@ -148,12 +148,9 @@ final class BackupWriter {
     /** Empty if no endpoint offers it. */
     private Optional<Policy> policy() {
         try {
-            return Optional.of(calls.call(
-                            SecurityServiceGrpc.getExportPolicyMethod(),
-                            ExportPolicyRequest.newBuilder()
-                                    .setKnowsDatabases(true)
-                                    .build())
-                    .getPolicy());
+            return Optional.of(
+                    calls.call(SecurityServiceGrpc.getExportPolicyMethod(), ExportPolicyRequest.getDefaultInstance())
+                            .getPolicy());
         } catch (DotKvException failure) {
             if (failure.code() != ErrorCode.UNIMPLEMENTED) {
                 throw failure;

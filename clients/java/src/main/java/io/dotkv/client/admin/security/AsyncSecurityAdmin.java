@@ -61,9 +61,7 @@ public final class AsyncSecurityAdmin {
 
     private CompletableFuture<CallerGrants> self() {
         return Stages.map(
-                caller.call(Call.read(
-                        SecurityServiceGrpc.getWhoAmIMethod(),
-                        WhoAmIRequest.newBuilder().setKnowsDatabases(true).build())),
+                caller.call(Call.read(SecurityServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())),
                 answer -> new CallerGrants(answer.getCaller(), PolicyMessages.decode(answer.getGrantsList())));
     }
 
@@ -162,8 +160,7 @@ public final class AsyncSecurityAdmin {
     public CompletionStage<Bytes> export() {
         return Stages.map(
                 caller.call(Call.read(
-                        SecurityServiceGrpc.getExportPolicyMethod(),
-                        ExportPolicyRequest.newBuilder().setKnowsDatabases(true).build())),
+                        SecurityServiceGrpc.getExportPolicyMethod(), ExportPolicyRequest.getDefaultInstance())),
                 answer -> Messages.bytes(answer.getPolicy().toByteString()));
     }
 
@@ -210,9 +207,7 @@ public final class AsyncSecurityAdmin {
 
     private CompletableFuture<Policy> newest() {
         return Stages.map(
-                caller.call(Call.read(
-                        SecurityServiceGrpc.getGetPolicyMethod(),
-                        GetPolicyRequest.newBuilder().setKnowsDatabases(true).build())),
+                caller.call(Call.read(SecurityServiceGrpc.getGetPolicyMethod(), GetPolicyRequest.getDefaultInstance())),
                 GetPolicyResponse::getPolicy);
     }
 

@@ -52,11 +52,15 @@ final class PolicyMessages {
     static List<DatabaseGrant> decode(List<Grant> grants) {
         return grants.stream()
                 .map(grant -> new DatabaseGrant(
-                        Enums.getIfPresent(RoleGrant.Role.class, grant.getRole().name())
+                        Enums.getIfPresent(RoleGrant.Role.class, roleOf(grant).name())
                                 .or(RoleGrant.Role.UNKNOWN),
                         grant.getPrefix(),
                         grant.getDatabasesList()))
                 .toList();
+    }
+
+    private static Role roleOf(Grant grant) {
+        return grant.getRole() == Role.ROLE_UNSPECIFIED ? grant.getRoleInDatabases() : grant.getRole();
     }
 
     private static SecurityPolicy.Token decode(Token token) {
