@@ -422,9 +422,9 @@ final class AccessControlTest {
         Calls.await(PATIENCE, "the write is recorded", () -> audit("writes").contains("app/audited/" + name));
     }
 
-    /** The names in a map, and those of the fields of a stream's entry, are no keys. */
+    /** The names in a map, in an entry of a stream and in a stored element are no keys. */
     private static boolean isPartOfValue(Descriptors.FieldDescriptor field) {
-        return field.isMapField() || field.getMessageType().getName().equals("StreamField");
+        return field.isMapField() || field.getMessageType().getName().matches("StreamField|StoredRecord");
     }
 
     /** For each field of a message that names a key, at any depth, a message with this key in it. */
