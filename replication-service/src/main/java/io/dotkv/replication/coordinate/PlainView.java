@@ -55,7 +55,7 @@ public record PlainView(List<Leaf> values, List<DataType> types, DotSet context,
 
     /** The dots of the values that are not given, in their order. */
     public List<Dot> dotsLeftOut() {
-        return leftOut.stream().map(Leaf::dot).toList();
+        return leftOut.isEmpty() ? List.of() : leftOut.stream().map(Leaf::dot).toList();
     }
 
     private static List<Leaf> distinct(List<Leaf> newestFirst) {
