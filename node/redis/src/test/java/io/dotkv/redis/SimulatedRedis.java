@@ -6,6 +6,7 @@ import io.dotkv.cluster.api.Addresses;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.state.KeyspaceSettings;
+import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.NodeId;
@@ -24,6 +25,11 @@ import io.dotkv.redis.session.Sessions;
 import io.dotkv.replication.CountingNodes;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.batch.BatchingApi;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -44,7 +50,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Three nodes with Redis sessions, buses, coordinators and storages, on one thread and on virtual time. There are no
@@ -62,6 +71,8 @@ public final class SimulatedRedis implements AutoCloseable {
     private final List<Bus> buses;
     private boolean areBusesStalled;
     private boolean isUpgrading;
+    private boolean lacksFormats;
+    private Predicate<Command> isLost = _ -> false;
     private KeyspaceSettings settings = KeyspaceSettings.DEFAULT;
 
     public SimulatedRedis() {
@@ -109,13 +120,23 @@ public final class SimulatedRedis implements AutoCloseable {
         isUpgrading = true;
     }
 
+    /** From now on, the sessions lack the formats of their peers, in a cluster that has finished its upgrade. */
+    public void forgetFormats() {
+        lacksFormats = true;
+    }
+
+    /** From now on, a call with such a command has an unknown outcome. */
+    public void loseCommands(Predicate<Command> chosen) {
+        isLost = chosen;
+    }
+
     /** Lets virtual time pass. */
     public void pass(Duration duration) {
         time.runFor(duration.toNanos());
     }
 
     private Sessions newSessions(int node, Bus bus) {
-        ClientApi api = new BatchingApi(replicas.api(node), new ByteBudget(64 << 20));
+        ClientApi api = losing(new BatchingApi(replicas.api(node), new ByteBudget(64 << 20)));
         WaitingLines lines = new WaitingLines(new KeyWakeups(bus));
         Sessions sessions = new Sessions(new Databases(
                 api,
@@ -127,6 +148,19 @@ public final class SimulatedRedis implements AutoCloseable {
         new PubSubCommands(bus, 1 << 20).addTo(sessions.commands());
         sessions.commands().add(CommandSpec.local("ping", 1, Handler.immediate((_, _) -> new Reply.Status("PONG"))));
         return sessions;
+    }
+
+    private ClientApi losing(ClientApi api) {
+        return new ClientApi() {
+            @Override
+            public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
+                return operation instanceof RunCommands run
+                                && run.commands().stream().anyMatch(isLost)
+                        ? CompletableFuture.completedFuture(
+                                new Result.Unknown<>(new Failure(Failure.Reason.DEADLINE, "No answer came.")))
+                        : api.execute(context, operation);
+            }
+        };
     }
 
     private Bus newBus(String name) {
@@ -162,6 +196,11 @@ public final class SimulatedRedis implements AutoCloseable {
 
         @Override
         public boolean isUpgrading() {
+            return isUpgrading || lacksFormats;
+        }
+
+        @Override
+        public boolean hasOlderNode() {
             return isUpgrading;
         }
     }

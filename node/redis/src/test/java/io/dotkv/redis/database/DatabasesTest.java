@@ -81,4 +81,15 @@ class DatabasesTest {
         bystander.expect("INCR n > 2\nSELECT 1 > OK\nLLEN q > 1");
         assertThat(waiter.hasReply()).isFalse();
     }
+
+    @Test
+    void flushAllSkipsNoDatabaseAtANodeThatLacksTheFormatsOfItsPeers() {
+        SessionClient client = redis.client(0, 2);
+        client.expect("SET k v > OK");
+        redis.forgetFormats();
+
+        redis.client().expect("FLUSHALL > OK");
+
+        client.expect("GET k > null");
+    }
 }

@@ -2,6 +2,8 @@ package io.dotkv.redis.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.SessionClient;
 import io.dotkv.redis.SimulatedRedis;
 import java.time.Duration;
@@ -92,6 +94,17 @@ class StreamCommandsTest {
         }
 
         client.expect("XPENDING s g - + 1 > []\nXTRIM s MAXLEN 1 > 8009\nXRANGE s - + > [[8010-0, [f, v]]]");
+    }
+
+    @Test
+    void aReadWithoutAcknowledgementsKeepsItsEntriesWhenALaterStreamFails() {
+        SessionClient consumer = redis.client();
+        consumer.expect("XADD a 1 f v > 1-0\nXGROUP CREATE a g 0 > OK\nXGROUP CREATE b g 0 MKSTREAM > OK");
+        redis.loseCommands(command ->
+                command.verb().equals(Verbs.XREADGROUP) && command.key().bytes().equals(Bytes.utf8("b")));
+
+        assertThat(consumer.call("XREADGROUP GROUP g c NOACK STREAMS a b > >")).isEqualTo("[a, [[1-0, [f, v]]]]");
+        assertThat(consumer.call("XREADGROUP GROUP g c NOACK STREAMS a b > >")).startsWith("-UNKNOWN");
     }
 
     private SessionClient filled(int database, int entries) {
