@@ -6,6 +6,12 @@ local binary, char = host.library("binary"), string.char
 local MAX_DEPTH = 16
 local cmsgpack = { _NAME = "cmsgpack", _VERSION = "lua-cmsgpack 0.4.0" }
 
+-- The bytes of an integer as values, so that packing it leaves no garbage.
+local function bytesOf(number, size, ...)
+  if size == 0 then return ... end
+  return bytesOf(math.floor(number / 256), size - 1, number % 256, ...)
+end
+
 local function packNumber(number)
   if number % 1 ~= 0 or number >= 2 ^ 63 or number < -2 ^ 63 then
     local single = binary.ofFloat(number, 4)
@@ -15,7 +21,7 @@ local function packNumber(number)
   for power = 0, 3 do
     local size = 2 ^ power
     if number >= 0 and number < 256 ^ size or number < 0 and -2 * number <= 256 ^ size then
-      return char((number < 0 and 0xD0 or 0xCC) + power) .. binary.ofInteger(number, size)
+      return char((number < 0 and 0xD0 or 0xCC) + power, bytesOf(number, size))
     end
   end
 end
@@ -24,7 +30,7 @@ end
 local function header(length, fixed, fixedBelow, wide)
   if length < fixedBelow then return char(fixed + length) end
   local size = length < 65536 and 2 or 4
-  return char(wide + size / 2 - 1) .. binary.ofInteger(length, size)
+  return char(wide + size / 2 - 1, bytesOf(length, size))
 end
 
 local function pack(value, depth)
@@ -43,7 +49,10 @@ local function pack(value, depth)
     for at = 1, count do parts[at] = pack(value[at], depth + 1) end
     return header(count, 0x90, 16, 0xDC) .. table.concat(parts)
   end
-  for key, member in next, value do parts[#parts + 1] = pack(key, depth + 1) .. pack(member, depth + 1) end
+  for key, member in next, value do
+    parts[#parts + 1] = pack(key, depth + 1)
+    parts[#parts + 1] = pack(member, depth + 1)
+  end
   return header(count, 0x80, 16, 0xDE) .. table.concat(parts)
 end
 
