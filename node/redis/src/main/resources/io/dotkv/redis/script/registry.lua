@@ -68,4 +68,19 @@ end
 
 function registry.close() isOpen = false end
 
+-- Replaces the server's libraries that the source names by read-only views, which can still be listed.
+function registry.protect(globals, source)
+  local behind = {}
+  for name in string.gmatch("redis server bit cjson cmsgpack struct", "%S+") do
+    if string.find(source, name, 1, true) then
+      local view = host.readOnly(globals[name])
+      behind[view] = globals[name]
+      globals[name] = view
+    end
+  end
+  for name, native in pairs({ pairs = pairs, next = next, rawget = rawget }) do
+    globals[name] = function(fields, key) return native(behind[fields] or fields, key) end
+  end
+end
+
 return registry

@@ -312,6 +312,7 @@ return function(source, maxBytes, name)
   if isLibrary then
     registry, problem = register(script)
     if not registry then return "invalid", problem end
+    registry.protect(globals, source)
   end
   preload(source)
   -- After a full collection, the next one is so far away that most runs have none.
