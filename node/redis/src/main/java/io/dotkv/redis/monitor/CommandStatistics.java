@@ -75,7 +75,8 @@ public final class CommandStatistics {
         int end = error.text().indexOf(' ');
         String code = end > 0 && end <= MAX_CODE_CHARS ? error.text().substring(0, end) : "ERR";
         boolean isKept = errors.containsKey(code)
-                || (errors.size() < MAX_CODES && code.chars().allMatch(each -> each >= 'A' && each <= 'Z'));
+                || (errors.size() < MAX_CODES
+                        && code.chars().allMatch(each -> (each >= 'A' && each <= 'Z') || each == '_'));
         errors.computeIfAbsent(isKept ? code : "ERR", _ -> new LongAdder()).increment();
     }
 
