@@ -2,7 +2,10 @@ package io.dotkv.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.testkit.Until;
 import io.dotkv.launcher.RespClient;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +53,32 @@ final class CacheSettingsTest {
         assertThat(set("maxmemory-policy", "lru")).contains("must be one of", "allkeys-lru");
         assertThat(set("maxmemory-policy", "allkeys-lru")).contains("the strict database is never a cache");
         assertThat(set("maxmemory-policy", "noeviction")).isEqualTo("OK");
+    }
+
+    @Test
+    void aFullDatabaseRefusesTransactionsAndScriptsBeforeTheyBegin() {
+        try (RespClient writer = RedisNodes.shared().client(0)) {
+            admin.call("SELECT", CACHE);
+            writer.call("SELECT", CACHE);
+            writer.call("MULTI");
+            writer.call("HSET", "late", "f", "v");
+            set("maxmemory", "1");
+            Until.isTrue(
+                    Duration.ofMinutes(1),
+                    "the empty database is full",
+                    () -> admin.text("EVAL", "#!lua\nreturn 1", 0).startsWith("-OOM"));
+
+            assertThat(writer.text("EXEC")).startsWith("-EXECABORT").contains("OOM");
+            for (String head : List.of("", "#!lua flags=allow-oom", "#!lua flags=no-writes")) {
+                assertThat(writer.call("EVAL", head + "\nreturn 1", 0)).isEqualTo(1L);
+            }
+            writer.call("MULTI");
+            assertThat(writer.text("HDEL", "late", "f")).isEqualTo("QUEUED");
+            assertThat(writer.text("INCR", "late")).startsWith("-OOM");
+            assertThat(writer.text("EXEC")).startsWith("-EXECABORT");
+        } finally {
+            set("maxmemory", "0");
+        }
     }
 
     private String set(String name, String value) {

@@ -5,12 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.launcher.RespClient;
+import io.dotkv.launcher.node.EmbeddedNode;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("integration")
 class FunctionCommandsTest {
@@ -84,5 +90,57 @@ class FunctionCommandsTest {
         one.call("MULTI");
         one.call("FUNCTION", "FLUSH");
         assertThat(one.call("EXEC")).isEqualTo(List.of("-ERR libraries cannot be changed inside a transaction"));
+    }
+
+    @Test
+    void aFunctionListsTheLibrariesOfTheServerButCannotChangeThem() {
+        one.call("FUNCTION", "LOAD", library("patches", "patch", "for name in pairs(cjson) do cjson[name] = 1 end"));
+
+        assertThat(one.text("FCALL", "patch", 0)).contains("Attempt to modify a readonly table");
+    }
+
+    @Test
+    void aRunBeyondTheThresholdMakesOnlyItsNodeBusyUntilItIsKilled() {
+        try (RespClient killer = RedisNodes.shared().client(0)) {
+            assertThat(killer.call("CONFIG", "SET", "busy-reply-threshold", 1)).isEqualTo("OK");
+            try {
+                one.send("EVAL", "while true do redis.call('ping') end", 0);
+                Until.isTrue(
+                        Duration.ofMinutes(1),
+                        "the node is busy",
+                        () -> killer.text("PING").startsWith("-BUSY"));
+
+                assertThat(other.call("PING")).isEqualTo("PONG");
+                assertThat(killer.call("MULTI")).isEqualTo("OK");
+                assertThat(killer.text("EXEC")).startsWith("-EXECABORT").contains("BUSY");
+                assertThat(killer.call("SCRIPT", "KILL")).isEqualTo("OK");
+                assertThat(one.read()).isEqualTo("-ERR Script killed by user with SCRIPT KILL...");
+                assertThat(one.call("PING")).isEqualTo("PONG");
+            } finally {
+                killer.call("CONFIG", "SET", "lua-time-limit", 0);
+            }
+        }
+    }
+
+    @Test
+    void aLibrarySurvivesARestart(@TempDir Path data) throws IOException {
+        assertThat(afterStart(data, "FUNCTION", "LOAD", library("kept", "twice", "return 2 * args[1]")))
+                .isEqualTo("kept");
+
+        assertThat(afterStart(data, "FCALL", "twice", 0, 21)).isEqualTo("42");
+    }
+
+    private static String afterStart(Path data, Object... command) throws IOException {
+        List<String> options =
+                List.of("--name=n1", "--listen=127.0.0.1:0", "--redis=127.0.0.1:0", "--partitions=2", "--data=" + data);
+        try (EmbeddedNode node = EmbeddedNode.start(options, UnaryOperator.identity())) {
+            Until.isTrue(
+                    Duration.ofMinutes(1),
+                    "the node serves",
+                    () -> node.isReadyWith(Set.of("n1")).toCompletableFuture().join());
+            try (RespClient client = RespClient.to(node.redisPort())) {
+                return client.text(command);
+            }
+        }
     }
 }

@@ -8,6 +8,10 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Reply {
 
     Reply OK = new Status("OK");
+
+    /** For a command that would add to a database beyond its limit. */
+    Failed OOM = new Failed("OOM command not allowed when used memory > 'maxmemory'.");
+
     Reply NIL = new Nil(false);
     Reply NIL_ARRAY = new Nil(true);
 

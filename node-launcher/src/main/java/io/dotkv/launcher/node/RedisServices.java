@@ -7,6 +7,7 @@ import io.dotkv.redis.connection.CacheParameters;
 import io.dotkv.redis.connection.ConfigParameter;
 import io.dotkv.redis.connection.ConnectionCommands;
 import io.dotkv.redis.connection.NodeFacts;
+import io.dotkv.redis.connection.NumberParameter;
 import io.dotkv.redis.connection.Observation;
 import io.dotkv.redis.connection.SentinelCommand;
 import io.dotkv.redis.database.DatabaseSettings;
@@ -19,6 +20,7 @@ import io.dotkv.redis.port.SpoolSpace;
 import io.dotkv.redis.pubsub.KeyWakeups;
 import io.dotkv.redis.pubsub.KeyspaceEvents;
 import io.dotkv.redis.pubsub.PubSubCommands;
+import io.dotkv.redis.script.RunningScripts;
 import io.dotkv.redis.script.ScriptCommands;
 import io.dotkv.redis.script.ScriptLimits;
 import io.dotkv.redis.session.CommandTable;
@@ -55,6 +57,7 @@ final class RedisServices {
     private final RedisPort port;
     private final SentinelCommand sentinel;
     private final SettingsRegister register;
+    private final RunningScripts scripts = new RunningScripts();
     private volatile @Nullable SidePort listening;
 
     RedisServices(NodeSettings settings, Ports ports, Layers layers, NodeServer server) {
@@ -83,7 +86,9 @@ final class RedisServices {
                         register),
                 new Databases.Listeners(events.listener(commands), lines));
         Observation observation = new Observation(layers.bus(), settings.memory());
-        Sessions sessions = new Sessions(databases, commands, observation);
+        LocalStorage storage = layers.storage();
+        Sessions sessions = new Sessions(
+                databases, commands, observation, scripts, number -> storage != null && storage.isFull(number));
         this.port = new RedisPort(
                 sessions,
                 api,
@@ -99,7 +104,7 @@ final class RedisServices {
                         layers.storage(),
                         Objects.requireNonNull(layers.replication()).evictions()::evictedKeys));
         DataCommands.addTo(sessions, lines, layers.bus().bookmarks(), layers::replicas);
-        ScriptCommands.addTo(commands, ScriptLimits.of(settings.memory().scriptBytes()), choice.runsScripts());
+        ScriptCommands.addTo(commands, ScriptLimits.of(settings.memory().scriptBytes()), scripts, choice.runsScripts());
         new PubSubCommands(layers.bus(), settings.memory().inboxBytes()).addTo(commands);
 
         ConnectionCommands.addTo(commands, port, facts, parameters(facts, events), observation);
@@ -133,7 +138,13 @@ final class RedisServices {
                 new CacheParameters(register).size(),
                 new CacheParameters(register).policy(),
                 ConfigParameter.fixed("proto-max-bulk-len", settings.requests().maxValueBytes()),
+                busyThreshold("busy-reply-threshold"),
+                busyThreshold("lua-time-limit"),
                 ConfigParameter.fixed("timeout", 0));
+    }
+
+    private ConfigParameter busyThreshold(String name) {
+        return new NumberParameter(name, 0, Long.MAX_VALUE, scripts::thresholdMillis, scripts::thresholdMillis);
     }
 
     void observeBy(NodeMetrics metrics) {

@@ -97,6 +97,10 @@ public final class SessionClient {
         session.close();
     }
 
+    public Session session() {
+        return session;
+    }
+
     /** An error begins with a minus sign, items stand in brackets, and nil is {@code null}. */
     public static String text(Reply reply) {
         return switch (reply) {

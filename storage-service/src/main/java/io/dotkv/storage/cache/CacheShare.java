@@ -1,5 +1,6 @@
 package io.dotkv.storage.cache;
 
+import io.dotkv.commands.ObjectVerbs;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
@@ -57,6 +58,11 @@ final class CacheShare {
 
     CacheBudget budget() {
         return budget;
+    }
+
+    /** Whether no eviction can make room. A limit below the size of any key needs no measurement for that. */
+    boolean isExhausted() {
+        return budget.isExhausted() || (limit.maxBytes() > 0 && limit.maxBytes() <= ObjectVerbs.OVERHEAD_BYTES);
     }
 
     boolean covers(Key key) {

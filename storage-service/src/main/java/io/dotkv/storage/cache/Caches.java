@@ -41,8 +41,6 @@ public final class Caches {
     /** The limits hold no writer back when nobody has asked for victims for so long. */
     private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-    private static final Reply OOM = new Reply.Failed("OOM command not allowed when used memory > 'maxmemory'.");
-
     private final View view;
     private final Clock clock;
     private final Supplier<UseTable> uses;
@@ -118,7 +116,13 @@ public final class Caches {
     /** Whether the limit of its database lets a command add to a key now. */
     public boolean admits(Key key) {
         CacheShare share = shareOf(key);
-        return share == null || !(share.budget().isExhausted() || share.budget().isOutrun()) || isAbandoned();
+        return share == null || !(share.isExhausted() || share.budget().isOutrun()) || isAbandoned();
+    }
+
+    /** Whether commands that add to the share of a database get {@code OOM} now. */
+    public boolean isExhausted(int database) {
+        CacheShare share = shares.get(database);
+        return share != null && share.isExhausted() && !isAbandoned();
     }
 
     private boolean isAbandoned() {
@@ -133,8 +137,8 @@ public final class Caches {
      */
     public Reply refuse(Key key, NotServedException full, boolean hasRoom) {
         CacheShare share = isAbandoned() ? null : shareOf(key);
-        if (share != null && share.budget().isExhausted()) {
-            return OOM;
+        if (share != null && share.isExhausted()) {
+            return Reply.OOM;
         } else if (hasRoom
                 || (share != null
                         && share.ranking() != CacheRule.Ranking.NONE

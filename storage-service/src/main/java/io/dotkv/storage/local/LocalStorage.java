@@ -330,6 +330,11 @@ public final class LocalStorage implements Storage {
         shards.forEach(shard -> shard.onRows(listener));
     }
 
+    /** Whether the share of a database here exceeds its {@code maxmemory}, and no eviction can help. */
+    public boolean isFull(int database) {
+        return caches.isExhausted(database);
+    }
+
     /** Estimates the keys of the whole cluster from a bounded sample of the replicas here. Fails if it is refused. */
     public CompletionStage<List<DatabaseSize>> databases() {
         return byReader(state -> Outcome.done(StorageDescriber.databases(

@@ -36,6 +36,9 @@ import java.util.stream.Stream;
 /** The table of the commands of this package, and those of them that have no subcommands. */
 public final class ConnectionCommands {
 
+    /** By this text, clients recognize a server without hash slots. */
+    private static final Reply NO_CLUSTER = new Reply.Failed("ERR This instance has cluster support disabled");
+
     private ConnectionCommands() {}
 
     public static void addTo(
@@ -88,6 +91,7 @@ public final class ConnectionCommands {
                                         (_, _) -> time(Instant.now()),
                                         (_, _, keyspace) -> time(keyspace.time(Instant.now())))),
                         immediate("role", 1, (_, _) -> role(), NO_SCRIPT),
+                        immediate("cluster", -2, (_, _) -> NO_CLUSTER, NO_SCRIPT),
                         immediate("auth", -2, ConnectionCommands::auth, NO_AUTH, NO_SCRIPT, NO_MULTI),
                         immediate("hello", -1, ConnectionCommands::hello, NO_AUTH, NO_SCRIPT, NO_MULTI),
                         immediate(

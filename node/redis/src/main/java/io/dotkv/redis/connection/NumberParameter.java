@@ -10,7 +10,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /** A number of this node that an administrator can set. It lasts until the node stops. */
-record NumberParameter(String name, long least, long most, LongSupplier getter, LongConsumer setter)
+public record NumberParameter(String name, long least, long most, LongSupplier getter, LongConsumer setter)
         implements ConfigParameter {
 
     @Override

@@ -98,8 +98,22 @@ public final class PubSubCommands {
     private CommandSpec publishing(String name, Flavor flavor) {
         Handler.TwoWays handler = new Handler.TwoWays(
                 (session, request) -> publish(session, flavor, request, null),
-                (session, request, keyspace) -> publish(session, flavor, request, keyspace));
+                (session, request, keyspace) -> publishInside(session, flavor, request, keyspace));
         return new CommandSpec(name, 3, Set.of(Flag.EFFECT), KeyPositions.NONE, handler);
+    }
+
+    /** A client gets the reply of its transaction or script before the messages that it publishes to itself there. */
+    private CompletionStage<Reply> publishInside(Session session, Flavor flavor, Request request, Keyspace program) {
+        if (!session.isSubscribed()) {
+            return publish(session, flavor, request, program);
+        }
+        return CompletableFuture.completedFuture(request)
+                .thenComposeAsync(
+                        _ -> {
+                            subscriberOf(session).holdUntilReply();
+                            return publish(session, flavor, request, program);
+                        },
+                        session.scheduler()::execute);
     }
 
     /**

@@ -30,6 +30,7 @@ final class Subscriber {
     private final Bus bus;
     private final Inbox<Delivery> inbox;
     private final Map<Flavor, Map<Bytes, Bus.Listening>> subscriptions = new EnumMap<>(Flavor.class);
+    private boolean awaitsReply;
 
     /** A message for one subscription. */
     private record Delivery(Flavor flavor, Bytes subscribed, Bytes channel, Bytes payload) {}
@@ -89,6 +90,18 @@ final class Subscriber {
                 session.push(confirmation(flavor.unsubscribe, flavor, null));
             }
         });
+    }
+
+    /** Keeps messages back until the running command has been answered. */
+    void holdUntilReply() {
+        if (!awaitsReply) {
+            awaitsReply = true;
+            inbox.hold();
+            session.afterReply(() -> {
+                awaitsReply = false;
+                inbox.release();
+            });
+        }
     }
 
     private CompletionStage<Reply> whenSettled(Runnable confirm) {

@@ -141,10 +141,7 @@ final class FunctionStore {
         for (Library library : catalog.libraries()) {
             LuaScript script = LuaScript.ofLibrary(library.source());
             for (Declaration each : library.functions()) {
-                callees.put(
-                        each.name(),
-                        new ScriptRunner.Callee(
-                                script, each.name(), each.flags().contains(LuaScript.NO_WRITES)));
+                callees.put(each.name(), new ScriptRunner.Callee(script, each.name(), ScriptMode.of(each.flags())));
             }
         }
         return callees;

@@ -12,30 +12,29 @@ import java.util.List;
  * The text of a script.
  *
  * @param sha its SHA-1, in lower case
- * @param isReadOnly whether its first line has the flag {@code no-writes}
+ * @param mode what its first line declares
  * @param isLibrary whether it registers functions, of which a run calls one
  */
-record LuaScript(Bytes source, String sha, boolean isReadOnly, boolean isLibrary) {
+record LuaScript(Bytes source, String sha, ScriptMode mode, boolean isLibrary) {
 
     private static final Bytes SHEBANG = Bytes.utf8("#!");
     private static final String FLAGS = "flags=";
-    static final String NO_WRITES = "no-writes";
 
-    /** All but the first are about checks that a node does not make. */
+    /** All but the first two are about checks that a node does not make. */
     private static final List<String> KNOWN_FLAGS =
-            List.of(NO_WRITES, "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
+            List.of(ScriptMode.NO_WRITES, ScriptMode.ALLOW_OOM, "allow-stale", "no-cluster", "allow-cross-slot-keys");
 
     /** @throws CommandException if it is too long, or its first line asks for something unknown */
     static LuaScript of(Bytes source) {
         if (source.length() > ScriptLimits.MAX_SOURCE_BYTES) {
             throw new CommandException("ERR a script has at most " + ScriptLimits.MAX_SOURCE_BYTES + " bytes");
         }
-        boolean isReadOnly = source.startsWith(SHEBANG) && flagsOf(source).contains(NO_WRITES);
-        return new LuaScript(source, shaOf(source), isReadOnly, false);
+        ScriptMode mode = source.startsWith(SHEBANG) ? ScriptMode.of(flagsOf(source)) : ScriptMode.MAY_WRITE;
+        return new LuaScript(source, shaOf(source), mode, false);
     }
 
     static LuaScript ofLibrary(Bytes source) {
-        return new LuaScript(source, shaOf(source), false, true);
+        return new LuaScript(source, shaOf(source), ScriptMode.MAY_WRITE, true);
     }
 
     /* The protocol names scripts by it. */

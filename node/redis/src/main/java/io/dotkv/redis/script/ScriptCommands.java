@@ -43,8 +43,8 @@ public final class ScriptCommands {
      *
      * @param isOn false if all that would compile or run a script is refused
      */
-    public static void addTo(CommandTable table, ScriptLimits limits, boolean isOn) {
-        ScriptRunner runner = new ScriptRunner(limits, isOn);
+    public static void addTo(CommandTable table, ScriptLimits limits, RunningScripts running, boolean isOn) {
+        ScriptRunner runner = new ScriptRunner(limits, running, isOn);
         new FunctionCommands(runner).addTo(table);
         ScriptCommands scripts = new ScriptCommands(runner);
         KeyPositions keys = KeyPositions.counted(2);
@@ -80,7 +80,7 @@ public final class ScriptCommands {
 
     private CompletionStage<Reply> run(LuaScript script, Session session, Request request, Keyspace keyspace) {
         int keyCount = ScriptRunner.keyCount(request, Argument.NOT_AN_INTEGER);
-        ScriptRunner.Callee callee = new ScriptRunner.Callee(script, "", script.isReadOnly());
+        ScriptRunner.Callee callee = new ScriptRunner.Callee(script, "", script.mode());
         return runner.admit(session).thenCompose(_ -> runner.run(callee, keyCount, session, request, keyspace));
     }
 

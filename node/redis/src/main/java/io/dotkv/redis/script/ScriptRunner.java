@@ -16,18 +16,16 @@ import io.dotkv.replication.api.Operation;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 
-/** Runs the scripts and functions of sessions, and knows which are running on this node. Any thread. */
+/** Runs the scripts and functions of sessions. Any thread. */
 final class ScriptRunner {
 
     private static final Reply NO_WRITES =
             new Reply.Failed("ERR Write commands are not allowed from read-only scripts.");
 
-    private final Set<RunningScript> running = ConcurrentHashMap.newKeySet();
+    private final RunningScripts running;
     private final Interpreters interpreters;
     private final boolean isOn;
 
@@ -36,9 +34,15 @@ final class ScriptRunner {
      *
      * @param function the name under which a library has registered it; empty for a script
      */
-    record Callee(LuaScript script, String function, boolean isReadOnly) {}
+    record Callee(LuaScript script, String function, ScriptMode mode) {
 
-    ScriptRunner(ScriptLimits limits, boolean isOn) {
+        boolean isReadOnly() {
+            return mode == ScriptMode.READ_ONLY;
+        }
+    }
+
+    ScriptRunner(ScriptLimits limits, RunningScripts running, boolean isOn) {
+        this.running = running;
         this.isOn = isOn;
         this.interpreters = new Interpreters(limits, System::nanoTime);
     }
@@ -76,6 +80,9 @@ final class ScriptRunner {
     CompletionStage<Reply> run(Callee callee, int keyCount, Session session, Request request, Keyspace keyspace) {
         List<Bytes> words = request.words();
         boolean isReadOnly = callee.isReadOnly() || asksReadOnly(session, request);
+        if (!isReadOnly && callee.mode() == ScriptMode.NEEDS_ROOM && session.isDatabaseFull()) {
+            return CompletableFuture.completedFuture(Reply.OOM);
+        }
         RunningScript run = new RunningScript(userOf(session), callee.function(), request, session.nowNanos());
         Invocation invocation = new Invocation(
                 words.subList(3, 3 + keyCount),
@@ -103,7 +110,8 @@ final class ScriptRunner {
     CompletionStage<Reply> kill(Session session, boolean isFunction) {
         return admit(session).thenApply(_ -> {
             RunningScript run = oldest(session, isFunction)
-                    .orElseThrow(() -> new CommandException("NOTBUSY No scripts in execution right now."));
+                    .orElseThrow(() -> new CommandException(
+                            running.busyError(session).orElse("NOTBUSY No scripts in execution right now.")));
             return run.kill()
                     ? Reply.OK
                     : new Reply.Failed("UNKILLABLE The script has already written. It ends at its time limit.");

@@ -24,6 +24,7 @@ final class Dispatcher {
     private final Session session;
     private final Sessions node;
     private final ArrayDeque<Request> backlog = new ArrayDeque<>();
+    private final List<Runnable> afterReply = new ArrayList<>();
     private long backlogBytes;
     private long beganNanos;
 
@@ -81,6 +82,10 @@ final class Dispatcher {
         return workedNanos >= 0 ? workedNanos : session.nowNanos() - beganNanos;
     }
 
+    void afterReply(Runnable action) {
+        afterReply.add(action);
+    }
+
     void quit() {
         isQuitting = true;
     }
@@ -124,8 +129,7 @@ final class Dispatcher {
     private void begin(Request request) {
         CommandSpec command = node.commands().find(request.words().getFirst());
         Queueing queueing = session.queueing();
-        Reply.Failed refusal =
-                command == null ? RequestRules.unknown(request) : RequestRules.refusal(session, command, request);
+        Reply.Failed refusal = refusalOf(command, request);
         if (refusal != null) {
             node.observer().refused(command, refusal);
             answer(queueing == null ? refusal : queueing.refused(command, refusal), command);
@@ -137,6 +141,14 @@ final class Dispatcher {
             session.began(Source.CLIENT, known, request);
             finish(session.caller().guard(() -> session.run(known, request)), reply -> end(reply, known, spentNanos()));
         }
+    }
+
+    private Reply.@Nullable Failed refusalOf(@Nullable CommandSpec command, Request request) {
+        if (command == null) {
+            return RequestRules.unknown(request);
+        }
+        Reply.Failed refusal = RequestRules.refusal(session, command, request);
+        return refusal != null ? refusal : node.busy().refusal(session, command, request);
     }
 
     /** False if the first request is no valid command on one key. */
@@ -185,6 +197,9 @@ final class Dispatcher {
         try {
             if (defect == null) {
                 answer.accept(value);
+                while (!afterReply.isEmpty()) {
+                    afterReply.removeLast().run();
+                }
                 isBusy = false;
                 dispatch();
             }

@@ -111,6 +111,11 @@ public final class Session {
         return dispatcher.isBusy();
     }
 
+    /** Runs an action when the running command has been answered, or has ended without its connection. */
+    public void afterReply(Runnable action) {
+        dispatcher.afterReply(action);
+    }
+
     public boolean isClosed() {
         return isClosed;
     }
@@ -190,6 +195,11 @@ public final class Session {
 
     public int database() {
         return caller.selected();
+    }
+
+    /** Whether this node knows that the selected database takes no more data. */
+    public boolean isDatabaseFull() {
+        return node.isFull(database());
     }
 
     public void select(int number) {

@@ -4,6 +4,7 @@ import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.database.Requester;
 import io.dotkv.replication.api.RequestContext;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Opens the sessions of a node. Any thread. */
@@ -12,12 +13,18 @@ public final class Sessions {
     private final Databases databases;
     private final CommandTable commands;
     private final CommandObserver observer;
+    private final BusyCheck busy;
+    private final IntPredicate isFull;
 
     public Sessions(Databases databases) {
-        this(databases, new CommandTable(), CommandObserver.NONE);
+        this(databases, new CommandTable(), CommandObserver.NONE, (_, _, _) -> null, _ -> false);
     }
 
-    public Sessions(Databases databases, CommandTable commands, CommandObserver observer) {
+    /** @param isFull by the number of a database, whether this node knows that it takes no more data */
+    public Sessions(
+            Databases databases, CommandTable commands, CommandObserver observer, BusyCheck busy, IntPredicate isFull) {
+        this.busy = busy;
+        this.isFull = isFull;
         this.observer = observer;
         this.commands = commands;
         this.databases = databases;
@@ -25,6 +32,14 @@ public final class Sessions {
 
     public CommandTable commands() {
         return commands;
+    }
+
+    BusyCheck busy() {
+        return busy;
+    }
+
+    boolean isFull(int database) {
+        return isFull.test(database);
     }
 
     CommandObserver observer() {

@@ -1,8 +1,13 @@
 package io.dotkv.redis.transaction;
 
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.MemoryValue;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.Queueing;
@@ -40,6 +45,9 @@ final class QueuedRequests implements Queueing {
         if (sizeBytes + request.sizeBytes() > MAX_BYTES) {
             return refused(command, new Reply.Failed("ERR a transaction has at most 64 MiB of commands"));
         }
+        if (session.isDatabaseFull() && canCreateKey(new Queued(command, request))) {
+            return refused(command, Reply.OOM);
+        }
         if (!isSpoiled) {
             queued.add(new Queued(command, request));
             sizeBytes += request.sizeBytes();
@@ -59,6 +67,27 @@ final class QueuedRequests implements Queueing {
         WatchedKeys.of(session).clear();
         return new Reply.Failed(
                 "EXECABORT Transaction discarded because of: " + refusal.text().replaceFirst("^ERR ", ""));
+    }
+
+    /** Whether the database has become too full for one of the requests. */
+    boolean lacksRoom() {
+        return session.isDatabaseFull() && queued.stream().anyMatch(this::canCreateKey);
+    }
+
+    /** Tries a command on an absent key in memory. */
+    private boolean canCreateKey(Queued each) {
+        Command command = each.command.onOneKey(each.request);
+        Databases databases = session.databases();
+        return command != null
+                && command.verb().writes()
+                && new MemoryValue()
+                                .run(
+                                        command,
+                                        databases.clock().wallMillis(),
+                                        new CommandId(1, 1),
+                                        databases.settings().maxValueBytes())
+                                .effect()
+                        == Executed.Effect.CHANGED;
     }
 
     boolean isSpoiled() {

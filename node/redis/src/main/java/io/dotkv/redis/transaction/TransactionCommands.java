@@ -72,6 +72,9 @@ public final class TransactionCommands {
         CommandException.unless(
                 watched.canHoldIn(session.database()),
                 "EXECABORT Transaction discarded because a WATCH has failed, or was for the other database.");
+        if (queue.lacksRoom()) {
+            throw new CommandException("EXECABORT Transaction discarded because of: " + Reply.OOM.text());
+        }
         ByteBudget room = session.databases().room();
         long bytes = queue.sizeBytes();
         room.add(bytes);

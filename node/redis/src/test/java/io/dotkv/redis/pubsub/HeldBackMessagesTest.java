@@ -33,6 +33,20 @@ final class HeldBackMessagesTest {
         }
     }
 
+    @Test
+    void theReplyOfATransactionComesBeforeItsMessagesToItsOwnClient() {
+        try (SimulatedRedis redis = new SimulatedRedis()) {
+            SessionClient client = redis.client();
+            client.session().protocol(3);
+            client.expect("SUBSCRIBE news > [subscribe, news, 1]");
+
+            assertThat(client.exec("PUBLISH news a", "SET k v", "PUBLISH news b"))
+                    .isEqualTo("[1, OK, 1]");
+            assertThat(client.read()).isEqualTo("[message, news, a]");
+            assertThat(client.read()).isEqualTo("[message, news, b]");
+        }
+    }
+
     private static void fill(Bus bus) {
         IntStream.range(0, 5).forEach(_ -> bus.publish(BULK, Bytes.wrap(new byte[300_000])));
     }

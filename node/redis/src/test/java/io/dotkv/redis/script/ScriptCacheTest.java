@@ -14,7 +14,7 @@ class ScriptCacheTest {
     private final LuaScript script = LuaScript.of(Bytes.utf8("return 1"));
 
     private static LuaScript large(int number) {
-        return new LuaScript(Bytes.wrap(new byte[PADDING]), "sha" + number, false, false);
+        return new LuaScript(Bytes.wrap(new byte[PADDING]), "sha" + number, ScriptMode.MAY_WRITE, false);
     }
 
     @Test
