@@ -109,6 +109,7 @@ test: jdk $(DISTRIBUTION) $(if $(TAG)$(TESTS),,release) ## run the tests: all bu
 
 .PHONY: soak
 soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, and simulations for an hour; this takes hours
+	@$(MAKE) -s soak-gaps
 	@touch .test-started
 	$(MVN) test $(BUILT) -Djunit.jupiter.execution.parallel.enabled=false -Ddotkv.figures=full \
 	  -Ddotkv.seeds=10 -Ddotkv.simulation.seconds=3600 -Ddotkv.memory.seconds=600 -Ddotkv.fuzz.seconds=120
@@ -116,7 +117,7 @@ soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, a
 	$(MAKE) lint
 	$(MAKE) compat ARGS=-Ddotkv.figures=full
 	$(MAKE) cases
-	$(MAKE) programs
+	$(if $(PROGRAMS),$(MAKE) programs)
 	$(MAKE) test TESTS=DrillTest,RollingUpgradeTest ARGS=-Ddotkv.cores=32
 	tools/peers/large-machine stalls
 	$(MAKE) test TESTS='Storage*Test,LocalStorageTest,UpdateTest' ARGS=-Ddotkv.engine=log
@@ -134,6 +135,13 @@ soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, a
 	.ci/soak/artifacts-check || [ $$? = 77 ]
 	.ci/soak/package-check || [ $$? = 77 ]
 	.ci/container-check --from-source || [ $$? = 77 ]
+	@$(MAKE) -s soak-gaps
+
+# The soak says this first and last, because nobody reads the hours of output between.
+.PHONY: soak-gaps
+soak-gaps:
+	@[ -n "$(PROGRAMS)" ] || echo "WARNING: THE SOAK IS INCOMPLETE. It cannot run the table of docs/guide/redis-programs.md without PROGRAMS=driver." >&2
+	@[ -n "$(CASES)" ] || echo "WARNING: THE SOAK IS INCOMPLETE. It cannot run the cases without CASES=folder." >&2
 
 .PHONY: cases
 cases: jdk $(DISTRIBUTION) ## run the scripts of the folder CASES, which try the built program from outside; make soak takes CASES too
@@ -141,7 +149,7 @@ cases: jdk $(DISTRIBUTION) ## run the scripts of the folder CASES, which try the
 
 .PHONY: programs
 programs: jdk $(DISTRIBUTION) ## run the guide's table of programs for Redis with the driver PROGRAMS; make soak takes PROGRAMS too
-	@JAVA_HOME="$(JDK)" .ci/soak/programs-check "$(PROGRAMS)" || [ $$? = 77 ]
+	@JAVA_HOME="$(JDK)" .ci/soak/programs-check "$(PROGRAMS)"
 
 .PHONY: seeds
 seeds: jdk ## record new seeds for the planted faults that their recorded seeds no longer show
