@@ -13,6 +13,9 @@ final class StreamTrim {
     /** An approximate trim removes whole blocks of so many entries, so that most commands remove nothing. */
     static final int BLOCK = 100;
 
+    /** A part of a block goes too if it has so many bytes, where Redis ends a block. The lowest entry is the sample. */
+    private static final int BLOCK_BYTES = 4096;
+
     private static final long DEFAULT_LIMIT = 100 * BLOCK;
 
     private long maxLength = -1;
@@ -77,7 +80,11 @@ final class StreamTrim {
         }
         long allowed = limit == 0 ? excess : Math.clamp((limit < 0 ? DEFAULT_LIMIT : limit) - removed, 0, excess);
         Entry first = allowed == 0 || allowed == length ? null : stream.end(false);
-        return first == null ? allowed : Math.max(0, allowed - (first.origin().number() - 1 + allowed) % BLOCK);
+        if (first == null) {
+            return allowed;
+        }
+        long spared = Math.min(allowed, (first.origin().number() - 1 + allowed) % BLOCK);
+        return spared * StreamReplies.bytesOf(first) < BLOCK_BYTES ? allowed - spared : allowed;
     }
 
     /** Removes the lowest entries, at most so many and at most one step of them. Returns their number. */

@@ -84,6 +84,15 @@ class StreamCommandsTest {
     }
 
     @Test
+    void anApproximateTrimSparesFewLargeEntries() {
+        SessionClient client = filled(0, 1);
+        for (int length : List.of(1, 2, 3, 4, 2, 3, 4, 2)) {
+            client.call("XADD large MAXLEN ~ 2 * f " + "v".repeat(1_500));
+            client.expect("XLEN large > " + length);
+        }
+    }
+
+    @Test
     void removalsOfMoreThanOneStepAreCompleted() {
         SessionClient client = filled(1, 8_010);
         for (String removal : List.of("XGROUP DESTROY s g > 1", "XGROUP DELCONSUMER s g c > 8010")) {
