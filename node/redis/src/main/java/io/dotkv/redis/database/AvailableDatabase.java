@@ -66,6 +66,7 @@ final class AvailableDatabase implements Database {
             if (!run.latches().hasGivenWay() || runsLeft == 1) {
                 return CompletableFuture.completedFuture(reply);
             }
+            entangled.gaveWay(databases.clock().monotonicNanos());
             SortedMap<Bytes, Bytes> more = new TreeMap<>(groups);
             run.latches().keys().forEach(key -> more.putIfAbsent(KeySpace.groupOf(key.bytes()), key.bytes()));
             return runLatched(caller, scope, more.size() > MAX_LATCHED_GROUPS ? groups : more, program, runsLeft - 1);

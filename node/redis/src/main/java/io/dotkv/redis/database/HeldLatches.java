@@ -36,6 +36,10 @@ import org.jspecify.annotations.Nullable;
 final class HeldLatches {
 
     private static final long TICK_MILLIS = 20;
+
+    /** Most waits for named keys are only a queue, which the probes of all its members would slow down. */
+    private static final long PATIENT_TICK_MILLIS = 400;
+
     private static final long RENEW_NANOS = TimeUnit.MILLISECONDS.toNanos(RunCommands.LATCH_MILLIS) / 4;
 
     /** A wait is probed at each of so many ticks, and then only once in so many. */
@@ -53,6 +57,7 @@ final class HeldLatches {
 
     private final CommandSender sender;
     private final Requester caller;
+    private final boolean expectsDeadlock;
     private final Runnable onEntangled;
 
     /** One key of each group, by the name of the group. */
@@ -77,8 +82,12 @@ final class HeldLatches {
     private boolean hasWritten;
     private boolean hasGivenWay;
 
-    /** @param onEntangled is told when the program has written, and waits for another that has written and waits too */
-    HeldLatches(CommandSender sender, Runnable onEntangled) {
+    /**
+     * @param expectsDeadlock whether it looks for a deadlock at once while it waits for its groups
+     * @param onEntangled is told when the program has written, and waits for another that has written and waits too
+     */
+    HeldLatches(CommandSender sender, boolean expectsDeadlock, Runnable onEntangled) {
+        this.expectsDeadlock = expectsDeadlock;
         this.sender = sender;
         this.caller = sender.caller();
         this.onEntangled = onEntangled;
@@ -219,8 +228,13 @@ final class HeldLatches {
 
     private synchronized void tickLater() {
         if (whyReleased == null || waiting != null) {
-            timer = caller.scheduler().schedule(this::tick, TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS));
+            long millis = isPatient() ? PATIENT_TICK_MILLIS : TICK_MILLIS;
+            timer = caller.scheduler().schedule(this::tick, TimeUnit.MILLISECONDS.toNanos(millis));
         }
+    }
+
+    private boolean isPatient() {
+        return !expectsDeadlock && untakenGroups > 0 && waitedTicks > 0 && whyReleased == null;
     }
 
     private void tick() {
@@ -228,7 +242,8 @@ final class HeldLatches {
         boolean isDue;
         synchronized (this) {
             probe = groups.size() + keys.size() > 1 && waitedTicks++ > 0 ? waiting : null;
-            isDue = probe != null && (waitedTicks <= TICKS_OF_PROBE || waitedTicks % TICKS_OF_PROBE == 0);
+            isDue = probe != null
+                    && (isPatient() || waitedTicks <= TICKS_OF_PROBE || waitedTicks % TICKS_OF_PROBE == 0);
         }
         long nowNanos = sender.databases().clock().monotonicNanos();
         if (whyReleased != null) {

@@ -55,7 +55,7 @@ final class LatchedRun {
         this.scope = scope;
         this.clock = databases.clock();
         this.beganNanos = clock.monotonicNanos();
-        this.latches = new HeldLatches(sender, () -> entangled.add(script, beganNanos));
+        this.latches = new HeldLatches(sender, entangled.hasRecentDeadlock(beganNanos), () -> entangled.add(script, beganNanos));
         this.takesTurns = scope.script() != null
                 && scope.writes()
                 && (scope.keys().isEmpty() || (!script.isEmpty() && entangled.contains(script, beganNanos)));

@@ -62,6 +62,8 @@ class HeldLatchesTest {
             new DatabaseSettings(Consistency.ONE, 1, 1 << 20, Long.MAX_VALUE),
             Databases.Listeners.NONE);
 
+    private boolean areKeysTaken;
+
     private final class RecordingApi implements ClientApi {
 
         @Override
@@ -74,6 +76,9 @@ class HeldLatchesTest {
             }
             List<Command> commands = ((RunCommands) operation).commands();
             commands.forEach(command -> verbs.add(command.verb().name()));
+            if (areKeysTaken && verbs.getLast().equals(".hold")) {
+                return new CompletableFuture<>();
+            }
             return Result.done((R) commands.stream()
                     .map(_ -> new Result.Done<>(new Executed(Reply.OK, Executed.Effect.NONE, 0)))
                     .toList());
@@ -178,5 +183,14 @@ class HeldLatchesTest {
         computed.complete(null);
         time.runFor(1);
         assertThat(replies).extracting(reply -> reply.getNow(Reply.NIL)).containsOnly(Reply.OK);
+    }
+
+    @Test
+    void aProgramInTheQueueForItsKeysProbesEachOnlyTwiceInASecond() {
+        areKeysTaken = true;
+        var _ = computeThenRead(true, OWN, KEY.bytes());
+        time.runFor(TimeUnit.SECONDS.toNanos(1));
+
+        assertThat(verbs).filteredOn(".renew"::equals).hasSize(4);
     }
 }
