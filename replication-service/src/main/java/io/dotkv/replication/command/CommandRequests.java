@@ -50,7 +50,8 @@ public final class CommandRequests {
     private CommandRequests(RequestPorts port, LagCheck lag) {
         this.port = port;
         this.lag = lag;
-        this.runner = sequence -> PendingCommands.start(sequence, port, lag);
+        StrayLatches strays = new StrayLatches();
+        this.runner = sequence -> PendingCommands.start(sequence, port, lag, strays);
     }
 
     public CompletionStage<Result<List<Result<Executed>>>> run(RunCommands asked) {

@@ -38,6 +38,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     private final CommandSequence sequence;
     private final RunCommands operation;
     private final CommandCoordination coordination;
+    private final StrayLatches strays;
     private final long sizeBytes;
     private final CompletableFuture<Result<List<Result<Executed>>>> result = new CompletableFuture<>();
 
@@ -47,8 +48,14 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     private long countedBytes = CommandCoordination.CALL_BYTES;
 
     private PendingCommands(
-            CommandSequence sequence, TopologyTargets targets, long sizeBytes, RequestPorts port, long nowNanos) {
+            CommandSequence sequence,
+            TopologyTargets targets,
+            long sizeBytes,
+            RequestPorts port,
+            StrayLatches strays,
+            long nowNanos) {
         super("coordinate commands", port);
+        this.strays = strays;
         this.sequence = sequence;
         this.operation = sequence.operation();
         this.targets = targets;
@@ -58,7 +65,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
 
     /** Admits the commands and begins them. If the stage is cancelled, no further command is begun. */
     static CompletionStage<Result<List<Result<Executed>>>> start(
-            CommandSequence sequence, RequestPorts port, LagCheck lag) {
+            CommandSequence sequence, RequestPorts port, LagCheck lag, StrayLatches strays) {
         RunCommands operation = sequence.operation();
         long bytes = 0;
         for (Command command : operation.commands()) {
@@ -74,7 +81,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         long nowNanos = port.clock().monotonicNanos();
         TopologyTargets targets =
                 new TopologyTargets(Objects.requireNonNull(port.topology().get()), operation.level(), lag);
-        PendingCommands pending = new PendingCommands(sequence, targets, bytes, port, nowNanos);
+        PendingCommands pending = new PendingCommands(sequence, targets, bytes, port, strays, nowNanos);
         pending.decide(() -> pending.coordination.proceed(targets, nowNanos));
         // A read from memory is answered by now, and needs no alarm.
         if (!pending.result.isDone()) {
@@ -124,10 +131,27 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                 operation.instantMillis(),
                 new Requests.Execute.Mode(retriesOf(call, replica), call.acceptsLag(), sequence.isDeferred()),
                 operation.deadlineNanos());
+        if (operation.holder() != 0 && !targets.isSingleNode()) {
+            releaseStrays(request, call.node());
+        }
         replica.execute(request, outcome -> {
             topology.saw(outcome);
             noteShards(replica, request.commands().getFirst().verb(), outcome);
             ended(() -> coordination.executed(call, outcome, port.clock().monotonicNanos()));
+        });
+    }
+
+    private void releaseStrays(Requests.Execute request, NodeId node) {
+        strays.sent(request.holder(), request.commands(), node, targets::homeOf).forEach((other, releases) -> {
+            Requests.Execute copy = new Requests.Execute(
+                    request.placement(),
+                    releases,
+                    request.id(),
+                    request.holder(),
+                    0,
+                    request.mode(),
+                    request.deadlineNanos());
+            targets.topology().find(other).ifPresent(replica -> replica.execute(copy, _ -> {}));
         });
     }
 

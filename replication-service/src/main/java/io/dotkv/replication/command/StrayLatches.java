@@ -1,0 +1,54 @@
+package io.dotkv.replication.command;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * The latches that this node's programs may have at another replica than the first of their key. That happens while the
+ * first is away, or lacks elements of the key. A release goes to the first replica that takes it, and would leave such
+ * a latch in the way of the next program until its lease ends.
+ *
+ * <p>Any thread.
+ */
+final class StrayLatches {
+
+    /** The oldest are forgotten, and end with their leases. */
+    private static final int MAX_LATCHES = 1_024;
+
+    private record Held(long holder, Key key) {}
+
+    private final LinkedHashMap<Held, SortedSet<NodeId>> places = new LinkedHashMap<>();
+
+    /** Notes a call of a holder to a node. Returns the releases among its commands that other nodes need too. */
+    synchronized SortedMap<NodeId, List<Command>> sent(
+            long holder, List<Command> commands, NodeId node, Function<Key, NodeId> homeOf) {
+        SortedMap<NodeId, List<Command>> releases = new TreeMap<>();
+        for (Command command : commands) {
+            if (command.verb().equals(Verbs.RELEASE)) {
+                SortedSet<NodeId> nodes = places.isEmpty() ? null : places.remove(new Held(holder, command.key()));
+                if (nodes != null) {
+                    nodes.remove(node);
+                    nodes.forEach(other -> releases.computeIfAbsent(other, _ -> new ArrayList<>())
+                            .add(command));
+                }
+            } else if (!node.equals(homeOf.apply(command.key()))) {
+                places.computeIfAbsent(new Held(holder, command.key()), _ -> new TreeSet<>())
+                        .add(node);
+                if (places.size() > MAX_LATCHES) {
+                    places.pollFirstEntry();
+                }
+            }
+        }
+        return releases;
+    }
+}
