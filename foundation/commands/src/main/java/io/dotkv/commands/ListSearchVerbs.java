@@ -9,6 +9,7 @@ import static io.dotkv.commands.Verb.writer;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import java.util.Iterator;
 import java.util.List;
@@ -19,7 +20,8 @@ final class ListSearchVerbs {
 
     static final List<Verb> ALL = List.of(
             writer("linsert", 5, CHANGES, LIST.event("linsert"), ListSearchVerbs::insert),
-            writer("lrem", 4, TRIMS, LIST.event("lrem"), ListSearchVerbs::remove),
+            writer("lrem", 4, TRIMS, LIST.event("lrem"), ListSearchVerbs::remove)
+                    .removing(Kind.LIST),
             reader("lpos", -3, ListSearchVerbs::positions));
 
     /** A search holds up all other keys of its partition. */

@@ -29,7 +29,7 @@ final class ListVerbs {
             reader("lindex", 3, ListVerbs::get),
             writer("lset", 4, CHANGES, LIST.event("lset"), ListVerbs::set),
             reader("lrange", 4, ListVerbs::range),
-            writer("ltrim", 4, TRIMS, LIST.event("ltrim"), ListVerbs::trim));
+            writer("ltrim", 4, TRIMS, LIST.event("ltrim"), ListVerbs::trim).removing(Kind.LIST));
 
     private ListVerbs() {}
 
@@ -60,18 +60,21 @@ final class ListVerbs {
 
     private static Verb pop(String name, boolean isAtTail) {
         return writer(name, -2, POPS, LIST.event(name), (words, slot) -> {
-            if (words.size() > 1) {
-                throw CommandException.arity(name);
-            }
-            long count = words.isEmpty() ? 1 : Argument.count(words.getFirst());
-            SlotElements list = list(slot);
-            List<Element> popped = SlotElements.take(list.walk(Range.ALL, isAtTail, 0), count);
-            popped.forEach(list::remove);
-            if (words.isEmpty()) {
-                return popped.isEmpty() ? Reply.NIL : Reply.of(popped.getFirst().value());
-            }
-            return list.exists() ? values(popped) : Reply.NIL_ARRAY;
-        });
+                    if (words.size() > 1) {
+                        throw CommandException.arity(name);
+                    }
+                    long count = words.isEmpty() ? 1 : Argument.count(words.getFirst());
+                    SlotElements list = list(slot);
+                    List<Element> popped = SlotElements.take(list.walk(Range.ALL, isAtTail, 0), count);
+                    popped.forEach(list::remove);
+                    if (words.isEmpty()) {
+                        return popped.isEmpty()
+                                ? Reply.NIL
+                                : Reply.of(popped.getFirst().value());
+                    }
+                    return list.exists() ? values(popped) : Reply.NIL_ARRAY;
+                })
+                .removing(Kind.LIST);
     }
 
     private static @Nullable Element at(SlotElements list, Bytes word) {

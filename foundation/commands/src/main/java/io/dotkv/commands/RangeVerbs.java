@@ -11,6 +11,7 @@ import static io.dotkv.commands.Verb.writer;
 import io.dotkv.commands.MemberQuery.By;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import java.util.List;
 import java.util.Objects;
@@ -31,9 +32,12 @@ final class RangeVerbs {
             count("zlexcount", MemberBounds::byName),
             remove("zremrangebyscore", MemberBounds::byScore),
             remove("zremrangebylex", MemberBounds::byName),
-            writer("zremrangebyrank", 4, TRIMS, ZSET.event("zremrangebyrank"), RangeVerbs::removeByIndex),
-            writer("zpopmin", -2, POPS, ZSET.event("zpopmin"), (words, slot) -> pop(words, slot, false)),
-            writer("zpopmax", -2, POPS, ZSET.event("zpopmax"), (words, slot) -> pop(words, slot, true)),
+            writer("zremrangebyrank", 4, TRIMS, ZSET.event("zremrangebyrank"), RangeVerbs::removeByIndex)
+                    .removing(Kind.SORTED_SET),
+            writer("zpopmin", -2, POPS, ZSET.event("zpopmin"), (words, slot) -> pop(words, slot, false))
+                    .removing(Kind.SORTED_SET),
+            writer("zpopmax", -2, POPS, ZSET.event("zpopmax"), (words, slot) -> pop(words, slot, true))
+                    .removing(Kind.SORTED_SET),
             reader("zrandmember", -2, RangeVerbs::random));
 
     private RangeVerbs() {}
@@ -71,18 +75,19 @@ final class RangeVerbs {
 
     private static Verb remove(String name, BiFunction<Bytes, Bytes, MemberBounds> parser) {
         return writer(name, 4, CHANGES, ZSET.event(name), (words, slot) -> {
-            MemberBounds bounds = parser.apply(words.get(0), words.get(1));
-            SlotElements sorted = sorted(slot);
-            Range range = bounds.in(sorted);
-            if (Objects.equals(range, Range.ALL)) {
-                sorted.removeAt(new IndexRange(0, sorted.size()));
-                return Reply.of(sorted.size());
-            }
-            if (range != null) {
-                sorted.walk(range, false, 0).forEach(sorted::remove);
-            }
-            return Reply.of(slot.edit().elements().size());
-        });
+                    MemberBounds bounds = parser.apply(words.get(0), words.get(1));
+                    SlotElements sorted = sorted(slot);
+                    Range range = bounds.in(sorted);
+                    if (Objects.equals(range, Range.ALL)) {
+                        sorted.removeAt(new IndexRange(0, sorted.size()));
+                        return Reply.of(sorted.size());
+                    }
+                    if (range != null) {
+                        sorted.walk(range, false, 0).forEach(sorted::remove);
+                    }
+                    return Reply.of(slot.edit().elements().size());
+                })
+                .removing(Kind.SORTED_SET);
     }
 
     private static Reply removeByIndex(List<Bytes> words, Slot slot) {

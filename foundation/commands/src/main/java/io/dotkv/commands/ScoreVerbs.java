@@ -26,11 +26,12 @@ final class ScoreVerbs {
             writer("zadd", -4, ScoreVerbs::behaviorOf, ScoreVerbs::eventsOf, ScoreVerbs::add),
             writer("zincrby", 4, ADDS_TO_SCORE, ZSET.event("zincr"), ScoreVerbs::addToScore),
             writer(
-                    "zrem",
-                    -3,
-                    CHANGES,
-                    ZSET.event("zrem"),
-                    (words, slot) -> sorted(slot).removeNamed(words)),
+                            "zrem",
+                            -3,
+                            CHANGES,
+                            ZSET.event("zrem"),
+                            (words, slot) -> sorted(slot).removeNamed(words))
+                    .removing(Kind.SORTED_SET),
             reader("zcard", 2, (_, slot) -> Reply.of(sorted(slot).size())),
             reader("zscore", 3, (words, slot) -> scoreOf(sorted(slot).get(words.getFirst()))),
             reader("zmscore", -3, ScoreVerbs::scores),

@@ -17,16 +17,17 @@ final class SetVerbs {
     static final List<Verb> ALL = List.of(
             writer("sadd", -3, CHANGES, SetVerbs::eventsOfAdd, SetVerbs::add),
             writer(
-                    "srem",
-                    -3,
-                    CHANGES,
-                    SET.event("srem"),
-                    (words, slot) -> set(slot).removeNamed(words)),
+                            "srem",
+                            -3,
+                            CHANGES,
+                            SET.event("srem"),
+                            (words, slot) -> set(slot).removeNamed(words))
+                    .removing(Kind.SET),
             reader("scard", 2, (_, slot) -> Reply.of(set(slot).size())),
             reader("sismember", 3, (words, slot) -> Reply.of(set(slot).get(words.getFirst()) != null)),
             reader("smismember", -3, SetVerbs::areMembers),
             reader("smembers", 2, (_, slot) -> names(set(slot).all()).as(Reply.Shape.SET)),
-            writer("spop", -2, POPS, SET.event("spop"), SetVerbs::pop),
+            writer("spop", -2, POPS, SET.event("spop"), SetVerbs::pop).removing(Kind.SET),
             reader("srandmember", -2, SetVerbs::random));
 
     private SetVerbs() {}

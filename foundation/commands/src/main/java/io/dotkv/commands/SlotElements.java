@@ -169,7 +169,7 @@ final class SlotElements {
         }
     }
 
-    private boolean isOnlyKind() {
+    boolean isOnlyKind() {
         return Stream.of(Kind.values())
                 .noneMatch(other -> other != kind && slot.state().has(other));
     }

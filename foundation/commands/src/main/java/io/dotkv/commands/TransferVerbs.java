@@ -100,7 +100,7 @@ final class TransferVerbs {
                                 .anyMatch(at -> !words.get(at).isEmpty()));
     }
 
-    private static Kind kindOf(Bytes word) {
+    static Kind kindOf(Bytes word) {
         try {
             return Kind.valueOf(Argument.shown(word));
         } catch (IllegalArgumentException _) {

@@ -1,6 +1,7 @@
 package io.dotkv.commands;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Kind;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -45,6 +46,7 @@ public final class Verb {
     private final Events events;
     private final Handler handler;
     private @Nullable Latching latching;
+    private @Nullable Kind removesFrom;
     private boolean inspects;
 
     private Verb(String name, int arity, Function<List<Bytes>, Behavior> behavior, Events events, Handler handler) {
@@ -75,6 +77,17 @@ public final class Verb {
     static Verb writer(
             String name, int arity, Function<List<Bytes>, Behavior> behavior, Events events, Handler handler) {
         return new Verb(name, arity, behavior, events, handler);
+    }
+
+    /** Marks a writer that only removes elements of this kind, and so can be planned as a {@link Removal}. */
+    Verb removing(Kind kind) {
+        removesFrom = kind;
+        return this;
+    }
+
+    @Nullable
+    Kind removesFrom() {
+        return removesFrom;
     }
 
     /** The storage runs such a verb itself. */

@@ -86,6 +86,7 @@ public final class Verbs {
         NEW.addAll(FieldExpiryVerbs.ALL);
         Stream.of(BitVerbs.ALL, HyperLogLogVerbs.ALL, GeoVerbs.ALL).forEach(NEW::addAll);
         NEW.addAll(ObjectVerbs.ALL);
+        NEW.addAll(List.of(Removal.PLAN, Removal.REMOVE));
         Stream.of(StreamVerbs.ALL, StreamGroupVerbs.ALL, StreamPendingVerbs.ALL, StreamInfoVerbs.ALL)
                 .forEach(NEW::addAll);
         NEW.forEach(verb -> BY_NAME.put(verb.name(), verb));
@@ -120,9 +121,11 @@ public final class Verbs {
     public static final Verb PFGET = named(".pfget");
     public static final Verb PFMERGE = named(".pfmerge");
     public static final Verb POP = named(".pop");
+    public static final Verb REMOVE = named(".remove");
     public static final Verb RPOP = named("rpop");
     public static final Verb RPUSH = named("rpush");
     public static final Verb SADD = named("sadd");
+    public static final Verb SCARD = named("scard");
     public static final Verb SET = named("set");
     public static final Verb SISMEMBER = named("sismember");
     public static final Verb SMISMEMBER = named("smismember");

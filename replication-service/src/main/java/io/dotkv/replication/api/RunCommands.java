@@ -3,6 +3,7 @@ package io.dotkv.replication.api;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.Verbs;
 import io.dotkv.storage.api.Requests;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +83,7 @@ public record RunCommands(
         return holder != 0
                 && commands.stream()
                         .allMatch(command -> command.isLatchOperation()
-                                && !command.verb().latching().takes());
+                                ? !command.verb().latching().takes()
+                                : command.verb().equals(Verbs.REMOVE));
     }
 }

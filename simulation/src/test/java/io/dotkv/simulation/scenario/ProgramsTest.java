@@ -35,6 +35,7 @@ import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.store.EngineKeys;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -182,6 +183,112 @@ class ProgramsTest {
 
         assertThat(c.await(waiting)).isEqualTo(Reply.of(1));
         assertThat(c.await(later)).containsExactly(Reply.of(2));
+    }
+
+    @Test
+    void aScriptWhoseNodeDiesAtAnyMomentLeavesAMovedElementInOneOfItsKeys() {
+        boolean hasEnded = false;
+        for (int round = 0; !hasEnded; round++) {
+            List<String> keys = List.of("from" + round, "to" + round);
+            c.await(first.pipeline("rpush", keys.subList(0, 1), "job"));
+            CompletableFuture<Reply> script = new Client(c.node("n2"))
+                    .script(
+                            keys,
+                            keyspace -> each(keyspace, "lpop", keys.subList(0, 1))
+                                    .thenCompose(_ -> each(keyspace, "get", KEYS.subList(0, 3)))
+                                    .thenCompose(_ -> each(keyspace, "rpush", keys.subList(1, 2), "job")))
+                    .toCompletableFuture();
+            c.pass(round * MILLI);
+            hasEnded = script.isDone();
+            c.node("n2").kill();
+            c.node("n2").start();
+            c.pass(6 * SECOND);
+
+            List<Reply> lengths = c.await(first.pipeline("llen", keys));
+            assertThat(lengths).contains(Reply.of(1));
+            assertThat(!hasEnded || lengths.equals(List.of(Reply.of(0), Reply.of(1))))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void aScriptThatAFaultEndsRemovesNothing() {
+        List<String> list = List.of("list");
+        c.await(first.pipeline("rpush", list, "job"));
+        Reply reply = c.await(first.script(
+                list,
+                keyspace -> each(keyspace, "lpop", list).thenCompose(_ -> {
+                    c.node("n1").replication().limitRequests(0);
+                    return each(keyspace, "rpush", KEYS, "job");
+                })));
+
+        assertThat(reply).asString().contains("UNKNOWN");
+        assertThat(c.await(clients.getLast().pipeline("llen", list))).containsExactly(Reply.of(1));
+    }
+
+    @Test
+    void aScriptThatPostponesItsRemovalsRepliesAsSingleCommandsDo() {
+        List<String> lines = List.of(
+                "rpush a b a",
+                "lpush c",
+                "lpop",
+                "rpop 9",
+                "lrem 0 a",
+                "ltrim 1 0",
+                "ltrim 1 2",
+                "llen",
+                "lrange 0 -1",
+                "zadd 1 a 2 b",
+                "zpopmin",
+                "zrem b",
+                "zremrangebyscore 0 9",
+                "zcard",
+                "sadd a",
+                "spop",
+                "srem a",
+                "scard",
+                "expire 999",
+                "persist",
+                "lpop x",
+                "type");
+        RandomSource random = new SeededRandom(1);
+        for (int round = 0; round < 40; round++) {
+            List<Command> calls = new ArrayList<>();
+            List<Reply> expected = new ArrayList<>();
+            while (calls.size() < 30) {
+                String[] words = lines.get(random.nextInt(lines.size())).split(" ", -1);
+                String[] arguments = Arrays.copyOfRange(words, 1, words.length);
+                calls.addAll(commands(words[0], List.of("scripted"), arguments));
+                expected.addAll(c.await(first.pipeline(words[0], List.of("single"), arguments)));
+            }
+            List<Reply> replies = new ArrayList<>();
+            Reply all = c.await(first.script(
+                    List.of("scripted"),
+                    keyspace -> Requester.repeat(() -> keyspace.run(calls.get(replies.size()))
+                                    .thenApply(reply -> replies.add(reply) && replies.size() < calls.size()))
+                            .thenApply(_ -> Reply.array(replies))));
+
+            assertThat(all).isEqualTo(Reply.array(expected));
+        }
+    }
+
+    @Test
+    void latchesThatWereTakenInPlaceOfAnAbsentReplicaAreReleasedAfterItsReturn() {
+        c.node("n2").kill();
+        c.pass(5 * SECOND);
+        CompletableFuture<Reply> slow = new CompletableFuture<>();
+        var _ = first.script(KEYS, _ -> slow);
+        c.pass(50 * MILLI);
+        List<CompletableFuture<List<Reply>>> waiting = KEYS.stream()
+                .map(key -> first.pipeline("get", List.of(key)).toCompletableFuture())
+                .toList();
+        c.node("n2").start();
+        c.pass(1_500 * MILLI);
+        assertThat(waiting).noneMatch(CompletableFuture::isDone);
+        slow.complete(Reply.OK);
+        c.pass(100 * MILLI);
+
+        assertThat(waiting).allMatch(CompletableFuture::isDone);
     }
 
     private Reply incrementAllAnd(Runnable beforeCommit) {

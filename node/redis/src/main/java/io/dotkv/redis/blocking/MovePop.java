@@ -58,9 +58,10 @@ record MovePop(Key source, Key target, End from, End to) implements Pop {
 
     /** If a fault has ended the latch, the pop can find another element. That one goes back. */
     private CompletionStage<Reply> move(Bytes element, Keyspace keyspace) {
+        Command pop = Command.of(from.pop, source);
         return keyspace.require(Command.of(to.push(), target, element))
-                .thenCompose(_ -> keyspace.barrier())
-                .thenCompose(_ -> keyspace.require(Command.of(from.pop, source)))
+                .thenCompose(_ -> source.equals(target) ? keyspace.barrier() : keyspace.barrierBefore(pop))
+                .thenCompose(_ -> keyspace.require(pop))
                 .thenCompose(popped -> popped instanceof Reply.Bulk(Bytes other) && !other.equals(element)
                         ? keyspace.require(Command.of(from.push(), source, other))
                         : CompletableFuture.completedFuture(popped));

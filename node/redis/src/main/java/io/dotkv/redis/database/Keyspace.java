@@ -64,6 +64,11 @@ public interface Keyspace {
         return settle();
     }
 
+    /** The same only for the next command, which removes an element that was just read and added to another key. */
+    default CompletionStage<Void> barrierBefore(Command removal) {
+        return barrier();
+    }
+
     /**
      * Keeps an effect until the changes so far are durable. If this returns false, {@link #settle} and then run the
      * effect.

@@ -3,10 +3,13 @@ package io.dotkv.redis.database;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.Removal;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
+import io.dotkv.replication.api.Access;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -18,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a program in an available database, under its {@link HeldLatches}. The commands of a script only stage
- * their changes. The run waits for disks and other replicas once, at its end, and keeps its latches until then.
+ * their changes. The run waits for disks and other replicas once, at its end, and keeps its latches until then. The
+ * {@linkplain PostponedRemovals removals} of a script come after that, with a wait of their own.
  *
  * <p>The steps follow each other, on any thread.
  */
@@ -36,6 +40,7 @@ final class LatchedRun {
     private final Clock clock;
     private final long beganNanos;
     private final boolean takesTurns;
+    private final PostponedRemovals removals = new PostponedRemovals();
     private UnsettledChanges unsettled;
     private @Nullable CommonTurn turn;
     private long instantMillis;
@@ -46,6 +51,7 @@ final class LatchedRun {
     /** Fails if a commit has, whether or not the script catches that error. */
     private CompletionStage<Void> settled = CompletableFuture.completedFuture(null);
 
+    private boolean hasMetFault;
     private boolean isOver;
 
     LatchedRun(Databases databases, int database, Requester caller, Scope scope, EntangledScripts entangled) {
@@ -55,7 +61,8 @@ final class LatchedRun {
         this.scope = scope;
         this.clock = databases.clock();
         this.beganNanos = clock.monotonicNanos();
-        this.latches = new HeldLatches(sender, entangled.hasRecentDeadlock(beganNanos), () -> entangled.add(script, beganNanos));
+        this.latches = new HeldLatches(
+                sender, entangled.hasRecentDeadlock(beganNanos), () -> entangled.add(script, beganNanos));
         this.takesTurns = scope.script() != null
                 && scope.writes()
                 && (scope.keys().isEmpty() || (!script.isEmpty() && entangled.contains(script, beganNanos)));
@@ -75,7 +82,7 @@ final class LatchedRun {
                         keyspace -> takeLatches(groups)
                                 .thenCompose(_ -> program.run(keyspace))
                                 .exceptionally(Errors::of)
-                                .thenCompose(reply -> finish().thenApply(_ -> reply)))
+                                .thenCompose(reply -> finish(reply).thenApply(_ -> reply)))
                 .whenComplete((_, _) -> latches.release(Errors.ENDED));
     }
 
@@ -110,19 +117,91 @@ final class LatchedRun {
     private CompletionStage<List<Executed>> send(List<Command> commands, @Nullable String origin) {
         return inOrder(
                 false,
-                () -> (unsettled.isFull() ? settleMidway() : settled)
+                () -> makeRoom()
                         .thenCompose(_ -> awaitTurn(commands.getFirst().key()))
-                        .thenCompose(_ -> latches.step(commands, () -> sendLatched(commands, origin))));
+                        .thenCompose(_ -> remove(removals.takeBefore(commands)))
+                        .thenCompose(_ -> latches.step(
+                                commands,
+                                () -> commands.size() == 1 && postpones(commands.getFirst())
+                                        ? plan(commands.getFirst(), origin)
+                                        : sendLatched(commands, origin)))
+                        .whenComplete((all, thrown) ->
+                                hasMetFault |= thrown != null || all.stream().anyMatch(each -> isFault(each.reply()))));
+    }
+
+    private static boolean isFault(Reply reply) {
+        return Errors.hasCode(reply, Errors.UNKNOWN) || Errors.hasCode(reply, Errors.NOT_APPLIED);
+    }
+
+    private CompletionStage<Void> makeRoom() {
+        if (!unsettled.hasRoomForEffects()) {
+            return settleMidway();
+        }
+        return unsettled.staged().isFull() ? commit() : settled;
     }
 
     private CompletionStage<List<Executed>> sendLatched(List<Command> commands, @Nullable String origin) {
-        return sender.send(commands, instant(), scope.script() == null ? null : unsettled.staged())
-                .thenApply(all -> {
-                    for (int at = 0; at < all.size(); at++) {
-                        unsettled.executed(commands.get(at), all.get(at), origin);
-                    }
-                    return all;
-                });
+        return stage(commands).thenApply(all -> {
+            List<Executed> seen = new ArrayList<>(all.size());
+            for (int at = 0; at < all.size(); at++) {
+                seen.add(removals.corrected(commands.get(at).key(), all.get(at)));
+                unsettled.executed(commands.get(at), seen.getLast(), origin);
+            }
+            return seen;
+        });
+    }
+
+    private CompletionStage<List<Executed>> stage(List<Command> commands) {
+        return sender.send(commands, instant(), scope.script() == null ? null : unsettled.staged());
+    }
+
+    /** A plan reads the key, and promises a write. So it needs both roles. */
+    private boolean postpones(Command command) {
+        Bytes script = scope.script();
+        return Removal.canPlan(command)
+                && script != null
+                && !script.isEmpty()
+                && removals.hasRoom()
+                && !sender.databases().isUpgrading()
+                && sender.caller()
+                        .has(
+                                Access.Role.READ_WRITE,
+                                sender.database(),
+                                command.key().bytes());
+    }
+
+    private CompletionStage<List<Executed>> plan(Command command, @Nullable String origin) {
+        return stage(List.of(Removal.planOf(command))).thenCompose(planned -> {
+            Reply reply = planned.getFirst().reply();
+            Removal removal = Removal.of(command, reply);
+            if (removal == null) {
+                return reply instanceof Reply.Failed
+                        ? CompletableFuture.completedFuture(planned)
+                        : sendLatched(List.of(command), origin);
+            } else if (!removal.names().isEmpty()) {
+                removals.add(command.key(), removal);
+                unsettled.planned(command, removal.executed(), origin, () -> removals.has(command.key()));
+            }
+            return CompletableFuture.completedFuture(List.of(removal.executed()));
+        });
+    }
+
+    /** Stages postponed removals, once they cannot survive a fault without the other changes. */
+    private CompletionStage<Void> remove(List<Command> due) {
+        if (!due.isEmpty()) {
+            Keyspace latched =
+                    new DirectKeyspace(sender.database(), (some, _) -> latches.step(some, () -> stage(some)));
+            boolean waits = due.stream().map(Command::key).anyMatch(unsettled::canBeOvertakenAt);
+            settled = (waits ? commit() : settled)
+                    .thenCompose(_ -> latched.run(due))
+                    .thenAccept(replies -> PostponedRemovals.requireDone(due, replies));
+        }
+        return settled;
+    }
+
+    private CompletionStage<Void> commit() {
+        settled = settled.thenCompose(_ -> unsettled.commit(instantMillis));
+        return settled;
     }
 
     /** All commands of a program take place at one instant. The replica's clock is that of single commands too. */
@@ -135,7 +214,7 @@ final class LatchedRun {
 
     private CompletionStage<Void> settleMidway() {
         latches.written();
-        return settleAll();
+        return remove(removals.takeAll()).thenCompose(_ -> settleAll());
     }
 
     private CompletionStage<Void> settleAll() {
@@ -145,12 +224,17 @@ final class LatchedRun {
         return settled;
     }
 
-    private CompletionStage<Void> finish() {
+    /** A script that a fault has ended may not have put its elements elsewhere, so they stay where they are. */
+    private CompletionStage<Void> finish(Reply reply) {
         return inOrder(true, () -> {
             if (turn != null) {
                 turn.end();
             }
-            return latches.hasGivenWay() ? settled : settleAll();
+            if (latches.hasGivenWay()) {
+                return settled;
+            }
+            return remove(hasMetFault && isFault(reply) ? List.of() : removals.takeAll())
+                    .thenCompose(_ -> settleAll());
         });
     }
 
@@ -172,13 +256,18 @@ final class LatchedRun {
 
         @Override
         public CompletionStage<Void> barrier() {
-            return inOrder(false, () -> unsettled.staged().isOrdered() ? settled : settleMidway());
+            return inOrder(false, () -> unsettled.staged().isOrdered() ? settled : commit());
+        }
+
+        @Override
+        public CompletionStage<Void> barrierBefore(Command removal) {
+            return postpones(removal) ? CompletableFuture.completedFuture(null) : barrier();
         }
 
         @Override
         public boolean holdBack(Supplier<CompletionStage<?>> effect, long sizeBytes) {
             synchronized (LatchedRun.this) {
-                boolean hasRoom = !isOver && !unsettled.isFull();
+                boolean hasRoom = !isOver && unsettled.hasRoomForEffects();
                 if (hasRoom) {
                     unsettled.holdBack(effect, sizeBytes);
                 }

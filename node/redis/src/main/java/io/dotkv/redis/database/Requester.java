@@ -154,6 +154,10 @@ public final class Requester {
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
+    boolean has(Access.Role role, int database, Bytes key) {
+        return Objects.requireNonNull(context).caller().has(access(role, database, key));
+    }
+
     /** Whether it may write one of these keys. */
     boolean mayWriteAny(int database, List<Bytes> keys) {
         Principal principal = Objects.requireNonNull(context).caller();

@@ -3,13 +3,17 @@ package io.dotkv.redis.database;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.StagedWrites;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +26,13 @@ final class UnsettledChanges {
     private static final long MAX_EFFECT_BYTES = 1 << 20;
 
     private final CommandSender sender;
-    private final StagedWrites staged = new StagedWrites();
+
     private final Queue<Supplier<CompletionStage<?>>> effects = new ArrayDeque<>();
+
+    /** The keys with staged changes other than postponed removals. */
+    private final Set<Key> written = new HashSet<>();
+
+    private StagedWrites staged = new StagedWrites();
     private long effectBytes;
     private int copies = Integer.MAX_VALUE;
 
@@ -35,8 +44,13 @@ final class UnsettledChanges {
         return staged;
     }
 
-    boolean isFull() {
-        return effectBytes >= MAX_EFFECT_BYTES || staged.isFull();
+    boolean hasRoomForEffects() {
+        return effectBytes < MAX_EFFECT_BYTES;
+    }
+
+    /** Whether a change of this key could survive a fault without the staged change of another key. */
+    boolean canBeOvertakenAt(Key key) {
+        return !staged.isOrdered() && written.size() > (written.contains(key) ? 1 : 0);
     }
 
     void holdBack(Supplier<CompletionStage<?>> effect, long sizeBytes) {
@@ -47,10 +61,20 @@ final class UnsettledChanges {
     /** Holds back what listeners and blocked clients hear of a command. */
     void executed(Command command, Executed executed, @Nullable String origin) {
         if (executed.effect() != Executed.Effect.NONE) {
+            written.add(command.key());
             // While the cluster is being upgraded, nothing is staged, and each change has its copies already.
             copies = executed.copies() == 0 ? copies : Math.min(copies, executed.copies());
             holdBack(() -> tell(command, executed, origin), command.sizeBytes() + Reply.weightBytes(executed.reply()));
         }
+    }
+
+    /** The same for a postponed removal, of which nobody hears if it is given up. */
+    void planned(Command command, Executed executed, @Nullable String origin, BooleanSupplier isGivenUp) {
+        holdBack(
+                () -> isGivenUp.getAsBoolean()
+                        ? CompletableFuture.completedFuture(null)
+                        : tell(command, executed, origin),
+                command.sizeBytes() + Reply.weightBytes(executed.reply()));
     }
 
     private CompletionStage<?> tell(Command command, Executed executed, @Nullable String origin) {
@@ -69,13 +93,20 @@ final class UnsettledChanges {
      * effects.
      */
     CompletionStage<Void> settle(long instantMillis) {
+        return commit(instantMillis).thenCompose(_ -> runEffects());
+    }
+
+    /** Commits the changes so far, and keeps the effects. */
+    CompletionStage<Void> commit(long instantMillis) {
+        written.clear();
         if (staged.all().isEmpty()) {
-            return runEffects();
+            return CompletableFuture.completedFuture(null);
         }
         Databases databases = sender.databases();
         CommitCommands commit = new CommitCommands(
                 staged, databases.settings().level(), sender.holder(), instantMillis, databases.deadlineNanos());
-        return sender.caller().execute(commit).thenCompose(result -> {
+        staged = new StagedWrites();
+        return sender.caller().execute(commit).thenAccept(result -> {
             // Staged changes take effect even if their commit is refused.
             copies = Math.min(
                     copies,
@@ -83,7 +114,6 @@ final class UnsettledChanges {
                             result instanceof Result.Failed<Integer> failed
                                     ? new Result.Unknown<>(failed.failure())
                                     : result));
-            return runEffects();
         });
     }
 
