@@ -48,19 +48,15 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     private long countedBytes = CommandCoordination.CALL_BYTES;
 
     private PendingCommands(
-            CommandSequence sequence,
-            TopologyTargets targets,
-            long sizeBytes,
-            RequestPorts port,
-            StrayLatches strays,
-            long nowNanos) {
+            CommandSequence sequence, TopologyTargets targets, long sizeBytes, RequestPorts port, StrayLatches strays) {
         super("coordinate commands", port);
         this.strays = strays;
         this.sequence = sequence;
         this.operation = sequence.operation();
         this.targets = targets;
         this.sizeBytes = sizeBytes;
-        this.coordination = new CommandCoordination(sequence, targets, nowNanos);
+        this.coordination =
+                new CommandCoordination(sequence, targets, port.clock().monotonicNanos());
     }
 
     /** Admits the commands and begins them. If the stage is cancelled, no further command is begun. */
@@ -81,7 +77,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         long nowNanos = port.clock().monotonicNanos();
         TopologyTargets targets =
                 new TopologyTargets(Objects.requireNonNull(port.topology().get()), operation.level(), lag);
-        PendingCommands pending = new PendingCommands(sequence, targets, bytes, port, strays, nowNanos);
+        PendingCommands pending = new PendingCommands(sequence, targets, bytes, port, strays);
         pending.decide(() -> pending.coordination.proceed(targets, nowNanos));
         // A read from memory is answered by now, and needs no alarm.
         if (!pending.result.isDone()) {
