@@ -1,6 +1,5 @@
 package io.dotkv.commands;
 
-import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Edit;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,9 +107,8 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
                 Reply.of(edit.clears() || (edit.elements().size() == elements.size() && elements.isOnlyKind())),
                 Reply.of(slot.state().expiresMillis() != 0)));
         long bytes = 0;
-        for (Bytes name : edit.clears()
-                ? Iterables.transform(elements.all(), Element::name)
-                : edit.elements().sequencedKeySet()) {
+        for (Bytes name :
+                edit.clears() ? namesOf(elements.all()) : edit.elements().sequencedKeySet()) {
             bytes += name.length();
             if (bytes > MAX_BYTES) {
                 return Reply.NIL;
@@ -117,6 +116,12 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
             parts.add(Reply.of(name));
         }
         return Reply.array(parts);
+    }
+
+    private static Iterable<Bytes> namesOf(Iterable<Element> elements) {
+        return () -> StreamSupport.stream(elements.spliterator(), false)
+                .map(Element::name)
+                .iterator();
     }
 
     private static Reply remove(List<Bytes> words, Slot slot) {
