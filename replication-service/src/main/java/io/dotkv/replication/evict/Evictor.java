@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Evictor implements Evictions {
     private static final Logger LOG = LoggerFactory.getLogger(Evictor.class);
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long SURVEY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int MAX_REQUESTS = 8_192;
     private static final long MAX_REQUEST_BYTES = 16 << 20;
@@ -51,6 +52,7 @@ public final class Evictor implements Evictions {
     private volatile SortedMap<Integer, Long> sizes = Collections.emptySortedMap();
     private volatile int fullness;
     private long surveyedNanos;
+    private long pauseNanos;
     private boolean isRunning;
 
     public Evictor(Cluster cluster, RequestPorts requests, ReplicationPorts ports, CommandRequests commands) {
@@ -100,7 +102,13 @@ public final class Evictor implements Evictions {
                     LOG.error("A step of the eviction failed.", thrown);
                     return false;
                 })
-                .thenAccept(isBusy -> scheduler.schedule(this::next, isBusy ? 0 : PAUSE_NANOS));
+                .thenAccept(isBusy -> scheduler.schedule(this::next, pauseAfter(isBusy)));
+    }
+
+    /** Writers can use up the room of a small cache in a few milliseconds, so the pauses after a round begin short. */
+    private long pauseAfter(boolean isBusy) {
+        pauseNanos = isBusy ? 0 : Math.clamp(2 * pauseNanos, FIRST_PAUSE_NANOS, LONGEST_PAUSE_NANOS);
+        return pauseNanos;
     }
 
     private void next() {
