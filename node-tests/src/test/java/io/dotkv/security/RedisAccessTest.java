@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -32,6 +33,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RedisAccessTest {
+
+    /** Commands on the key {@code k} that have a second key, or that need other arguments than ones. */
+    private static final String SAMPLES = """
+            bitop and cart:d k; bitop not k cart:s; bitfield k get u8 0; bitfield_ro k get u8 0; pfcount cart:s k;
+            pfmerge cart:d k; pfmerge k cart:s; copy k cart:d; copy cart:s k; move k 2;
+            georadius k 1 1 1 m store cart:d; georadius cart:s 1 1 1 m store k; georadius_ro k 1 1 1 m;
+            georadiusbymember k a 1 m; georadiusbymember_ro k a 1 m; geosearch k frommember a byradius 1 m;
+            geosearchstore cart:d k frommember a byradius 1 m; xread streams cart:s k 0 0;
+            xread block 1 streams k $; xreadgroup group g c streams k >; xgroup create k g 0 mkstream;
+            xgroup destroy k g; xinfo stream k; xinfo groups k; xtrim k maxlen 1; object encoding k;
+            object idletime k; memory usage k; lmove k cart:d left left; blmove k cart:d left left 1;
+            lmpop 1 k left; blmpop 1 1 k left; zmpop 1 k min; bzmpop 1 1 k min""";
 
     private Path folder;
     private TestIssuer root;
@@ -280,5 +293,38 @@ final class RedisAccessTest {
             awaitAudit("writes", "\"database\":3");
         }
         manage("role revoke tenant read-write cart: --databases 2,3");
+    }
+
+    @Test
+    void everyCommandWithAKeyNeedsARoleForIt() throws Exception {
+        try (RespClient client = connect()) {
+            client.call("AUTH", newUser("sweeper"));
+            List<String> lines = new ArrayList<>(List.of(SAMPLES.split(";\\s", -1)));
+            for (Object each : (List<?>) Objects.requireNonNull(client.call("COMMAND"))) {
+                List<?> info = (List<?>) each;
+                String name = info.getFirst().toString();
+                boolean hasKeys =
+                        !info.get(3).equals(0L) || info.get(2).toString().contains("movablekeys");
+                // The roles of scripts are checked at their calls, and RESTORE gets a payload below.
+                if (hasKeys
+                        && !name.matches("eval.*|fcall.*|restore")
+                        && lines.stream().noneMatch(line -> line.startsWith(name + " "))) {
+                    lines.add(name + " 1".repeat(Math.abs(((Long) info.get(1)).intValue()) - 1));
+                }
+            }
+            client.call("SET", "cart:dumped", 1);
+            client.send("DUMP", "cart:dumped");
+            byte[] payload = ((Reply.Bulk) client.reply()).bytes().array();
+            for (int database : List.of(0, 1, 3)) {
+                client.call("SELECT", database);
+                String refusal = database == 1 ? ".*: -(NOPERM|CROSSSLOT) .*" : ".*: -NOPERM .*";
+                assertThat(lines.stream().map(line -> line + ": " + client.text((Object[]) line.split(" ", -1))))
+                        .as("database %d", database)
+                        .hasSizeGreaterThan(150)
+                        .filteredOn(reply -> !reply.matches(refusal))
+                        .isEmpty();
+                assertThat(client.text("RESTORE", "k", 0, payload)).startsWith("-NOPERM");
+            }
+        }
     }
 }
