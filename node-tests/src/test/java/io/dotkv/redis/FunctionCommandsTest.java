@@ -8,6 +8,8 @@ import io.dotkv.launcher.RespClient;
 import io.dotkv.launcher.node.EmbeddedNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -80,6 +82,10 @@ class FunctionCommandsTest {
 
     @Test
     void whatCannotBeStoredSaysWhy() {
+        for (Charset encoding : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            assertThat(one.text("FUNCTION", "LOAD", "\uFEFF#!lua name=bad\n".getBytes(encoding)))
+                    .contains("byte order mark");
+        }
         assertThat(one.text("FUNCTION", "LOAD", "return 1")).contains("Missing library metadata");
         assertThat(one.text("FUNCTION", "LOAD", "#!lua name=bad\nreturn 1")).contains("No functions registered");
         assertThat(one.text("FUNCTION", "LOAD", "#!lua name=bad\nredis.call('ping')"))

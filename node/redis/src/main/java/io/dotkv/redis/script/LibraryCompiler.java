@@ -54,6 +54,9 @@ final class LibraryCompiler {
                 source.length() <= ScriptLimits.MAX_SOURCE_BYTES,
                 "ERR a library has at most " + ScriptLimits.MAX_SOURCE_BYTES + " bytes");
         String text = text(source);
+        CommandException.unless(
+                !text.startsWith("\uFEFF") && !text.startsWith("\uFFFD\uFFFD"),
+                "ERR Missing library metadata: save the library as UTF-8 without a byte order mark");
         CommandException.unless(text.startsWith("#!"), "ERR Missing library metadata");
         CommandException.unless(text.contains("\n"), "ERR Invalid library metadata");
         List<String> words = Splitter.on(CharMatcher.whitespace())
