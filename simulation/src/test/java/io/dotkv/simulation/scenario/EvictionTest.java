@@ -233,7 +233,8 @@ class EvictionTest {
     void nodesThatHaveNotHeardOfTheEndOfAPolicyEvictNothing() {
         limit(CACHE, EvictionPolicy.ALLKEYS_LRU, 1);
         fill(CACHE, "early", 8, "");
-        c.pass(SECOND);
+        // A measurement can miss a write that is under way. The next one follows after ten seconds.
+        c.pass(11 * SECOND);
         areViewsHeld = true;
         limit(CACHE, EvictionPolicy.NOEVICTION, 0);
         Set<Key> chosen = new TreeSet<>();

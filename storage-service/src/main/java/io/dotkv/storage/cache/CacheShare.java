@@ -62,7 +62,10 @@ final class CacheShare {
 
     /** Whether no eviction can make room. A limit below the size of any key needs no measurement for that. */
     boolean isExhausted() {
-        return budget.isExhausted() || (limit.maxBytes() > 0 && limit.maxBytes() <= ObjectVerbs.OVERHEAD_BYTES);
+        return budget.isExhausted()
+                || (ranking() == CacheRule.Ranking.NONE
+                        && limit.maxBytes() > 0
+                        && limit.maxBytes() <= ObjectVerbs.OVERHEAD_BYTES);
     }
 
     boolean covers(Key key) {
