@@ -13,6 +13,8 @@ enum Behavior {
     CHANGES(Effect.WRITE, Retry.ANY_REPLICA, Waiters.LEFT, OldValue.READ),
     /** Changes the key, and replies with some of its content. */
     EXCHANGES(Effect.READ_WRITE, Retry.ANY_REPLICA, Waiters.LEFT, OldValue.READ),
+    /** Adds to an integer. A second attempt counts too, until the replicas give it back. */
+    INCREMENTS(Effect.READ_WRITE, Retry.ANY_REPLICA_OUTSIDE_SCRIPTS, Waiters.LEFT, OldValue.READ),
     /** May create a collection for which a blocking command waits. */
     FEEDS(Effect.WRITE, Retry.ANY_REPLICA, Waiters.WOKEN, OldValue.READ),
     /** Removes what it finds, so an attempt at another replica could remove more than the reply shows. */
@@ -33,6 +35,7 @@ enum Behavior {
     /** Where a command may run again after its answer was lost. */
     enum Retry {
         ANY_REPLICA,
+        ANY_REPLICA_OUTSIDE_SCRIPTS,
         SAME_REPLICA
     }
 

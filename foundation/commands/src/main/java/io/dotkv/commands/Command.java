@@ -36,6 +36,14 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) {
 
     /** Whether the command may run again at another replica after its answer was lost. */
     public boolean isRepeatable() {
+        return verb.behavior(arguments).retry != Behavior.Retry.SAME_REPLICA;
+    }
+
+    /**
+     * The same for a command of a script. A counter goes down when a second attempt is given back, and then repeats a
+     * number. The scripts of job queues name their jobs by such numbers, so one job would overwrite another.
+     */
+    public boolean isRepeatableInScript() {
         return verb.behavior(arguments).retry == Behavior.Retry.ANY_REPLICA;
     }
 

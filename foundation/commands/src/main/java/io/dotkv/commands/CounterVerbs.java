@@ -1,7 +1,7 @@
 package io.dotkv.commands;
 
 import static io.dotkv.commands.Behavior.ADDS_DECIMAL;
-import static io.dotkv.commands.Behavior.EXCHANGES;
+import static io.dotkv.commands.Behavior.INCREMENTS;
 import static io.dotkv.commands.EventClass.HASH;
 import static io.dotkv.commands.EventClass.STRING;
 import static io.dotkv.commands.Verb.writer;
@@ -17,17 +17,17 @@ import java.util.List;
 final class CounterVerbs {
 
     static final List<Verb> ALL = List.of(
-            writer("incr", 2, EXCHANGES, STRING.event("incrby"), (_, slot) -> add(slot, 1)),
-            writer("decr", 2, EXCHANGES, STRING.event("incrby"), (_, slot) -> add(slot, -1)),
+            writer("incr", 2, INCREMENTS, STRING.event("incrby"), (_, slot) -> add(slot, 1)),
+            writer("decr", 2, INCREMENTS, STRING.event("incrby"), (_, slot) -> add(slot, -1)),
             writer(
                     "incrby",
                     3,
-                    EXCHANGES,
+                    INCREMENTS,
                     STRING.event("incrby"),
                     (words, slot) -> add(slot, Argument.integer(words.getFirst()))),
-            writer("decrby", 3, EXCHANGES, STRING.event("incrby"), CounterVerbs::subtract),
+            writer("decrby", 3, INCREMENTS, STRING.event("incrby"), CounterVerbs::subtract),
             writer("incrbyfloat", 3, ADDS_DECIMAL, STRING.event("incrbyfloat"), CounterVerbs::addFloat),
-            writer("hincrby", 4, EXCHANGES, HASH.event("hincrby"), CounterVerbs::addToField),
+            writer("hincrby", 4, INCREMENTS, HASH.event("hincrby"), CounterVerbs::addToField),
             writer("hincrbyfloat", 4, ADDS_DECIMAL, HASH.event("hincrbyfloat"), CounterVerbs::addFloatToField));
 
     private CounterVerbs() {}

@@ -31,8 +31,23 @@ public final class StagedWrites {
 
     private final List<Write> writes = new ArrayList<>();
     private final Map<Key, NodeId> origins = new HashMap<>();
+    private final boolean isOfScript;
     private long bytes;
     private boolean isOrdered = true;
+
+    /** Those of a transaction whose commands do not depend on each other's replies. */
+    public StagedWrites() {
+        this(false);
+    }
+
+    public StagedWrites(boolean isOfScript) {
+        this.isOfScript = isOfScript;
+    }
+
+    /** Whether a command of this transaction may run again at another replica. */
+    public boolean mayRepeat(Command command) {
+        return isOfScript ? command.isRepeatableInScript() : command.isRepeatable();
+    }
 
     /** @param isAtOnlyShard whether the cluster is one node, and that has one shard */
     public synchronized void add(Write write, boolean isAtOnlyShard) {

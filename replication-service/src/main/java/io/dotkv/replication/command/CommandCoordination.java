@@ -200,7 +200,13 @@ final class CommandCoordination {
     private @Nullable NodeId replicaOf(PartitionId partition, Command command) {
         NodeId origin = originOf(command);
         return targets.preferred(
-                partition, node -> (origin == null || origin.equals(node)) && route.mayRunAt(node, command));
+                partition,
+                node -> (origin == null || origin.equals(node)) && route.mayRunAt(node, () -> mayRepeat(command)));
+    }
+
+    private boolean mayRepeat(Command command) {
+        StagedWrites staged = sequence.operation().staged();
+        return staged == null ? command.isRepeatable() : staged.mayRepeat(command);
     }
 
     /** A transaction stays with the replica that has its staged changes of a key, so that it reads its own writes. */

@@ -5,6 +5,7 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.storage.api.Refusal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +30,8 @@ final class CommandRoute {
     private int doubtful;
 
     /** Whether a replica is not passed over, and cannot apply the command a second time without remedy. */
-    boolean mayRunAt(NodeId node, Command command) {
-        return !passed.contains(node) && (doubtful == 0 || node.equals(doubted) || command.isRepeatable());
+    boolean mayRunAt(NodeId node, BooleanSupplier isRepeatable) {
+        return !passed.contains(node) && (doubtful == 0 || node.equals(doubted) || isRepeatable.getAsBoolean());
     }
 
     /** Whether a replica is to run commands although it may lack elements: no other has done better. */

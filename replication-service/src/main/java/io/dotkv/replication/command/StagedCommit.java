@@ -53,7 +53,7 @@ record StagedCommit(CommitCommands commit, SequenceRunner runner) {
             Result<Executed> result = confirmed.get(index);
             all = result instanceof Result.NotApplied<Executed>(Failure failure)
                             && failure.reason() == Failure.Reason.TOO_FEW_REPLICAS
-                            && write.command().isRepeatable()
+                            && commit.staged().mayRepeat(write.command())
                     ? all.thenCompose(soFar -> retry(write).thenApply(again -> both(soFar, write, again)))
                     : all.thenApply(soFar -> both(soFar, write, result));
         }

@@ -118,11 +118,26 @@ class ProgramsTest {
 
     @Test
     void theStagedWritesOfAReplicaThatDiesAreMadeAgainAtAnother() {
-        assertThat(incrementAllAnd(() -> c.node("n2").kill())).isEqualTo(Reply.of(1));
+        assertThat(incrementAllAnd(Bytes.EMPTY, () -> c.node("n2").kill())).isEqualTo(Reply.of(1));
         c.node("n2").start();
         c.pass(40 * SECOND);
 
         assertThat(c.await(first.pipeline("get", KEYS))).containsOnly(Reply.text("1"));
+    }
+
+    @Test
+    void noCounterOfAScriptGoesDownWhenItsReplicaReturns() {
+        Reply reply = incrementAllAnd(() -> {
+            c.pass(SECOND);
+            c.node("n2").kill();
+        });
+        c.node("n2").start();
+        for (int look = 0; look < 100; look++) {
+            c.pass(20 * MILLI);
+            assertThat(c.await(first.pipeline("get", KEYS))).doesNotContain(Reply.text("2"));
+        }
+
+        assertThat(reply).asString().contains("UNKNOWN");
     }
 
     @Test
@@ -292,9 +307,16 @@ class ProgramsTest {
     }
 
     private Reply incrementAllAnd(Runnable beforeCommit) {
+        return incrementAllAnd(Bytes.utf8("script"), beforeCommit);
+    }
+
+    /** @param name of the script; empty for a transaction */
+    private Reply incrementAllAnd(Bytes name, Runnable beforeCommit) {
         CompletableFuture<Void> computed = new CompletableFuture<>();
         CompletionStage<Reply> script = first.script(
-                KEYS, keyspace -> each(keyspace, "incr", KEYS).thenCompose(last -> computed.thenApply(_ -> last)));
+                name,
+                KEYS,
+                keyspace -> each(keyspace, "incr", KEYS).thenCompose(last -> computed.thenApply(_ -> last)));
         c.pass(50 * MILLI);
         beforeCommit.run();
         computed.complete(null);
@@ -417,10 +439,12 @@ class ProgramsTest {
         }
 
         CompletionStage<Reply> script(List<String> keys, KeyProgram program) {
+            return script(Bytes.utf8("script"), keys, program);
+        }
+
+        CompletionStage<Reply> script(Bytes name, List<String> keys, KeyProgram program) {
             return database.run(
-                    caller,
-                    new Scope(keys.stream().map(Bytes::utf8).toList(), false, true).ofScript(Bytes.utf8("script")),
-                    program);
+                    caller, new Scope(keys.stream().map(Bytes::utf8).toList(), false, true).ofScript(name), program);
         }
 
         CompletionStage<List<Reply>> pipeline(String verb, List<String> keys, String... arguments) {

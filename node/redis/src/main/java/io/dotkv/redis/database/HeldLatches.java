@@ -2,6 +2,7 @@ package io.dotkv.redis.database;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Removal;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
@@ -140,7 +141,8 @@ final class HeldLatches {
                 }
             }
             CommandException.unless(
-                    heldBytes <= MAX_BYTES, "ERR the script or transaction uses too many keys, and was ended part way");
+                    heldBytes <= MAX_BYTES || Removal.isCarriedOutBy(commands.getFirst()),
+                    "ERR the script or transaction uses too many keys, and was ended part way");
         }
         return hold(first).thenCompose(_ -> {
             if (writes) {
@@ -180,7 +182,12 @@ final class HeldLatches {
         limits.computeIfAbsent(error, _ -> caller.scheduler().schedule(() -> release(error), nanos));
     }
 
-    private void requireHeld() {
+    boolean isReleased() {
+        return whyReleased != null;
+    }
+
+    /** Throws the reason for their release. */
+    void requireHeld() {
         String why = whyReleased;
         if (why != null) {
             throw new CommandException(why);

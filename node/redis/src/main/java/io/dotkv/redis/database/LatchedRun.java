@@ -66,7 +66,7 @@ final class LatchedRun {
         this.takesTurns = scope.script() != null
                 && scope.writes()
                 && (scope.keys().isEmpty() || (!script.isEmpty() && entangled.contains(script, beganNanos)));
-        this.unsettled = new UnsettledChanges(sender);
+        this.unsettled = new UnsettledChanges(sender, scope.isOfScript());
         this.instantMillis = scope.instantMillis();
     }
 
@@ -157,10 +157,8 @@ final class LatchedRun {
 
     /** A plan reads the key, and promises a write. So it needs both roles. */
     private boolean postpones(Command command) {
-        Bytes script = scope.script();
         return Removal.canPlan(command)
-                && script != null
-                && !script.isEmpty()
+                && scope.isOfScript()
                 && removals.hasRoom()
                 && !sender.databases().isUpgrading()
                 && sender.caller()
@@ -180,7 +178,7 @@ final class LatchedRun {
                         : sendLatched(List.of(command), origin);
             } else if (!removal.names().isEmpty()) {
                 removals.add(command.key(), removal);
-                unsettled.planned(command, removal.executed(), origin, () -> removals.has(command.key()));
+                unsettled.planned(command, removal.executed(), origin, () -> removals.has(command.key(), removal));
             }
             return CompletableFuture.completedFuture(List.of(removal.executed()));
         });
@@ -219,7 +217,7 @@ final class LatchedRun {
 
     private CompletionStage<Void> settleAll() {
         UnsettledChanges changes = unsettled;
-        unsettled = new UnsettledChanges(sender);
+        unsettled = new UnsettledChanges(sender, scope.isOfScript());
         settled = settled.thenCompose(_ -> changes.settle(instantMillis));
         return settled;
     }
@@ -232,6 +230,8 @@ final class LatchedRun {
             }
             if (latches.hasGivenWay()) {
                 return settled;
+            } else if (latches.isReleased() && !removals.isEmpty()) {
+                return settleAll().thenRun(latches::requireHeld);
             }
             return remove(hasMetFault && isFault(reply) ? List.of() : removals.takeAll())
                     .thenCompose(_ -> settleAll());

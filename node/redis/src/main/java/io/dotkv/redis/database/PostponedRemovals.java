@@ -38,8 +38,14 @@ final class PostponedRemovals {
         bytes += removal.on(key).sizeBytes();
     }
 
-    boolean has(Key key) {
-        return byKey.containsKey(key);
+    boolean isEmpty() {
+        return byKey.isEmpty();
+    }
+
+    /** Whether this very removal is still postponed. A later one of the key can be equal to it. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean has(Key key, Removal removal) {
+        return byKey.get(key) == removal;
     }
 
     /** Takes out the removals that these commands must see, as the commands that carry them out. */

@@ -38,6 +38,11 @@ public record Scope(
         return new Scope(keys, isSeparable, writes, instantMillis, name);
     }
 
+    /** Whether the program is a script or a function, and no transaction. */
+    boolean isOfScript() {
+        return script != null && !script.isEmpty();
+    }
+
     /** One key of each group, by the group's name. */
     public SortedMap<Bytes, Bytes> groups() {
         SortedMap<Bytes, Bytes> groups = new TreeMap<>();

@@ -26,18 +26,21 @@ final class UnsettledChanges {
     private static final long MAX_EFFECT_BYTES = 1 << 20;
 
     private final CommandSender sender;
+    private final boolean isOfScript;
 
     private final Queue<Supplier<CompletionStage<?>>> effects = new ArrayDeque<>();
 
     /** The keys with staged changes other than postponed removals. */
     private final Set<Key> written = new HashSet<>();
 
-    private StagedWrites staged = new StagedWrites();
+    private StagedWrites staged;
     private long effectBytes;
     private int copies = Integer.MAX_VALUE;
 
-    UnsettledChanges(CommandSender sender) {
+    UnsettledChanges(CommandSender sender, boolean isOfScript) {
         this.sender = sender;
+        this.isOfScript = isOfScript;
+        this.staged = new StagedWrites(isOfScript);
     }
 
     StagedWrites staged() {
@@ -105,7 +108,7 @@ final class UnsettledChanges {
         Databases databases = sender.databases();
         CommitCommands commit = new CommitCommands(
                 staged, databases.settings().level(), sender.holder(), instantMillis, databases.deadlineNanos());
-        staged = new StagedWrites();
+        staged = new StagedWrites(isOfScript);
         return sender.caller().execute(commit).thenAccept(result -> {
             // Staged changes take effect even if their commit is refused.
             copies = Math.min(
