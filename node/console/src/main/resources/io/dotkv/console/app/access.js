@@ -18,7 +18,9 @@ export function accessOf({ caller, grants }, database = 0) {
   const admin = !user || grants.some((grant) => grant.role === "ADMIN");
   const here = grants.filter(({ databases }) => !databases?.length || databases.includes(database));
   const prefixes = (/** @type {string} */ role) =>
-    admin ? [""] : [...new Set(here.filter((g) => [role, "READ_WRITE"].includes(roleOf(g))).map((g) => g.prefix))].sort();
+    admin
+      ? [""]
+      : [...new Set(here.filter((g) => [role, "READ_WRITE"].includes(roleOf(g))).map((g) => g.prefix))].sort();
   const [readable, writable] = [prefixes("READ"), prefixes("WRITE")];
   return {
     caller,

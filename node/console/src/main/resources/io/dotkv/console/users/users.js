@@ -57,8 +57,7 @@ function ownRoles({ user = "", grants }) {
 
 function AllUsers() {
   const loaded = useLoad(
-    async (signal) =>
-      /** @type {Policy} */ ((await get("/v1/security/policy", {}, signal)).policy),
+    async (signal) => /** @type {Policy} */ ((await get("/v1/security/policy", {}, signal)).policy),
     [],
   );
   const [name, setName] = useState("");
