@@ -111,7 +111,8 @@ final class ClientWrappersTest {
                 new SystemClock(),
                 _ -> Optional.empty(),
                 () -> "");
-        api = new ClientWrappers(diagnostics, security, metrics.operations(), new ByteBudget(1 << 20))
+        api = new ClientWrappers(
+                        diagnostics, security, metrics.operations(), new ByteBudget(1 << 20), level -> level.in(false))
                 .around(GuardedNode.api((_, _) -> {
                     reached.add(Span.current());
                     return layer.get();

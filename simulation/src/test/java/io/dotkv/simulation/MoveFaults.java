@@ -358,6 +358,7 @@ public final class MoveFaults {
                 state.retirements(),
                 state.moves(),
                 state.access(),
-                state.settings()));
+                state.settings(),
+                state.regions()));
     }
 }

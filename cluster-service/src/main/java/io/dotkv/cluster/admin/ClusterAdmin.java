@@ -10,10 +10,12 @@ import io.dotkv.cluster.api.PeerRefusedException;
 import io.dotkv.cluster.api.PeerRefusedException.Reason;
 import io.dotkv.cluster.api.ProposalOutcome;
 import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.cluster.api.state.LayoutChange;
 import io.dotkv.cluster.api.state.MemberChange;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.cluster.api.state.MoveSettings;
+import io.dotkv.cluster.api.state.RegionChange;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.cluster.api.state.StateChange.Refusal;
 import io.dotkv.kernel.NodeId;
@@ -163,6 +165,17 @@ public final class ClusterAdmin {
             return cluster.agreeOn(agreement.clusterId(), new LayoutChange.SetWantedReplicas(before, wanted))
                     .thenApplyAsync(done -> PlannedMoves.withReplicas(view, wanted), planner);
         });
+    }
+
+    /** The same for some regions. */
+    public CompletionStage<PlannedMoves> setReplicas(RegionReplicas change) {
+        return cluster.view()
+                .thenCompose(view -> cluster.agreeOn(agreementOf(view).clusterId(), counts(view, change))
+                        .thenApplyAsync(done -> PlannedMoves.withReplicas(view, change), planner));
+    }
+
+    static RegionChange counts(ClusterView view, RegionReplicas change) {
+        return new RegionChange.SetCounts(agreementOf(view).state().regions().replicas(), change);
     }
 
     /**

@@ -7,6 +7,7 @@ import io.dotkv.cluster.api.NotAgreedException;
 import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.cluster.api.layout.NumberedLayout;
 import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.cluster.api.state.AcceptorId;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.DepartedMember;
@@ -57,6 +58,11 @@ public record PlannedMoves(
         return after(view, new LayoutChange.SetWantedReplicas(present, wanted));
     }
 
+    /** The same for some regions. */
+    public static PlannedMoves withReplicas(ClusterView view, RegionReplicas change) {
+        return after(view, ClusterAdmin.counts(view, change));
+    }
+
     /**
      * The moves after a member leaves or is removed.
      *
@@ -84,16 +90,24 @@ public record PlannedMoves(
     }
 
     /** The moves after a node joins. */
-    public static PlannedMoves withJoined(ClusterView view, NodeId node, MemberRole role) {
-        return after(view, joining(node, role).toArray(StateChange[]::new));
+    public static PlannedMoves withJoined(ClusterView view, NodeId node, MemberRole role, String region) {
+        return after(view, joining(node, role, region).toArray(StateChange[]::new));
     }
 
-    /** The moves after a member is removed, and another node joins with its zone and capacity. */
+    /** The moves after a member is removed, and another node joins with its region, zone and capacity. */
     public static PlannedMoves withReplaced(ClusterView view, NodeId node, NodeId by) {
         RegisteredMember member = ClusterAdmin.member(view, node);
         return after(
                 view,
-                Stream.concat(joining(by, member.role()), Stream.of(removal(member)))
+                Stream.concat(
+                                joining(
+                                        by,
+                                        member.role(),
+                                        ClusterAdmin.agreementOf(view)
+                                                .state()
+                                                .regions()
+                                                .named(member.number())),
+                                Stream.of(removal(member)))
                         .toArray(StateChange[]::new));
     }
 
@@ -106,10 +120,10 @@ public record PlannedMoves(
                         .toArray(StateChange[]::new));
     }
 
-    private static Stream<StateChange> joining(NodeId node, MemberRole role) {
+    private static Stream<StateChange> joining(NodeId node, MemberRole role, String region) {
         String instance = "planned";
         return Stream.of(
-                new MemberChange.Join(node, instance, Optional.empty()),
+                new MemberChange.Join(node, instance, Optional.empty(), region),
                 new MemberChange.SetRole(node, instance, role));
     }
 

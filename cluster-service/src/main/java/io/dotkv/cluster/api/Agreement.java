@@ -85,6 +85,11 @@ public final class Agreement {
                 .toList();
     }
 
+    /** The region in which a node counts, also one that has departed and still has a place. Empty without regions. */
+    public String regionOf(NodeId node) {
+        return state.regions().of(layout.numberOf(node));
+    }
+
     /** The member's number, if it is a member. */
     public OptionalInt numberOf(NodeId node) {
         Optional<RegisteredMember> member = state.member(node);

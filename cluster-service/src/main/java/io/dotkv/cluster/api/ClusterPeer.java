@@ -132,6 +132,11 @@ public interface ClusterPeer {
      * @param accepted whether it was promised, or taken
      * @param reason why not
      * @param formation what the cluster of the answering node was formed with, if it is in one
+     * @param region that of a founder that has promised; empty for none
      */
-    record FormAnswer(boolean accepted, String reason, Optional<Formation> formation) {}
+    record FormAnswer(boolean accepted, String reason, Optional<Formation> formation, String region) {
+        public FormAnswer(boolean accepted, String reason, Optional<Formation> formation) {
+            this(accepted, reason, formation, "");
+        }
+    }
 }

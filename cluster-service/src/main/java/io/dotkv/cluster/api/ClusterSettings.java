@@ -2,6 +2,7 @@ package io.dotkv.cluster.api;
 
 import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.cluster.api.layout.Layout;
+import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.kernel.NodeId;
 import java.time.Duration;
@@ -30,8 +31,14 @@ public record ClusterSettings(OwnNode own, Forming forming, Detection detection,
      * @param self its name
      * @param addresses where its layers are reached by others; the cluster layer's must be there
      * @param role what it is to hold of the data, default {@link MemberRole#USUAL}. Whether it leaves is no setting
+     * @param region where it is; empty for none, the default
      */
-    public record OwnNode(NodeId self, Addresses addresses, MemberRole role) {
+    public record OwnNode(NodeId self, Addresses addresses, MemberRole role, String region) {
+        /** Without a region. */
+        public OwnNode(NodeId self, Addresses addresses, MemberRole role) {
+            this(self, addresses, role, "");
+        }
+
         public OwnNode {
             if (addresses.cluster().isEmpty()) {
                 throw new IllegalArgumentException(
@@ -41,7 +48,11 @@ public record ClusterSettings(OwnNode own, Forming forming, Detection detection,
 
         /** The same with another zone or capacity. */
         public OwnNode with(MemberRole other) {
-            return new OwnNode(self, addresses, other);
+            return new OwnNode(self, addresses, other, region);
+        }
+
+        public OwnNode in(String otherRegion) {
+            return new OwnNode(self, addresses, role, otherRegion);
         }
     }
 
@@ -57,9 +68,17 @@ public record ClusterSettings(OwnNode own, Forming forming, Detection detection,
      * @param discovered those of the seeds that a discovery service answers. Their addresses change, and an answer may
      *     be empty, partial or wrong
      * @param isJoinOnly whether the node never proposes a formation, default false
+     * @param regions the replicas in each region of a cluster that this node forms. By default each region has
+     *     {@code replicas}
      */
     public record Forming(
-            List<String> seeds, int expect, int partitions, int replicas, List<String> discovered, boolean isJoinOnly) {
+            List<String> seeds,
+            int expect,
+            int partitions,
+            int replicas,
+            List<String> discovered,
+            boolean isJoinOnly,
+            RegionReplicas regions) {
         public Forming {
             seeds = List.copyOf(seeds);
             discovered = List.copyOf(discovered);
@@ -75,22 +94,26 @@ public record ClusterSettings(OwnNode own, Forming forming, Detection detection,
 
         /** With seeds that are all addresses. */
         public Forming(List<String> seeds, int expect, int partitions, int replicas) {
-            this(seeds, expect, partitions, replicas, List.of(), false);
+            this(seeds, expect, partitions, replicas, List.of(), false, RegionReplicas.NONE);
         }
 
         /** The same where some of the seeds are discovered. */
         public Forming withDiscovered(List<String> some) {
-            return new Forming(seeds, expect, partitions, replicas, some, isJoinOnly);
+            return new Forming(seeds, expect, partitions, replicas, some, isJoinOnly, regions);
         }
 
         /** The same for a node that only joins, or may also form. */
         public Forming withJoinOnly(boolean only) {
-            return new Forming(seeds, expect, partitions, replicas, discovered, only);
+            return new Forming(seeds, expect, partitions, replicas, discovered, only, regions);
         }
 
         /** The same for clusters with another layout. */
         public Forming withLayout(int otherPartitions, int otherReplicas) {
-            return new Forming(seeds, expect, otherPartitions, otherReplicas, discovered, isJoinOnly);
+            return new Forming(seeds, expect, otherPartitions, otherReplicas, discovered, isJoinOnly, regions);
+        }
+
+        public Forming with(RegionReplicas counts) {
+            return new Forming(seeds, expect, partitions, replicas, discovered, isJoinOnly, counts);
         }
     }
 

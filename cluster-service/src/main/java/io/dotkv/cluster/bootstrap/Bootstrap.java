@@ -112,8 +112,12 @@ public final class Bootstrap {
     }
 
     private List<BootstrapEffect> commitIfUnanimous() {
-        if (!formation.commitIfUnanimous()) {
-            return List.of();
+        try {
+            if (!formation.commitIfUnanimous()) {
+                return List.of();
+            }
+        } catch (IllegalArgumentException unfit) {
+            return List.of(new BootstrapEffect.Stop("The cluster cannot form: " + unfit.getMessage() + "."));
         }
         FormStep step = formation.commitment().orElseThrow();
         List<BootstrapEffect> effects = new ArrayList<>(formed("all founders promised"));
@@ -162,7 +166,7 @@ public final class Bootstrap {
         if (!answer.accepted()) {
             report.failed(founder.clusterAddress(), answer.reason());
         } else if (!step.commit()) {
-            formation.promised(founder.node(), step.formation());
+            formation.promised(founder.node(), answer.region(), step.formation());
             effects.addAll(commitIfUnanimous());
         }
         return effects;

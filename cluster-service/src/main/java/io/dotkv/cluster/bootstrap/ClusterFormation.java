@@ -9,7 +9,9 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -37,6 +39,7 @@ public final class ClusterFormation {
     private static final class Attempt {
         private final Formation proposal;
         private final TreeSet<NodeId> missing;
+        private final Map<NodeId, String> regions = new TreeMap<>();
         private long nextSendNanos;
 
         private Attempt(Formation proposal, NodeId self) {
@@ -147,20 +150,28 @@ public final class ClusterFormation {
         return new FormStep(settings.self(), instance, facts, commit);
     }
 
-    /** Whether all founders have promised: then the facts are agreed and were taken. */
+    /** Whether all founders have promised: then the facts are agreed and were taken.
+     *
+     * @throws IllegalArgumentException with a sentence, if the regions of the founders do not fit the options
+     */
     public boolean commitIfUnanimous() {
         Attempt current = attempt;
         if (formation.isPresent() || current == null || !current.missing.isEmpty() || !holdsOwnPromise(current)) {
             return false;
         }
-        take(current.proposal);
+        current.regions.put(settings.self(), settings.own().region());
+        List<String> regions = current.proposal.members().stream()
+                .map(founder -> current.regions.getOrDefault(founder, ""))
+                .toList();
+        take(current.proposal.in(regions, settings.forming().regions()));
         return true;
     }
 
-    /** A founder promised. */
-    public void promised(NodeId founder, Formation proposal) {
+    /** A founder in this region promised. */
+    public void promised(NodeId founder, String region, Formation proposal) {
         if (attempt != null && attempt.proposal.clusterId().equals(proposal.clusterId())) {
             attempt.missing.remove(founder);
+            attempt.regions.put(founder, region);
         }
     }
 
@@ -191,7 +202,7 @@ public final class ClusterFormation {
             promises = promises.with(new Promise(
                     step.former(), step.formerInstance(), step.formation().clusterId(), founders));
         }
-        return new FormAnswer(true, "", Optional.empty());
+        return new FormAnswer(true, "", Optional.empty(), settings.own().region());
     }
 
     private static FormAnswer refusal(String reason) {

@@ -177,8 +177,10 @@ final class ClusterCodec {
     }
 
     static FormResponse encode(FormAnswer answer) {
-        FormResponse.Builder response =
-                FormResponse.newBuilder().setAccepted(answer.accepted()).setReason(answer.reason());
+        FormResponse.Builder response = FormResponse.newBuilder()
+                .setAccepted(answer.accepted())
+                .setReason(answer.reason())
+                .setRegion(answer.region());
         answer.formation().ifPresent(formation -> response.setFormation(encode(formation)));
         return response.build();
     }
@@ -187,7 +189,8 @@ final class ClusterCodec {
         return new FormAnswer(
                 response.getAccepted(),
                 WireText.reason(response.getReason()),
-                formation(response.hasFormation(), response.getFormation()));
+                formation(response.hasFormation(), response.getFormation()),
+                RegionCodec.optionalName(response.getRegion()));
     }
 
     static io.dotkv.proto.cluster.v1.Formation encode(Formation formation) {
@@ -198,6 +201,8 @@ final class ClusterCodec {
                 .setPartitions(formation.partitions())
                 .setReplicas(formation.replicas())
                 .addAllInstances(formation.instances())
+                .addAllRegions(formation.regions().byNode().values())
+                .addAllRegionReplicas(RegionCodec.encode(formation.regions().replicas()))
                 .build();
     }
 
@@ -211,12 +216,16 @@ final class ClusterCodec {
         }
         List<NodeId> members =
                 formation.getMembersList().stream().map(WireText::node).toList();
-        return Optional.of(new Formation(
+        Formation facts = new Formation(
                 formation.getClusterId(),
                 Bytes.wrap(formation.getClusterKey().toByteArray()),
                 members,
                 formation.getInstancesList().stream().map(WireText::instance).toList(),
                 formation.getPartitions(),
-                formation.getReplicas()));
+                formation.getReplicas());
+        return Optional.of(
+                formation.getRegionsCount() == members.size()
+                        ? facts.in(formation.getRegionsList(), RegionCodec.decode(formation.getRegionReplicasList()))
+                        : facts);
     }
 }

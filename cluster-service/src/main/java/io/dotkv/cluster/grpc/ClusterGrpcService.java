@@ -141,7 +141,16 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
     @Override
     public void setReplicas(SetReplicasRequest request, StreamObserver<SetReplicasResponse> out) {
         calls.unary(
-                out, () -> admin.setReplicas(LayoutCodec.replicas(request.getReplicas())), LayoutCodec::encodeAgreed);
+                out,
+                () -> {
+                    if (request.getRegionsCount() > 0 && request.getReplicas() != 0) {
+                        throw new IllegalArgumentException("set either replicas or regions, not both");
+                    }
+                    return request.getRegionsCount() > 0
+                            ? admin.setReplicas(RegionCodec.decode(request.getRegionsList()))
+                            : admin.setReplicas(LayoutCodec.replicas(request.getReplicas()));
+                },
+                LayoutCodec::encodeAgreed);
     }
 
     @Override
@@ -149,7 +158,8 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
         calls.unary(
                 out,
                 () -> admin.setRole(
-                        WireText.node(request.getMember().getNode()), LayoutCodec.decode(request.getMember())),
+                        WireText.node(request.getMember().getNode()),
+                        LayoutCodec.decode(LayoutCodec.withoutRegion(request.getMember()))),
                 moves -> UpdateMemberResponse.newBuilder()
                         .setPartitions(moves.targets().size())
                         .build());

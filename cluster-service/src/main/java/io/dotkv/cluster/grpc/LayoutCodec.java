@@ -4,9 +4,9 @@ import io.dotkv.cluster.admin.ClusterAdmin;
 import io.dotkv.cluster.admin.PlannedMoves;
 import io.dotkv.cluster.api.AwaitedMember;
 import io.dotkv.cluster.api.ClusterView;
-import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.cluster.api.state.DepartedMember;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.kernel.NodeId;
@@ -71,13 +71,18 @@ final class LayoutCodec {
             case LEAVE -> PlannedMoves.without(view, WireText.node(request.getLeave()), DepartedMember.How.LEFT);
             case REMOVE -> PlannedMoves.without(view, WireText.node(request.getRemove()), DepartedMember.How.REMOVED);
             case REPLICAS -> PlannedMoves.withReplicas(view, replicas(request.getReplicas()));
+            case REGIONS ->
+                PlannedMoves.withReplicas(
+                        view, RegionCodec.decode(request.getRegions().getRegionsList()));
             case JOIN ->
                 PlannedMoves.withJoined(
                         view,
                         WireText.node(request.getJoin().getNode()),
-                        decode(request.getJoin()).apply(MemberRole.USUAL));
+                        decode(request.getJoin()).apply(MemberRole.USUAL),
+                        RegionCodec.optionalName(request.getJoin().getRegion()));
             case UPDATE ->
-                PlannedMoves.withRole(view, WireText.node(request.getUpdate().getNode()), decode(request.getUpdate()));
+                PlannedMoves.withRole(
+                        view, WireText.node(request.getUpdate().getNode()), decode(withoutRegion(request.getUpdate())));
             case REPLACE ->
                 PlannedMoves.withReplaced(
                         view,
@@ -86,6 +91,14 @@ final class LayoutCodec {
             case REMOVE_ZONE -> PlannedMoves.withoutZone(view, zone(request.getRemoveZone()));
             case CHANGE_NOT_SET -> PlannedMoves.of(view);
         };
+    }
+
+    /** The settings of a member that exists. */
+    static MemberSettings withoutRegion(MemberSettings settings) {
+        if (!settings.getRegion().isEmpty()) {
+            throw new IllegalArgumentException("a member gets its region from its option --region");
+        }
+        return settings;
     }
 
     /** What the settings change of a role. */
@@ -107,8 +120,8 @@ final class LayoutCodec {
 
     /** A number of replicas that a partition can have. */
     static int replicas(int number) {
-        if (number < 1 || number > Formation.MAX_REPLICAS) {
-            throw new IllegalArgumentException("a partition has 1 to " + Formation.MAX_REPLICAS + " replicas, not "
+        if (number < 1 || number > RegionReplicas.MOST_IN_ONE) {
+            throw new IllegalArgumentException("a partition has 1 to " + RegionReplicas.MOST_IN_ONE + " replicas, not "
                     + Integer.toUnsignedString(number));
         }
         return number;

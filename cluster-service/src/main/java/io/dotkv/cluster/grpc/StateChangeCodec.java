@@ -9,6 +9,7 @@ import io.dotkv.cluster.api.state.AccessRecord;
 import io.dotkv.cluster.api.state.LayoutChange;
 import io.dotkv.cluster.api.state.MemberChange;
 import io.dotkv.cluster.api.state.MemberRole;
+import io.dotkv.cluster.api.state.RegionChange;
 import io.dotkv.cluster.api.state.RetirementChange;
 import io.dotkv.cluster.api.state.SettingsChange;
 import io.dotkv.cluster.api.state.SettingsRecord;
@@ -52,6 +53,7 @@ final class StateChangeCodec {
             case MemberChange change -> encode(change, request);
             case AcceptorChange change -> encode(change, request);
             case RetirementChange change -> encode(change, request);
+            case RegionChange change -> RegionCodec.encode(change, request);
             case LayoutChange change -> LayoutChangeCodec.encode(change, request);
             case AccessChange(AccessRecord wanted) ->
                 request.getSetAccessBuilder()
@@ -72,7 +74,8 @@ final class StateChangeCodec {
             case MemberChange.Join join ->
                 request.getJoinBuilder()
                         .setNode(instance(join.node(), join.instance()))
-                        .setReplaces(join.replaces().orElse(""));
+                        .setReplaces(join.replaces().orElse(""))
+                        .setRegion(join.region());
             case MemberChange.Boot boot ->
                 request.getBootBuilder()
                         .setNode(instance(boot.node(), boot.instance()))
@@ -186,6 +189,8 @@ final class StateChangeCodec {
                         request.getSetSettings().getRevision(),
                         SettingsFormat.decode(Bytes.wrap(
                                 request.getSetSettings().getSettings().toByteArray()))));
+            case SET_REGION -> RegionCodec.decode(request.getSetRegion());
+            case SET_REGION_COUNTS -> RegionCodec.decode(request.getSetRegionCounts());
             case NOTHING -> new StateChange.Nothing();
             case OPEN_RETIREMENT -> decode(request.getOpenRetirement());
             case ABORT_RETIREMENT -> decode(request.getAbortRetirement(), RetirementChange.Abort::new);
@@ -208,7 +213,10 @@ final class StateChangeCodec {
         Optional<String> replaces = Optional.of(join.getReplaces())
                 .filter(replaced -> !replaced.isEmpty())
                 .map(WireText::instance);
-        return decode(join.getNode(), (node, instance) -> new MemberChange.Join(node, instance, replaces));
+        return decode(
+                join.getNode(),
+                (node, instance) ->
+                        new MemberChange.Join(node, instance, replaces, RegionCodec.optionalName(join.getRegion())));
     }
 
     private static int positive(int number) {

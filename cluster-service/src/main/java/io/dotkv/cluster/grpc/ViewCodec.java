@@ -36,6 +36,8 @@ final class ViewCodec {
                     .setPartitions(agreement.layout().partitions())
                     .setReplicas(fewestReplicas(agreement.layout()))
                     .setWantedReplicas(agreement.state().layout().replicas())
+                    .addAllRegions(
+                            RegionCodec.encode(agreement.state().regions().replicas()))
                     .setLayoutVersion(agreement.layout().version())
                     .setPartitionsJoining(count(agreement, Placement.Phase.JOINING))
                     .setPartitionsLeaving(
@@ -79,6 +81,8 @@ final class ViewCodec {
                 .flatMap(agreement -> agreement.state().member(member.node()))
                 .ifPresent(registered -> message.setNumber(registered.number())
                         .setZone(registered.role().zone())
+                        .setRegion(
+                                view.agreement().orElseThrow().state().regions().named(registered.number()))
                         .setCapacity(registered.role().capacity())
                         .setLeaving(registered.role().leaving()));
         return message.build();

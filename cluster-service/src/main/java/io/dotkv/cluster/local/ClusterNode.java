@@ -187,7 +187,7 @@ final class ClusterNode {
 
     private void tickRegister(Now now) {
         ofRegister(register.tick(now), now);
-        ofRegister(register.onReconcileDue(bootstrap.hasMet(), settings.own().role(), now), now);
+        ofRegister(register.onReconcileDue(bootstrap.hasMet(), settings.own(), now), now);
     }
 
     ProbeAnswer onProbe(Probe probe, Now now) {

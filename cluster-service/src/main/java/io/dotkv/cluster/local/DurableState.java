@@ -10,8 +10,10 @@ import io.dotkv.cluster.api.ClusterSettings;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.layout.Formation;
+import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.cluster.bootstrap.Promise;
 import io.dotkv.cluster.bootstrap.Promises;
+import io.dotkv.cluster.register.format.RegionsFormat;
 import io.dotkv.cluster.register.format.RegisterFields;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
@@ -71,6 +73,10 @@ record DurableState(
         formation.ifPresent(facts -> writeFormation(writer, facts));
         writeList(writer, promises.words(), DurableState::writePromise);
         writeList(writer, members, DurableState::writeMember);
+        formation
+                .map(Formation::regions)
+                .filter(Regions::isOn)
+                .ifPresent(regions -> RegionsFormat.write(writer, regions));
         return Bytes.wrap(writer.toByteArray());
     }
 
@@ -85,11 +91,19 @@ record DurableState(
                     reader.readByte() == 1 ? Optional.of(readFormation(reader)) : Optional.empty(),
                     new Promises(readList(reader, reader.remaining(), DurableState::readPromise)),
                     readList(reader, ClusterPeer.Knowledge.MAX_MEMBERS, DurableState::readMember));
+            if (reader.remaining() > 0 && state.formation.isPresent()) {
+                state = state.foundedIn(RegionsFormat.read(reader));
+            }
             reader.expectEnd();
             return state;
         } catch (IllegalArgumentException e) {
             throw new MalformedException(String.valueOf(e.getMessage()));
         }
+    }
+
+    private DurableState foundedIn(Regions regions) {
+        return new DurableState(
+                instance, incarnation, boot, formation.map(facts -> facts.with(regions)), promises, members);
     }
 
     private static void writeFormation(ByteWriter writer, Formation formation) {

@@ -4,6 +4,7 @@ import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.ClusterPeer;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.cluster.api.state.DepartedMember;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.kernel.NodeId;
@@ -121,7 +122,9 @@ public final class MemberTable {
 
     /** Whether the register holds settings of databases, which nodes of format 4 cannot read. */
     boolean hasSettings() {
-        return agreement != null && agreement.state().settings().revision() > 0;
+        return agreement != null
+                && (agreement.state().settings().revision() > 0
+                        || !agreement.state().regions().equals(Regions.NONE));
     }
 
     /** The version of the agreement that is known, 0 for none. */

@@ -72,12 +72,20 @@ public record Departure(Departed who, Optional<MemberChange> change) {
     }
 
     private static void checkOthersCanHold(ClusterState state, NodeId node) {
-        if (state.members().stream()
-                .noneMatch(other -> !other.node().equals(node) && other.role().canHold())) {
+        String region = state.regions().of(state.member(node).orElseThrow().number());
+        if (state.replicasIn(region) > 0
+                && state.members().stream()
+                        .noneMatch(other -> !other.node().equals(node)
+                                && other.role().canHold()
+                                && state.regions().of(other.number()).equals(region))) {
             throw refused(
                     Refusal.UNFIT,
-                    "no other member can hold the partitions of " + node + "; start another node first, or "
-                            + MemberChange.FORCE);
+                    region.isEmpty()
+                            ? "no other member can hold the partitions of " + node + "; start another node first, or "
+                                    + MemberChange.FORCE
+                            : "no other member of the region " + region + " can hold the partitions of " + node
+                                    + "; start another node there, or drain the region with \"dotkv cluster replicas "
+                                    + region + "=0\"");
         }
     }
 

@@ -2,18 +2,23 @@ package io.dotkv.cluster.register;
 
 import io.dotkv.cluster.api.Cluster.BootRequest;
 import io.dotkv.cluster.api.ClusterMessages;
+import io.dotkv.cluster.api.ClusterSettings;
 import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.ProposalOutcome;
+import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.cluster.api.state.AcceptorId;
 import io.dotkv.cluster.api.state.AcceptorReplacement;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.DepartedMember;
 import io.dotkv.cluster.api.state.MemberChange;
 import io.dotkv.cluster.api.state.MemberRole;
+import io.dotkv.cluster.api.state.RegionChange;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.cluster.membership.MemberTable;
 import io.dotkv.cluster.membership.Now;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +44,7 @@ final class Reconciler {
     private final Retry booting = new Retry();
     private final Retry leaving = new Retry();
     private final Retry changing = new Retry();
+    private final Retry naming = new Retry();
     private final Retry upkeep = new Retry();
     private final Retry learning = new Retry();
     private long aheadSinceNanos = Long.MAX_VALUE;
@@ -82,9 +88,9 @@ final class Reconciler {
 
     /**
      * @param hasMet whether another node has let this one in, or there is none
-     * @param role the zone and capacity that this node is to have
+     * @param own the region, zone and capacity that this node is to have
      */
-    List<RegisterEffect> tick(boolean hasMet, MemberRole role, Now now) {
+    List<RegisterEffect> tick(boolean hasMet, ClusterSettings.OwnNode own, Now now) {
         List<RegisterEffect> effects = new ArrayList<>();
         if (register.version() > 0 && !stopped) {
             ClusterState state = register.state().orElseThrow();
@@ -96,10 +102,11 @@ final class Reconciler {
             Optional<RegisteredMember> self = state.member(table.own().node())
                     .filter(member -> member.instance().equals(table.own().instance()));
             if (self.isEmpty() && hasMet) {
-                effects.addAll(join(state, now));
+                effects.addAll(join(state, own.region(), now));
             }
             self.ifPresent(member -> effects.addAll(boot(member, now)));
-            self.ifPresent(member -> effects.addAll(change(member, role, now)));
+            self.ifPresent(member -> effects.addAll(change(member, own.role(), now)));
+            self.ifPresent(member -> effects.addAll(name(member, state, own.region(), now)));
             self.ifPresent(member -> effects.addAll(leave(member, state, now)));
             if (hasMet) {
                 effects.addAll(keepAcceptors(state, now));
@@ -136,6 +143,12 @@ final class Reconciler {
         if (joining.ends(decided.id())) {
             return joined(decided.outcome());
         }
+        if (naming.ends(decided.id())) {
+            return decided.outcome() instanceof ProposalOutcome.Refused(StateChange.Refusal reason, String sentence)
+                            && reason == StateChange.Refusal.UNFIT
+                    ? List.of(stop("This node stops: " + sentence + "."))
+                    : List.of();
+        }
         boolean isOwn = leaving.ends(decided.id())
                 || changing.ends(decided.id())
                 || booting.ends(decided.id())
@@ -144,13 +157,23 @@ final class Reconciler {
         return isOwn ? List.of() : List.of(decided);
     }
 
-    private List<RegisterEffect> join(ClusterState state, Now now) {
+    private List<RegisterEffect> join(ClusterState state, String region, Now now) {
         NodeId node = table.own().node();
+        Optional<Member> older = region.isEmpty() || state.member(node).isPresent()
+                ? Optional.empty()
+                : withoutRegions(state).flatMap(table::get);
+        if (older.isPresent()) {
+            return List.of(stop("Node " + node + " cannot join with --region, because node "
+                    + older.get().node() + " runs a release without regions. Upgrade all nodes first."));
+        }
         return joining.isDue(now)
                 ? propose(
                         joining,
                         new MemberChange.Join(
-                                node, table.own().instance(), state.member(node).map(RegisteredMember::instance)),
+                                node,
+                                table.own().instance(),
+                                state.member(node).map(RegisteredMember::instance),
+                                region),
                         now)
                 : List.of();
     }
@@ -158,7 +181,7 @@ final class Reconciler {
     private List<RegisterEffect> joined(ProposalOutcome outcome) {
         if (outcome instanceof ProposalOutcome.Refused refused) {
             switch (refused.reason()) {
-                case STILL_PLACED, FULL, DEPARTED -> {
+                case STILL_PLACED, FULL, DEPARTED, UNFIT -> {
                     return List.of(stop(
                             "Node " + table.own().node() + " cannot join the cluster: " + refused.sentence() + "."));
                 }
@@ -172,6 +195,25 @@ final class Reconciler {
         return !self.configured().equals(role) && changing.isDue(now)
                 ? propose(changing, new MemberChange.SetRole(self.node(), self.instance(), role), now)
                 : List.of();
+    }
+
+    /** A member that starts without the option keeps its region. While a cluster upgrades, the region waits. */
+    private List<RegisterEffect> name(RegisteredMember self, ClusterState state, String region, Now now) {
+        boolean isNew = !region.isEmpty() && !region.equals(state.regions().named(self.number()));
+        return isNew && naming.isDue(now) && withoutRegions(state).isEmpty()
+                ? propose(naming, new RegionChange.SetRegion(self.node(), self.instance(), region), now)
+                : List.of();
+    }
+
+    /** A member that is not known to understand a state with regions. */
+    private Optional<NodeId> withoutRegions(ClusterState state) {
+        return state.members().stream()
+                .map(RegisteredMember::node)
+                .filter(node -> state.regions().equals(Regions.NONE)
+                        && table.get(node)
+                                .filter(member -> Feature.REGIONS.isIn(member.format()))
+                                .isEmpty())
+                .findFirst();
     }
 
     /** A member that wants to leave does so when others have its partitions and its place among the acceptors. */

@@ -4,6 +4,7 @@ import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.Cluster.AgreedBoot;
 import io.dotkv.cluster.api.Cluster.BootRequest;
 import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.cluster.api.ClusterSettings;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.cluster.api.paxos.Accepted;
@@ -13,7 +14,6 @@ import io.dotkv.cluster.api.paxos.AcceptorRecord;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.DepartedMember;
 import io.dotkv.cluster.api.state.MemberChange;
-import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.cluster.membership.MemberTable;
@@ -117,10 +117,10 @@ public final class RegisterNode {
      * Compares what is agreed with what should be, and proposes changes.
      *
      * @param hasMet whether another node has let this one in, or there is none
-     * @param role the zone and capacity that this node is to have
+     * @param own the region, zone and capacity that this node is to have
      */
-    public List<RegisterEffect> onReconcileDue(boolean hasMet, MemberRole role, Now now) {
-        return settled(reconciler.tick(hasMet, role, now));
+    public List<RegisterEffect> onReconcileDue(boolean hasMet, ClusterSettings.OwnNode own, Now now) {
+        return settled(reconciler.tick(hasMet, own, now));
     }
 
     /** Answers a question of another node, when {@link #acceptorRecord} has been saved. */

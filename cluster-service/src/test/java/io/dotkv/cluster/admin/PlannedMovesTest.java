@@ -35,11 +35,11 @@ class PlannedMovesTest {
 
     @Test
     void aPlanForAJoinIsThePlanAfterIt() {
-        PlannedMoves plan = PlannedMoves.withJoined(Views.of(THREE), node("d"), MemberRole.USUAL);
+        PlannedMoves plan = PlannedMoves.withJoined(Views.of(THREE), node("d"), MemberRole.USUAL, "");
         assertThat(plan.id())
                 .isNotEmpty()
                 .isEqualTo(PlannedMoves.of(Views.of(FOUR)).id());
-        assertThat(PlannedMoves.withJoined(Views.of(THREE), node("a"), MemberRole.USUAL)
+        assertThat(PlannedMoves.withJoined(Views.of(THREE), node("a"), MemberRole.USUAL, "")
                         .objection())
                 .isPresent();
     }

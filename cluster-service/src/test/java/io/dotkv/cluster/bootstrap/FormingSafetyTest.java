@@ -241,7 +241,7 @@ class FormingSafetyTest {
             former.forming.take(answer.formation().get());
         }
         if (answer.accepted() && !message.step.commit()) {
-            former.forming.promised(nodes.get(message.from).id, message.step.formation());
+            former.forming.promised(nodes.get(message.from).id, "", message.step.formation());
         }
         if (former.forming.commitIfUnanimous()) {
             FormStep commit = former.forming.commitment().orElseThrow();

@@ -25,7 +25,10 @@ public enum Feature {
     /**
      * Numbered databases, their agreed settings, and the verbs and kinds of data that format 4 lacks, such as streams.
      */
-    REDIS_FAMILIES(5);
+    REDIS_FAMILIES(5),
+
+    /** Members have regions, which the agreed state holds. */
+    REGIONS(5);
 
     /** The format of this release. */
     public static final int CURRENT_FORMAT = 5;

@@ -6,7 +6,7 @@ public record PartitionId(int number) implements Comparable<PartitionId> {
     public static final int MAX_PARTITIONS = 65_536;
 
     /** The most replicas that a partition can have. */
-    public static final int MAX_REPLICAS = 9;
+    public static final int MAX_REPLICAS = 15;
 
     public PartitionId {
         if (number < 0 || number >= MAX_PARTITIONS) {

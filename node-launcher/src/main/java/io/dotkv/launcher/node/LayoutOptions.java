@@ -4,8 +4,9 @@ import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.cli.api.DurationConverter;
 import io.dotkv.cli.api.UsageException;
-import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.cluster.api.layout.Layout;
+import io.dotkv.cluster.api.layout.RegionReplicas;
+import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.ReplicationSettings;
@@ -21,9 +22,16 @@ final class LayoutOptions {
             names = "--replicas",
             paramLabel = "COUNT",
             description = "Number of replicas of each partition in a new cluster, 1 to 9; the same on every "
-                    + "node. There are fewer while there are fewer nodes. Change it later with \"dotkv cluster "
-                    + "replicas\". Default: 3.")
-    private @Nullable Integer replicas;
+                    + "node. With regions it is the number in each, or a list such as eu=3,us=3. There are fewer "
+                    + "while there are fewer nodes. Change it later with \"dotkv cluster replicas\". Default: 3.")
+    private @Nullable String replicas;
+
+    @Option(
+            names = "--region",
+            paramLabel = "NAME",
+            description = "Site of the node. Each region has replicas of its own, and serves reads and writes "
+                    + "without waiting for the others. Default: none.")
+    private String region = "";
 
     @Option(
             names = "--partitions",
@@ -93,14 +101,16 @@ final class LayoutOptions {
         refuseWithout(running, Service.CLUSTER, "--replicas", replicas);
         refuseWithout(running, Service.CLUSTER, "--partitions", partitions);
         refuseWithout(running, Service.CLUSTER, "--zone", zone);
+        refuseWithout(running, Service.CLUSTER, "--region", region.isEmpty() ? null : region);
         refuseWithout(running, Service.CLUSTER, "--capacity", capacity);
         refuseWithout(running, Service.REPLICATION, "--layout", mode);
         refuseWithout(running, Service.REPLICATION, "--rebalance-after", rebalanceAfter);
         refuseWithout(running, Service.REPLICATION, "--replace-after", replaceAfter);
-        int wanted = replicas == null ? 3 : replicas;
+        RegionReplicas regions = regions();
+        int wanted = replicas == null || !regions.isEmpty() ? Layout.DEFAULT_REPLICAS : plainCount(replicas);
         refuse(
-                wanted < 1 || wanted > Formation.MAX_REPLICAS,
-                "--replicas takes 1 to " + Formation.MAX_REPLICAS + ", not " + wanted);
+                wanted < 1 || wanted > RegionReplicas.MOST_IN_ONE,
+                "--replicas takes 1 to " + RegionReplicas.MOST_IN_ONE + ", not " + wanted);
         int count = partitions == null ? Layout.DEFAULT_PARTITIONS : partitions;
         refuse(
                 count < 1 || Integer.bitCount(count) != 1 || count > PartitionId.MAX_PARTITIONS,
@@ -110,10 +120,38 @@ final class LayoutOptions {
                 count,
                 wanted,
                 role(),
+                region,
+                regions,
                 new ReplicationSettings.Moves(
                         rebalanceAfter == null ? usual.afterNanos() : rebalanceAfter.toNanos(),
                         mode != Mode.MANUAL,
                         replaceAfter == null ? 0 : replaceAfter.toNanos()));
+    }
+
+    private static int plainCount(String text) {
+        try {
+            return Integer.parseInt(text);
+        } catch (NumberFormatException e) {
+            throw new UsageException(
+                    "--replicas takes a number such as 3, or a list such as eu=3,us=3, not \"" + text + "\"");
+        }
+    }
+
+    private RegionReplicas regions() {
+        try {
+            if (!region.isEmpty()) {
+                Regions.checkName(region);
+            }
+            if (replicas == null || !replicas.contains("=")) {
+                return RegionReplicas.NONE;
+            }
+            RegionReplicas counts = RegionReplicas.parse(replicas);
+            refuse(region.isEmpty(), "--replicas " + counts + " names regions, so the node needs --region");
+            refuse(counts.total() == 0, "--replicas " + counts + " leaves no region with a replica");
+            return counts;
+        } catch (IllegalArgumentException e) {
+            throw new UsageException("--region, --replicas: " + e.getMessage());
+        }
     }
 
     private MemberRole role() {

@@ -2,6 +2,7 @@ package io.dotkv.launcher.node;
 
 import io.dotkv.cluster.api.Addresses;
 import io.dotkv.cluster.api.ClusterSettings;
+import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.discovery.DiscoverySettings;
@@ -155,9 +156,10 @@ record NodeSettings(
     /** The settings of the cluster layer. */
     ClusterSettings cluster() {
         ClusterSettings defaults = ClusterSettings.defaults(name, addresses(), seeds(), joining.expect());
-        return defaults.with(defaults.own().with(layout.role()))
+        return defaults.with(defaults.own().with(layout.role()).in(layout.region()))
                 .with(defaults.forming()
                         .withLayout(layout.partitions(), layout.replicas())
+                        .with(layout.regions())
                         .withDiscovered(texts(joining.discovery().discovered()))
                         .withJoinOnly(joining.isJoinOnly()));
     }
@@ -227,8 +229,16 @@ record NodeSettings(
      * @param partitions how many partitions a new cluster has
      * @param replicas how many replicas each partition of a new cluster is to have
      * @param role the zone and capacity of the node
+     * @param region that of the node; empty for none
+     * @param regions the replicas in each region of a new cluster, if they are given
      */
-    record LayoutChoice(int partitions, int replicas, MemberRole role, ReplicationSettings.Moves moves) {}
+    record LayoutChoice(
+            int partitions,
+            int replicas,
+            MemberRole role,
+            String region,
+            RegionReplicas regions,
+            ReplicationSettings.Moves moves) {}
 
     /**
      * How the storage works.

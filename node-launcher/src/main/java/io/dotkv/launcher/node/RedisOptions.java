@@ -28,10 +28,10 @@ final class RedisOptions {
     @Option(
             names = "--redis-consistency",
             paramLabel = "LEVEL",
-            defaultValue = "quorum",
-            description = "Level of Redis commands outside the strict database: one, two, quorum, all, local_quorum. "
-                    + "With one, a node " + "that is cut off goes on. Default: ${DEFAULT-VALUE}.")
-    private Consistency level = Consistency.QUORUM;
+            description =
+                    "Level of Redis commands outside the strict database: one, two, quorum, all, local_quorum, "
+                            + "each_quorum. With one, a node that is cut off goes on. Default: quorum, or local_quorum with regions.")
+    private Consistency level = Consistency.DEFAULT;
 
     @Option(
             names = "--redis-keyspace-events",

@@ -14,8 +14,21 @@ public enum Consistency {
     QUORUM,
     /** All replicas. */
     ALL,
-    /** A majority of the replicas in the zone of the node that coordinates the request. */
-    LOCAL_QUORUM;
+    /**
+     * A majority of the replicas in the region of the node that coordinates the request; without regions, in its zone.
+     */
+    LOCAL_QUORUM,
+    /** A majority of the replicas in each region. For writes. */
+    EACH_QUORUM,
+    /** What a request gets that names no level: {@link #LOCAL_QUORUM} with regions, and {@link #QUORUM} without. */
+    DEFAULT;
+
+    /** The level that this one stands for in a cluster with or without regions. */
+    public Consistency in(boolean hasRegions) {
+        return this == DEFAULT && hasRegions
+                ? LOCAL_QUORUM
+                : this == DEFAULT || (this == EACH_QUORUM && !hasRegions) ? QUORUM : this;
+    }
 
     /**
      * The number of replicas that must take part, of those that count at this level; more than there are when the level
@@ -25,7 +38,7 @@ public enum Consistency {
         return switch (this) {
             case ONE -> 1;
             case TWO -> 2;
-            case QUORUM, LOCAL_QUORUM -> replicas / 2 + 1;
+            case QUORUM, LOCAL_QUORUM, EACH_QUORUM, DEFAULT -> replicas / 2 + 1;
             case ALL -> replicas;
         };
     }

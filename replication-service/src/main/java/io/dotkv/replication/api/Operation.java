@@ -159,13 +159,6 @@ public sealed interface Operation<R>
             this(key, level, Optional.empty(), false, deadlineNanos);
         }
 
-        /** The level that it is done at when there are so many replicas: what is monotonic has to ask a majority. */
-        public Consistency levelAmong(int replicas) {
-            boolean isLess = level == Consistency.LOCAL_QUORUM
-                    || level.required(replicas) < Consistency.QUORUM.required(replicas);
-            return monotonic && isLess ? Consistency.QUORUM : level;
-        }
-
         @Override
         public List<Access> access() {
             return List.of(Role.READ.onStored(key.bytes()));

@@ -3,6 +3,7 @@ package io.dotkv.replication.command;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
@@ -42,48 +43,58 @@ public final class LagCheck {
 
     /** Tells whether the own replica of a partition may lack acknowledged writes. */
     public interface OwnLag {
-        boolean mayLag(Topology topology, PartitionId partition, ReplicaClient own);
+        boolean mayLag(Topology topology, PartitionId partition, ReplicaClient own, Consistency level);
     }
 
     private final RequestPorts port;
     private final OwnLag own;
 
-    /** By node, when the last check began that it has passed. */
-    private final Map<NodeId, Long> passedNanos = new ConcurrentHashMap<>();
+    /** When the last check began that was passed. */
+    private final Map<Check, Long> passedNanos = new ConcurrentHashMap<>();
 
-    private final Set<NodeId> running = ConcurrentHashMap.newKeySet();
+    private final Set<Check> running = ConcurrentHashMap.newKeySet();
+
+    /** @param isLocal whether the node is compared with the others of its region only */
+    private record Check(NodeId node, boolean isLocal) {}
 
     public LagCheck(RequestPorts port, OwnLag own) {
         this.port = port;
         this.own = own;
     }
 
-    boolean mayLag(Topology topology, PartitionId partition, ReplicaClient replica) {
+    boolean mayLag(Topology topology, PartitionId partition, ReplicaClient replica, Consistency level) {
         if (replica.isOwn()) {
-            return own.mayLag(topology, partition, replica);
+            return own.mayLag(topology, partition, replica, level);
         } else if (!topology.all().getFirst().isOwn()) {
             // Only a node with a storage follows who is lost and returns.
             return false;
         }
         long nowNanos = port.clock().monotonicNanos();
         long quietNanos = DOUBT_NANOS;
-        for (ReplicaClient each : topology.ranked(partition)) {
+        for (ReplicaClient each : topology.ranked(partition, level)) {
             quietNanos = Math.min(quietNanos, each.isAsNoted() ? each.unchangedForNanos(nowNanos) : 0);
         }
-        Long passed = quietNanos < DOUBT_NANOS ? passedNanos.get(replica.node()) : null;
-        if (quietNanos >= DOUBT_NANOS || (passed != null && quietNanos - (nowNanos - passed) >= NOTICED_NANOS)) {
+        if (quietNanos >= DOUBT_NANOS) {
             return false;
         }
-        if (quietNanos >= NOTICED_NANOS && running.add(replica.node())) {
-            check(topology, replica, nowNanos);
+        Check check = new Check(replica.node(), topology.isLocal(level));
+        Long passed = passedNanos.get(check);
+        if (passed != null && quietNanos - (nowNanos - passed) >= NOTICED_NANOS) {
+            return false;
+        }
+        if (quietNanos >= NOTICED_NANOS && running.add(check)) {
+            run(check, topology, nowNanos);
         }
         return true;
     }
 
-    private void check(Topology topology, ReplicaClient doubted, long beganNanos) {
+    private void run(Check check, Topology topology, long beganNanos) {
+        ReplicaClient doubted = topology.replica(check.node);
         CompletionStage<Optional<List<PartitionClock>>> all = CompletableFuture.completedFuture(Optional.of(List.of()));
         for (ReplicaClient other : topology.all()) {
-            if (!other.equals(doubted) && other.isReachable()) {
+            if (!other.equals(doubted)
+                    && other.isReachable()
+                    && (!check.isLocal || other.region().equals(doubted.region()))) {
                 all = all.thenCombine(
                         clocksOf(other),
                         (some, more) -> some.flatMap(first -> more.map(second ->
@@ -91,18 +102,18 @@ public final class LagCheck {
             }
         }
         var _ = all.thenAccept(wanted ->
-                wanted.ifPresentOrElse(clocks -> compare(doubted, clocks, beganNanos, LOOKS), () -> end(doubted)));
+                wanted.ifPresentOrElse(clocks -> compare(check, doubted, clocks, beganNanos, LOOKS), () -> end(check)));
     }
 
-    private void compare(ReplicaClient doubted, List<PartitionClock> wanted, long beganNanos, int looks) {
+    private void compare(Check check, ReplicaClient doubted, List<PartitionClock> wanted, long beganNanos, int looks) {
         var _ = clocksOf(doubted).thenAccept(found -> {
             if (found.isPresent() && hasAll(found.get(), wanted)) {
-                passedNanos.put(doubted.node(), beganNanos);
-                end(doubted);
+                passedNanos.put(check, beganNanos);
+                end(check);
             } else if (looks > 1 && !port.admission().isClosed()) {
-                port.timers().run(() -> compare(doubted, wanted, beganNanos, looks - 1), AGAIN_NANOS);
+                port.timers().run(() -> compare(check, doubted, wanted, beganNanos, looks - 1), AGAIN_NANOS);
             } else {
-                end(doubted);
+                end(check);
             }
         });
     }
@@ -115,8 +126,8 @@ public final class LagCheck {
                         clocks.getOrDefault(each.partition(), each.clock()).containsAll(each.clock()));
     }
 
-    private void end(ReplicaClient doubted) {
-        port.timers().run(() -> running.remove(doubted.node()), AGAIN_NANOS);
+    private void end(Check check) {
+        port.timers().run(() -> running.remove(check), AGAIN_NANOS);
     }
 
     private static CompletionStage<Optional<List<PartitionClock>>> clocksOf(ReplicaClient replica) {

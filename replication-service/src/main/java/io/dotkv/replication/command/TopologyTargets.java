@@ -27,7 +27,7 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
 
     @Override
     public @Nullable NodeId preferred(PartitionId partition, Predicate<NodeId> test) {
-        for (ReplicaClient replica : topology.ranked(partition)) {
+        for (ReplicaClient replica : topology.ranked(partition, level)) {
             if (replica.isReachable() && test.test(replica.node())) {
                 return replica.node();
             }
@@ -48,7 +48,7 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
 
     @Override
     public boolean mayLag(PartitionId partition, NodeId node) {
-        return !topology.isAlone(partition) && lag.mayLag(topology, partition, topology.replica(node));
+        return !topology.isAlone(partition) && lag.mayLag(topology, partition, topology.replica(node), level);
     }
 
     @Override
@@ -78,6 +78,6 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
 
     /** The replica that comes first for a key, whether it can be reached or not. So all nodes name the same one. */
     NodeId homeOf(Key key) {
-        return topology.ranked(partitionOf(key)).getFirst().node();
+        return topology.ranked(partitionOf(key), level).getFirst().node();
     }
 }

@@ -3,6 +3,7 @@ package io.dotkv.replication.converge;
 import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.ReplicationStatus.PeerStatus;
 import io.dotkv.replication.route.ReplicaClient;
@@ -112,12 +113,12 @@ public final class Convergence {
      *
      * @param coordinator the replica that is asked first
      */
-    public boolean mayLag(Topology current, PartitionId partition, ReplicaClient coordinator) {
+    public boolean mayLag(Topology current, PartitionId partition, ReplicaClient coordinator, Consistency level) {
         long nowNanos = nowNanos();
         if (!coordinator.isOwn()) {
             return coordinator.unchangedForNanos(nowNanos) < RETURN_NANOS;
         }
-        return nowNanos - lookedNanos > AWAY_NANOS || current.isAnyAhead(partition);
+        return nowNanos - lookedNanos > AWAY_NANOS || current.isAnyAhead(partition, level);
     }
 
     /** The own storage may have missed something: it has it again when it has pulled from all peers anew. */

@@ -16,9 +16,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Updates one key of a replica before it coordinates a write without a context. It reads the key at {@code QUORUM},
- * which returns every write that was acknowledged at this level, and sends the result to the replica. The write then
- * replaces what the client has written before, though the replica was away.
+ * Updates one key of a replica before it coordinates a write without a context. It reads the key at {@code QUORUM}, or
+ * in the own region for a local write, which returns every write that was acknowledged at this level, and sends the
+ * result to the replica. The write then replaces what the client has written before, though the replica was away.
  *
  * <p>The write goes on in any case. At once when no quorum can be reached; and with what the replica has after half of
  * its time, at a level below {@code QUORUM}. At {@code QUORUM} and above it waits as long as it has: those whose
@@ -45,15 +45,18 @@ public final class KeyCatchUp {
             Key key, Consistency level, long endNanos, ReplicaClient replica, Topology topology, RequestPorts port) {
         int replicas = topology.layout().replicas();
         long nowNanos = port.clock().monotonicNanos();
-        boolean needsQuorum =
-                level != Consistency.LOCAL_QUORUM && level.required(replicas) >= Consistency.QUORUM.required(replicas);
+        Consistency asked = level.in(topology.hasRegions());
+        boolean needsQuorum = asked == Consistency.LOCAL_QUORUM
+                ? topology.hasRegions()
+                : asked.required(replicas) >= Consistency.QUORUM.required(replicas);
         long deadlineNanos = needsQuorum ? endNanos : nowNanos + (endNanos - nowNanos) / 2;
         CompletableFuture<Void> end = new CompletableFuture<>();
         if (!port.admission().enter(0)) {
             end.complete(null);
             return end;
         }
-        Operation.Read read = new Operation.Read(key, Consistency.QUORUM, deadlineNanos);
+        Operation.Read read = new Operation.Read(
+                key, topology.isLocal(level) ? Consistency.LOCAL_QUORUM : Consistency.QUORUM, deadlineNanos);
         var _ = new PendingRead(read, DotSet.EMPTY, topology, port)
                 .start(Function.identity())
                 .thenAccept(result -> {

@@ -57,8 +57,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
         this.heldOf = new long[replicas.length];
         this.againNanos = port.settings().timing().hedgeNanos();
         this.hasSession = !session.isEmpty();
-        Consistency level =
-                read.levelAmong(topology.layout().placementOf(partition).readers().length);
+        Consistency level = topology.levelOf(read, partition);
         this.coordination = new ReadCoordination(
                 read,
                 topology.candidates(partition, replicas, level),

@@ -6,6 +6,7 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Content;
 import io.dotkv.kernel.types.DataType;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Portion;
@@ -58,19 +59,21 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
         for (int node = 0; node < slow.length; node++) {
             slow[node] = all.get(node).hungLately(nowNanos);
         }
+        Consistency level = scan.level() == Consistency.EACH_QUORUM
+                ? Consistency.DEFAULT.in(topology.hasRegions())
+                : scan.level().in(topology.hasRegions());
         ScanTargets targets = new ScanTargets(
                 all.stream().map(ReplicaClient::node).toList(),
-                all.stream()
-                        .filter(replica -> replica.counts(scan.level()))
-                        .map(ReplicaClient::node)
-                        .toList(),
+                level == Consistency.LOCAL_QUORUM
+                        ? partition -> topology.readersOf(partition, level)
+                        : topology.layout()::readersOf,
                 topology.layout());
         this.coordination = new ScanCoordination(
                 targets,
                 reachable(topology),
                 slow,
                 new ScanCoordination.Wanted(
-                        scan.level(),
+                        level,
                         after,
                         scan.pageSize(),
                         port.settings().requests().pageBytes(),

@@ -7,6 +7,7 @@ import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.CacheRule;
@@ -53,16 +54,20 @@ final class CacheRules {
                 && ElementRows.mayOwn(key);
     }
 
-    /** The partitions whose commands the own replica runs, and in which a majority can agree to an eviction. */
+    /**
+     * The partitions whose commands the own replica runs, and in which a majority can agree to an eviction. Each region
+     * evicts by itself.
+     */
     static SortedSet<PartitionId> served(Topology topology) {
         return IntStream.range(0, topology.partitioning().partitions())
                 .mapToObj(PartitionId::new)
-                .filter(partition -> isPreferred(topology, partition) && topology.hasMajority(partition))
+                .filter(partition ->
+                        isPreferred(topology, partition) && topology.hasEnough(partition, Consistency.DEFAULT, false))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static boolean isPreferred(Topology topology, PartitionId partition) {
-        for (ReplicaClient replica : topology.ranked(partition)) {
+        for (ReplicaClient replica : topology.ranked(partition, Consistency.DEFAULT)) {
             if (replica.isReachable()) {
                 return replica.isOwn();
             }

@@ -5,6 +5,7 @@ import io.dotkv.cluster.api.Cluster;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Evictions;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.command.CommandRequests;
@@ -122,7 +123,7 @@ public final class Evictor implements Evictions {
         if (nowNanos - surveyedNanos >= SURVEY_NANOS) {
             surveyedNanos = nowNanos;
             List<ReplicaClient> holders = served.stream()
-                    .flatMap(partition -> topology.ranked(partition).stream())
+                    .flatMap(partition -> topology.ranked(partition, Consistency.DEFAULT).stream())
                     .distinct()
                     .filter(ReplicaClient::isReachable)
                     .toList();

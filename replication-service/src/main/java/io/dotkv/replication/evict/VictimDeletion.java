@@ -63,7 +63,7 @@ final class VictimDeletion {
             return CompletableFuture.completedFuture(isAlone);
         }
         Operation.Read read = new Operation.Read(
-                victim.key(), Consistency.QUORUM, port.clock().monotonicNanos() + READ_NANOS);
+                victim.key(), Consistency.DEFAULT, port.clock().monotonicNanos() + READ_NANOS);
         return new PendingRead(read, DotSet.EMPTY, topology, port)
                 .start(result -> result instanceof Result.Done<JoinedRow>(JoinedRow joined)
                         && Victims.versionOf(joined.row()
@@ -77,6 +77,9 @@ final class VictimDeletion {
                 ? CompletableFuture.completedFuture(false)
                 : lease.on(topology)
                         .thenCompose(end -> commands.run(
-                                end.isPresent() ? evictions : List.of(), Consistency.QUORUM, end.orElse(0), onEvicted));
+                                end.isPresent() ? evictions : List.of(),
+                                Consistency.DEFAULT,
+                                end.orElse(0),
+                                onEvicted));
     }
 }

@@ -5,6 +5,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.AnswerSpace;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.Watch;
@@ -213,7 +214,7 @@ final class WatchCoordination {
             progress.advance(
                     from,
                     isSettled ? page : new FeedPage(page.partition(), false, List.of(), from.position()),
-                    now.topology.hasMajority(page.partition()),
+                    now.topology.hasEnough(page.partition(), Consistency.DEFAULT, false),
                     now.wallMillis);
             boolean isResync = page.isResync() || mayRepeatSnapshot(from.position());
             if (isSettled && (isResync || !page.changes().isEmpty())) {
@@ -260,8 +261,8 @@ final class WatchCoordination {
             unavailable = partitions.size();
             return Optional.empty();
         }
-        Predicate<PartitionId> isAvailable =
-                partition -> progress.hasSource(partition) && now.topology.hasMajority(partition);
+        Predicate<PartitionId> isAvailable = partition ->
+                progress.hasSource(partition) && now.topology.hasEnough(partition, Consistency.DEFAULT, false);
         wasCaughtUp = isCaughtUp(now);
         if (++heartbeats % HEARTBEATS_TO_ASK == 0) {
             progress.askAgain();

@@ -10,6 +10,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Subscription;
 import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.CommitCommands;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Evictions;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.KeyContent;
@@ -121,7 +122,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         this.scans = requests.admittedBy(new RequestAdmission(limits.maxScans(), limits.maxScanBytes()), "scans");
         this.own = own.isEmpty() ? null : new OwnStorage(own.get(), cluster, ports, requests);
         this.admin = new LocalReplicationAdmin(ports, prompt, this.own);
-        this.commands = new CommandRequests(requests, this.own == null ? (_, _, _) -> false : this.own::mayLag);
+        this.commands = new CommandRequests(requests, this.own == null ? (_, _, _, _) -> false : this.own::mayLag);
         this.evictor = new Evictor(cluster, requests, ports, commands);
         this.fallbacks = new FallbackProposer(cluster);
         this.strict = new StrictKeys(requests, ports.random().fork());
@@ -211,7 +212,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
                 }
                 return mutation.context().isPresent()
                                 || own == null
-                                || !own.mayLag(newest, partition, pending.coordinator())
+                                || !own.mayLag(newest, partition, pending.coordinator(), write.level())
                         ? pending.start()
                         : pending.startAfter(KeyCatchUp.of(write, pending.coordinator(), newest, requests));
             };
@@ -324,6 +325,12 @@ public final class LocalReplication implements Replication, AutoCloseable {
     public long layoutVersion() {
         Topology current = topology;
         return current == null ? 0 : current.placement();
+    }
+
+    /** The level that one stands for in this cluster. */
+    public Consistency resolve(Consistency level) {
+        Topology current = topology;
+        return level.in(current != null && current.hasRegions());
     }
 
     /** Whether a cluster has formed, and all its members have a feature. */

@@ -124,8 +124,8 @@ final class OwnStorage implements RowCheck.Mender {
     }
 
     /** Whether the replica that is to coordinate a write of this partition may lack acknowledged writes. */
-    boolean mayLag(Topology topology, PartitionId partition, ReplicaClient coordinator) {
-        return convergence.mayLag(topology, partition, coordinator);
+    boolean mayLag(Topology topology, PartitionId partition, ReplicaClient coordinator, Consistency level) {
+        return convergence.mayLag(topology, partition, coordinator, level);
     }
 
     /** The own storage may lack something: it has not confirmed a write, or a scrub has found a difference. */

@@ -5,7 +5,9 @@ import io.dotkv.replication.api.Consistency;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicas of a key's partition at the start of a request, in order of preference. Coordinations speak of a replica
@@ -18,6 +20,7 @@ import java.util.function.IntPredicate;
  * @param current those of which a write must reach its level
  * @param next those of which it must reach its level, too; the same while the partition does not move
  * @param fallbacks by index of a replica that cannot be reached, who can keep writes for it; usually empty
+ * @param regions the replicas of each region, if a write must reach its level in each; usually empty
  */
 public record Candidates(
         List<NodeId> nodes,
@@ -26,10 +29,11 @@ public record Candidates(
         long readers,
         long current,
         long next,
-        Map<Integer, NodeId> fallbacks) {
+        Map<Integer, NodeId> fallbacks,
+        List<Long> regions) {
     /** Without fallbacks. */
     public Candidates(List<NodeId> nodes, long reachable, Consistency level, long readers, long current, long next) {
-        this(nodes, reachable, level, readers, current, next, Map.of());
+        this(nodes, reachable, level, readers, current, next, Map.of(), List.of());
     }
 
     /** The replicas of a partition that does not move. */
@@ -52,7 +56,7 @@ public record Candidates(
 
     /** What a read needs at the level. */
     public Quorum reads() {
-        return new Quorum(readers, required(), 0, 0);
+        return new Quorum(readers, required());
     }
 
     /** What a write needs at the level. */
@@ -62,15 +66,26 @@ public record Candidates(
 
     /** What a write needs at this level. */
     public Quorum writes(Consistency at) {
-        int required = at.required(Long.bitCount(current));
-        return current == next
-                ? new Quorum(current, required, 0, 0)
-                : new Quorum(current, required, next, at.required(Long.bitCount(next)));
+        Quorum ofNext = current == next ? null : among(next, at, null);
+        return among(current, at, ofNext);
+    }
+
+    private Quorum among(long set, Consistency at, @Nullable Quorum also) {
+        Quorum each = also;
+        for (int region = regions.size() - 1; region >= 0; region--) {
+            long group = set & regions.get(region);
+            each = group == 0 ? each : new Quorum(group, at.required(Long.bitCount(group)), each);
+        }
+        return regions.isEmpty()
+                ? new Quorum(set, at.required(Long.bitCount(set)), also)
+                : Objects.requireNonNull(each);
     }
 
     /** The same with fallbacks. */
     public Candidates with(Map<Integer, NodeId> others) {
-        return others.isEmpty() ? this : new Candidates(nodes, reachable, level, readers, current, next, others);
+        return others.isEmpty()
+                ? this
+                : new Candidates(nodes, reachable, level, readers, current, next, others, regions);
     }
 
     /** These replicas, and those for which others can keep writes. */

@@ -99,8 +99,7 @@ public final class FailureMessages {
 
     /** @param quorum what the operation needs */
     public static Failure levelImpossible(String subject, Candidates candidates, Quorum quorum) {
-        boolean isOther = quorum.other() != 0 && Long.bitCount(quorum.other()) < quorum.otherRequired();
-        List<NodeId> replicas = candidates.which(isOther ? quorum.other() : quorum.group());
+        List<NodeId> replicas = candidates.which(quorum.firstMissedBy(~0L).group());
         return new Failure(
                 Reason.LEVEL_IMPOSSIBLE,
                 subject + " was not done: " + candidates.level() + " asks for " + quorum.required()
@@ -114,7 +113,7 @@ public final class FailureMessages {
                 Reason.TOO_FEW_REPLICAS,
                 subject + " was not done: " + level(candidates, quorum) + ", and " + count(candidates.which(reachable))
                         + " can be reached; not "
-                        + names(candidates.which((quorum.group() | quorum.other()) & ~reachable))
+                        + names(candidates.which(quorum.counting() & ~reachable))
                         + ". Retry when more of them are back, or use a lower consistency level.");
     }
 
@@ -300,10 +299,14 @@ public final class FailureMessages {
     private static String level(Candidates candidates, Quorum quorum) {
         String needs = candidates.level() + " needs " + quorum.required() + " of the replicas "
                 + names(candidates.which(quorum.group()));
-        return quorum.other() == 0
-                ? needs
-                : needs + " and, because the partition is moving, " + quorum.otherRequired() + " of "
-                        + names(candidates.which(quorum.other()));
+        StringBuilder all = new StringBuilder(needs);
+        for (Quorum also = quorum.also(); also != null; also = also.also()) {
+            all.append(candidates.regions().isEmpty() ? " and, because the partition is moving, " : " and ")
+                    .append(also.required())
+                    .append(" of ")
+                    .append(names(candidates.which(also.group())));
+        }
+        return all.toString();
     }
 
     private static String count(List<NodeId> nodes) {

@@ -5,7 +5,6 @@ import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Row;
-import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Execution;
@@ -37,6 +36,9 @@ public final class ReplicaClient {
     /** A replica in another zone is preferred when those in the own zone have so many more calls unanswered. */
     private static final int ZONE_DISTANCE = 1_000;
 
+    /** A replica in another region is preferred to none in the own. */
+    private static final int REGION_DISTANCE = 1 << 28;
+
     /** A message of its own costs both nodes system calls and a wake-up, which count as so many unanswered calls. */
     private static final int MESSAGE_DISTANCE = 32;
 
@@ -52,6 +54,8 @@ public final class ReplicaClient {
     private final AtomicLong hungNanos = new AtomicLong(Long.MIN_VALUE);
     private volatile boolean believedUp;
     private volatile boolean near = true;
+    private volatile String region = "";
+    private volatile boolean far;
     private volatile long closedRegistration;
     private volatile long pulledUnder;
     private volatile boolean heard;
@@ -84,19 +88,33 @@ public final class ReplicaClient {
         believedUp = up;
     }
 
-    /** Whether it is in the zone of this node. */
-    void near(boolean isNear) {
-        near = isNear;
+    /** Where it is, as seen from this node. */
+    void place(String itsRegion, boolean isInOwnRegion, boolean isInOwnZone) {
+        region = itsRegion;
+        far = !isInOwnRegion;
+        near = isInOwnRegion && isInOwnZone;
     }
 
-    /** Whether its answers count at a level. */
-    public boolean counts(Consistency level) {
-        return near || level != Consistency.LOCAL_QUORUM;
+    /** Empty in a cluster without regions. */
+    public String region() {
+        return region;
+    }
+
+    /** Whether it is in another region than this node. */
+    public boolean isFar() {
+        return far;
+    }
+
+    /** Whether it is in the zone of this node. */
+    boolean isNear() {
+        return near;
     }
 
     /** The lower, the better is it to ask this one. */
     int distance() {
-        return unanswered() + (storage.isBatching() ? 0 : MESSAGE_DISTANCE) + (near ? 0 : ZONE_DISTANCE);
+        return unanswered()
+                + (storage.isBatching() ? 0 : MESSAGE_DISTANCE)
+                + (near ? 0 : far ? REGION_DISTANCE : ZONE_DISTANCE);
     }
 
     /** Whether it can keep writes for replicas on other nodes under this registration, which is 0 when it has none. */

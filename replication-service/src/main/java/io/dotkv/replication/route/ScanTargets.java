@@ -7,16 +7,17 @@ import io.dotkv.storage.api.Partitioning;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * The nodes and the layout at the start of a scan.
  *
  * @param nodes all members that hold partitions, in order of preference
- * @param counting those of them whose answers count at the level of the scan
+ * @param readers for each partition, those of them whose answers count at the level of the scan
  * @param layout which of them holds what
  */
-public record ScanTargets(List<NodeId> nodes, List<NodeId> counting, Layout layout) {
+public record ScanTargets(List<NodeId> nodes, Function<PartitionId, List<NodeId>> readers, Layout layout) {
 
     public Partitioning partitioning() {
         return new Partitioning(layout.partitions());
@@ -24,10 +25,7 @@ public record ScanTargets(List<NodeId> nodes, List<NodeId> counting, Layout layo
 
     /** The members whose answers count for a partition. */
     public List<NodeId> readersOf(int partition) {
-        List<NodeId> readers = layout.readersOf(new PartitionId(partition));
-        return counting.size() == nodes.size()
-                ? readers
-                : readers.stream().filter(counting::contains).toList();
+        return readers.apply(new PartitionId(partition));
     }
 
     /**

@@ -2,7 +2,6 @@ package io.dotkv.replication.route;
 
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.layout.Layout;
-import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
@@ -16,6 +15,7 @@ import io.dotkv.storage.api.Refusal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +35,8 @@ public final class Topology {
     private final Partitioning partitioning;
     private final TokenCodec tokens;
     private final int format;
+    private final String region;
+    private final boolean hasRegions;
     private final List<ReplicaClient> all;
     private final Map<NodeId, ReplicaClient> byNode;
 
@@ -43,19 +45,6 @@ public final class Topology {
 
     private final List<Fallback> fallbacks;
     private volatile boolean outdated;
-
-    /** The replicas of a partition: first those that answer reads, and in both groups the own one first. */
-    private static final class ReplicaSet {
-        private final ReplicaClient[] replicas;
-        private final int readers;
-        private final List<ReplicaClient> ranked;
-
-        private ReplicaSet(ReplicaClient[] replicas, int readers, List<ReplicaClient> ranked) {
-            this.ranked = ranked;
-            this.replicas = replicas;
-            this.readers = readers;
-        }
-    }
 
     /**
      * A member that keeps writes for replicas on others.
@@ -68,9 +57,12 @@ public final class Topology {
      * @param replicas the storages of all members, by node
      * @param tokens the codec of this cluster
      * @param format the lowest format of the members
+     * @param region that of this node; empty without regions
      */
-    Topology(Agreement agreement, Map<NodeId, ReplicaClient> replicas, TokenCodec tokens, int format) {
+    Topology(Agreement agreement, Map<NodeId, ReplicaClient> replicas, TokenCodec tokens, int format, String region) {
         this.format = format;
+        this.region = region;
+        this.hasRegions = agreement.state().regions().isOn();
         this.agreement = agreement;
         this.partitioning = new Partitioning(agreement.layout().partitions());
         this.tokens = tokens;
@@ -87,39 +79,66 @@ public final class Topology {
     private ReplicaSet setOf(PartitionId partition) {
         ReplicaSet set = sets[partition.number()];
         if (set == null) {
-            List<NodeId> holders = layout().holdersOf(partition);
-            int readers = layout().readersOf(partition).size();
-            List<ReplicaClient> replicas = ownFirst(holders.subList(0, readers), byNode);
-            replicas.addAll(ownFirst(holders.subList(readers, holders.size()), byNode));
-            set = new ReplicaSet(replicas.toArray(new ReplicaClient[0]), readers, rank(partition));
+            boolean isRotated = supports(Feature.SHARED_COMMANDS)
+                    || layout().placementOf(partition).readers().length
+                            < agreement.state().members().size();
+            set = new ReplicaSet(this, partition, isRotated);
             sets[partition.number()] = set;
         }
         return set;
     }
 
-    private List<ReplicaClient> rank(PartitionId partition) {
-        int[] members = layout().placementOf(partition).readers().clone();
-        Arrays.sort(members);
-        List<NodeId> nodes = new ArrayList<>(layout().named(members));
-        if (supports(Feature.SHARED_COMMANDS)
-                || members.length < agreement.state().members().size()) {
-            Collections.rotate(nodes, partition.number());
+    public boolean hasRegions() {
+        return hasRegions;
+    }
+
+    /** The region of this node; empty in a cluster without regions. */
+    public String region() {
+        return region;
+    }
+
+    /**
+     * Whether a request at this level concerns the own region alone, and is not ordered with those of other regions.
+     */
+    public boolean isLocal(Consistency level) {
+        return hasRegions
+                && (level == Consistency.LOCAL_QUORUM || level == Consistency.DEFAULT || level == Consistency.ONE);
+    }
+
+    /** The level that a read is done at. A monotonic read has to ask a majority, of its region if it is local. */
+    public Consistency levelOf(Operation.Read read, PartitionId partition) {
+        Consistency level = read.level().in(hasRegions);
+        if (level == Consistency.EACH_QUORUM || (read.monotonic() && isLocal(level))) {
+            return Consistency.LOCAL_QUORUM;
         }
-        return nodes.stream().map(this::replica).toList();
+        int replicas = layout().placementOf(partition).readers().length;
+        boolean isLess =
+                level == Consistency.LOCAL_QUORUM || level.required(replicas) < Consistency.QUORUM.required(replicas);
+        return read.monotonic() && isLess ? Consistency.QUORUM : level;
+    }
+
+    /** The replicas of a partition whose answers count for a read at a level. */
+    public List<NodeId> readersOf(PartitionId partition, Consistency level) {
+        boolean isLocal = level.in(hasRegions) == Consistency.LOCAL_QUORUM;
+        return setOf(partition).ranked(isLocal).stream()
+                .filter(replica -> !isLocal || hasRegions || replica.isNear())
+                .map(ReplicaClient::node)
+                .toList();
     }
 
     /**
      * The replicas that can run commands, in an order that is the same at all nodes. The first one changes from
      * partition to partition, so that all nodes share the commands. Nodes without that feature put the same member
-     * first for all partitions if every member has them all.
+     * first for all partitions if every member has them all. At a local level they are those of the own region, and the
+     * order is the same at all its nodes.
      */
-    public List<ReplicaClient> ranked(PartitionId partition) {
-        return setOf(partition).ranked;
+    public List<ReplicaClient> ranked(PartitionId partition, Consistency level) {
+        return setOf(partition).ranked(isLocal(level));
     }
 
     /** Whether a partition has one replica. */
     public boolean isAlone(PartitionId partition) {
-        return setOf(partition).replicas.length == 1;
+        return setOf(partition).all().length == 1;
     }
 
     /** Whether all members have a feature, also those that are down. The answer of one topology never changes. */
@@ -155,7 +174,7 @@ public final class Topology {
         return tokens;
     }
 
-    /** The storages of all that the agreement names, the own one first. */
+    /** The storages of all that the agreement names: the own one first, and those of other regions last. */
     public List<ReplicaClient> all() {
         return all;
     }
@@ -172,26 +191,11 @@ public final class Topology {
 
     /**
      * The replicas of a partition in order of preference: the own one, then those that can be reached, first in the own
-     * zone, and there those with the fewest calls unanswered, or to which a message is about to go. While the partition
-     * moves, those that answer no reads come last.
+     * region and zone, and there those with the fewest calls unanswered, or to which a message is about to go. While
+     * the partition moves, those that answer no reads come last.
      */
     public ReplicaClient[] preferred(PartitionId partition) {
-        ReplicaClient[] sorted = setOf(partition).replicas.clone();
-        int[] ranks = new int[sorted.length];
-        int first = 0;
-        for (int index = 0; index < sorted.length; index++) {
-            first = index == setOf(partition).readers ? index : first;
-            ReplicaClient replica = sorted[index];
-            int rank = replica.isOwn() ? -1 : replica.isReachable() ? replica.distance() : Integer.MAX_VALUE;
-            int at = index;
-            for (; at > first && ranks[at - 1] > rank; at--) {
-                ranks[at] = ranks[at - 1];
-                sorted[at] = sorted[at - 1];
-            }
-            ranks[at] = rank;
-            sorted[at] = replica;
-        }
-        return sorted;
+        return setOf(partition).preferred();
     }
 
     /**
@@ -207,7 +211,7 @@ public final class Topology {
             }
             case Operation.Read read -> {
                 PartitionId partition = partitionOf(read.key());
-                yield hasEnough(partition, read.levelAmong(setOf(partition).readers), false);
+                yield hasEnough(partition, levelOf(read, partition), false);
             }
             case Operation.Scan scan ->
                 IntStream.range(0, sets.length)
@@ -217,14 +221,7 @@ public final class Topology {
 
     /** The same for a read or write of one partition. */
     public boolean hasEnough(PartitionId partition, Consistency level, boolean isWrite) {
-        ReplicaClient[] set = setOf(partition).replicas;
-        if (!layout().placementOf(partition).isMoving() && level != Consistency.LOCAL_QUORUM) {
-            // Every request asks this, and a scan for each partition: without making anything.
-            return hasEnough(set, level);
-        }
-        Candidates candidates = candidates(partition, set, level);
-        Quorum quorum = isWrite ? candidates.writes() : candidates.reads();
-        return !quorum.isReachedBy(~0L) || quorum.isReachedBy(candidates.reachable());
+        return setOf(partition).hasEnough(level.in(hasRegions), isWrite);
     }
 
     /** Whether a majority of the replicas of a partition can be reached. */
@@ -233,7 +230,7 @@ public final class Topology {
     }
 
     private boolean hasEnoughWithFallbacks(PartitionId partition, Consistency level) {
-        ReplicaClient[] set = setOf(partition).replicas;
+        ReplicaClient[] set = setOf(partition).all();
         Candidates candidates = candidates(partition, set, level);
         long reachable = candidates.reachable();
         for (int replica : fallbacks(partition, set).keySet()) {
@@ -245,7 +242,7 @@ public final class Topology {
 
     /**
      * Who can keep writes for those of these replicas that cannot be reached, by their index. Each keeps writes for one
-     * of them, since it counts in its place.
+     * of them, since it counts in its place. Both are in the own region.
      */
     public Map<Integer, Fallback> fallbacks(PartitionId partition, ReplicaClient[] replicas) {
         if (fallbacks.isEmpty()) {
@@ -256,10 +253,12 @@ public final class Topology {
         int next = 0;
         for (int index = 0; index < replicas.length; index++) {
             boolean isAway = !replicas[index].isReachable()
+                    && !replicas[index].isFar()
                     && agreement.numberOf(replicas[index].node()).isPresent();
             while (isAway && !chosen.containsKey(index) && next < fallbacks.size()) {
                 Fallback fallback = fallbacks.get((partition.number() + next++) % fallbacks.size());
                 if (fallback.keeper().keepsHints(fallback.registration())
+                        && !fallback.keeper().isFar()
                         && !Arrays.asList(replicas).contains(fallback.keeper())) {
                     chosen.put(index, fallback);
                 }
@@ -275,16 +274,18 @@ public final class Topology {
 
     /** Members that could keep writes for the unreachable replicas of a partition, and are not registered for that. */
     public List<RegisteredMember> missingFallbacks(PartitionId partition) {
-        ReplicaClient[] set = setOf(partition).replicas;
-        long missing =
-                Arrays.stream(set).filter(replica -> !replica.isReachable()).count()
-                        - fallbacks(partition, set).size();
+        ReplicaClient[] set = setOf(partition).all();
+        long missing = Arrays.stream(set)
+                        .filter(replica -> !replica.isReachable() && !replica.isFar())
+                        .count()
+                - fallbacks(partition, set).size();
         List<RegisteredMember> others = new ArrayList<>(agreement.state().members());
         Collections.rotate(others, -(partition.number() % others.size()));
         return others.stream()
                 .filter(member -> {
                     ReplicaClient client = replica(member.node());
                     return client.isReachable()
+                            && !client.isFar()
                             && !member.role().leaving()
                             && !Arrays.asList(set).contains(client)
                             && !client.keepsHints(member.fallback());
@@ -293,67 +294,17 @@ public final class Topology {
                 .toList();
     }
 
-    private static boolean hasEnough(ReplicaClient[] set, Consistency level) {
-        int missing = level.required(set.length);
-        if (missing > set.length) {
-            return true;
-        }
-        for (ReplicaClient replica : set) {
-            missing -= replica.isReachable() ? 1 : 0;
-        }
-        return missing <= 0;
-    }
-
     /**
      * Whether one of the other replicas of a partition may have writes that the own one lacks, as far as is known here.
+     * At a local level, only the writes of the own region matter.
      */
-    public boolean isAnyAhead(PartitionId partition) {
-        ReplicaClient[] set = setOf(partition).replicas;
-        Placement placement = layout().placementOf(partition);
-        // New replicas have coordinated no writes yet.
-        boolean areNew = placement.phase() == Placement.Phase.JOINING;
-        int count = areNew ? setOf(partition).readers : set.length;
-        for (int index = 0; index < count; index++) {
-            ReplicaClient replica = set[index];
-            if (!replica.isOwn() && replica.mayBeAhead(placement.version())) {
-                return true;
-            }
-        }
-        return false;
+    public boolean isAnyAhead(PartitionId partition, Consistency level) {
+        return setOf(partition).isAnyAhead(isLocal(level));
     }
 
     /** What a request knows of the replicas of a partition in that order. */
     public Candidates candidates(PartitionId partition, ReplicaClient[] preferred, Consistency level) {
-        NodeId[] nodes = new NodeId[preferred.length];
-        long reachable = 0;
-        for (int index = 0; index < preferred.length; index++) {
-            nodes[index] = preferred[index].node();
-            reachable |= preferred[index].isReachable() ? 1L << index : 0;
-        }
-        List<NodeId> named = Arrays.asList(nodes);
-        Placement placement = layout().placementOf(partition);
-        if (!placement.isMoving() && level != Consistency.LOCAL_QUORUM) {
-            return new Candidates(named, reachable, level);
-        }
-        long counting = 0;
-        for (int index = 0; index < preferred.length; index++) {
-            counting |= preferred[index].counts(level) ? 1L << index : 0;
-        }
-        return new Candidates(
-                named,
-                reachable,
-                level,
-                Candidates.all(setOf(partition).readers) & counting,
-                indexes(placement.current(), named) & counting,
-                indexes(placement.next(), named) & counting);
-    }
-
-    private long indexes(int[] members, List<NodeId> nodes) {
-        long indexes = 0;
-        for (NodeId member : layout().named(members)) {
-            indexes |= 1L << nodes.indexOf(member);
-        }
-        return indexes;
+        return setOf(partition).candidates(preferred, level.in(hasRegions));
     }
 
     /** Takes note when a replica refuses a request because it knows a newer layout. */
@@ -384,6 +335,7 @@ public final class Topology {
                 ordered.add(replica);
             }
         }
+        ordered.sort(Comparator.comparing(ReplicaClient::isFar));
         return ordered;
     }
 

@@ -40,16 +40,19 @@ public final class TopologyTracker {
         }
         Agreement agreement = view.agreement().get();
         boolean isSame = latest != null && latest.agreement().equals(agreement);
+        String ownRegion = agreement.regionOf(view.self());
         String ownZone = zoneOf(agreement, view.self());
         for (NodeId node : agreement.nodes()) {
             ReplicaClient replica = replicaOf(node, view);
             isSame &= replica.equals(replicas.put(node, replica));
             replica.believe(replica.isOwn() || isUp(view.member(node)));
-            replica.near(zoneOf(agreement, node).equals(ownZone));
+            String region = agreement.regionOf(node);
+            replica.place(
+                    region, region.equals(ownRegion), zoneOf(agreement, node).equals(ownZone));
         }
         if (!isSame || hasOtherFormat(view)) {
             replicas.keySet().retainAll(new LinkedHashSet<>(agreement.nodes()));
-            latest = new Topology(agreement, replicas, codecOf(agreement), lowestFormat(view));
+            latest = new Topology(agreement, replicas, codecOf(agreement), lowestFormat(view), ownRegion);
             directory.keepOnly(latest.all().stream().map(ReplicaClient::storage).toList());
         }
         return Optional.ofNullable(latest);

@@ -278,13 +278,6 @@ class ReadCoordinationTest {
         assertThat(read.expired()).isEmpty();
     }
 
-    @Test
-    void aMonotonicReadAsksAMajorityWhateverItsLevel() {
-        Operation.Read read = new Operation.Read(KEY, Consistency.ONE, Optional.empty(), true, 1000);
-        assertThat(read.levelAmong(3)).isEqualTo(Consistency.QUORUM);
-        assertThat(read.levelAmong(1)).isEqualTo(Consistency.ONE);
-    }
-
     private static Row row(Dot dot, DotSet context) {
         return new Row(
                 List.of(new Leaf(dot, Bytes.EMPTY, HybridTime.ofMillis(dot.counter()), Bytes.utf8("v"))), context);

@@ -42,7 +42,7 @@ class ScanCoordinationTest {
     private static final List<NodeId> NODES = List.of(new NodeId("a"), new NodeId("b"), new NodeId("c"));
     private static final PartitionId ONLY = new PartitionId(0);
     private static final Actor ACTOR = new Actor(1, 1);
-    private static final ScanTargets TARGETS = new ScanTargets(NODES, NODES, FirstLayout.of(NODES, 1, 3));
+    private static final ScanTargets TARGETS = targets(NODES, FirstLayout.of(NODES, 1, 3));
     private static final boolean[] ALL = {true, true, true};
 
     @Test
@@ -51,7 +51,7 @@ class ScanCoordinationTest {
         for (int node = 0; node < 5; node++) {
             five.add(new NodeId("n" + node));
         }
-        ScanTargets targets = new ScanTargets(five, five, FirstLayout.of(five, 16, 3));
+        ScanTargets targets = targets(five, FirstLayout.of(five, 16, 3));
         int[] lacking = new int[16];
         Arrays.fill(lacking, 2);
         List<Set<PartitionId>> shares =
@@ -234,7 +234,7 @@ class ScanCoordinationTest {
                 new NumberedLayout(1, 3, new Placement[] {Placement.stable(1, 1, 2, 3), moving}),
                 Map.of(1, four.get(0), 2, four.get(1), 3, four.get(2), 4, four.get(3)));
         return new ScanCoordination(
-                        new ScanTargets(four, four, layout),
+                        targets(four, layout),
                         new boolean[] {true, true, true, true},
                         new boolean[4],
                         new ScanCoordination.Wanted(Consistency.QUORUM, Bytes.EMPTY, 10, 1000, ScanRange.ALL.order()))
@@ -287,5 +287,9 @@ class ScanCoordinationTest {
                 .rows().stream()
                         .map(row -> new String(row.key().bytes().array(), StandardCharsets.UTF_8))
                         .toList();
+    }
+
+    private static ScanTargets targets(List<NodeId> nodes, Layout layout) {
+        return new ScanTargets(nodes, layout::readersOf, layout);
     }
 }

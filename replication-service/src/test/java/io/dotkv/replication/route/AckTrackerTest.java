@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class AckTrackerTest {
     @Test
     void itIsImpossibleFromTheBeginningWhenMoreAreRequiredThanThereAre() {
-        assertThat(new AckTracker(new Quorum(1, 2, 0, 0)).state()).isEqualTo(State.IMPOSSIBLE);
+        assertThat(new AckTracker(new Quorum(1, 2)).state()).isEqualTo(State.IMPOSSIBLE);
     }
 
     @Test
@@ -20,7 +20,7 @@ class AckTrackerTest {
         Seeds.run(2000, random -> {
             int replicas = 1 + random.nextInt(7);
             int required = 1 + random.nextInt(replicas);
-            AckTracker tracker = new AckTracker(new Quorum(Candidates.all(replicas), required, 0, 0));
+            AckTracker tracker = new AckTracker(new Quorum(Candidates.all(replicas), required));
             Set<Integer> done = new HashSet<>();
             Set<Integer> failed = new HashSet<>();
             State before = State.PENDING;
@@ -51,7 +51,7 @@ class AckTrackerTest {
 
     @Test
     void enoughOfTwoGroupsAreNeededWhileAPartitionMoves() {
-        Quorum quorum = new Quorum(0b0111, 2, 0b1011, 2);
+        Quorum quorum = new Quorum(0b0111, 2, new Quorum(0b1011, 2));
         assertThat(quorum.isReachedBy(0b0011)).as("both are in both groups").isTrue();
         assertThat(quorum.isReachedBy(0b0101)).isFalse();
         assertThat(quorum.isReachedBy(0b1101)).isTrue();
@@ -64,14 +64,14 @@ class AckTrackerTest {
 
     @Test
     void answersOfReplicasThatDoNotCountChangeNothing() {
-        AckTracker tracker = new AckTracker(new Quorum(0b011, 2, 0, 0));
+        AckTracker tracker = new AckTracker(new Quorum(0b011, 2));
         tracker.done(2);
         tracker.done(0);
         assertThat(tracker.state()).isEqualTo(State.PENDING);
         tracker.done(1);
         assertThat(tracker.state()).isEqualTo(State.SATISFIED);
-        assertThat(new AckTracker(new Quorum(0, 1, 0, 0)).state()).isEqualTo(State.IMPOSSIBLE);
+        assertThat(new AckTracker(new Quorum(0, 1)).state()).isEqualTo(State.IMPOSSIBLE);
         assertThatIllegalArgumentException().isThrownBy(() -> tracker.done(64));
-        assertThatIllegalArgumentException().isThrownBy(() -> new AckTracker(new Quorum(~0L, 1, 0, 0)));
+        assertThatIllegalArgumentException().isThrownBy(() -> new AckTracker(new Quorum(~0L, 1)));
     }
 }

@@ -178,8 +178,8 @@ class TopologyTest {
         Topology topology = topology();
         assertThat(names(topology.preferred(ONLY))).containsExactly("a", "c", "b");
         Candidates local = topology.candidates(ONLY, topology.preferred(ONLY), Consistency.LOCAL_QUORUM);
-        assertThat(local.reads()).isEqualTo(new Quorum(0b011, 2, 0, 0));
-        assertThat(local.writes()).isEqualTo(new Quorum(0b011, 2, 0, 0));
+        assertThat(local.reads()).isEqualTo(new Quorum(0b011, 2));
+        assertThat(local.writes()).isEqualTo(new Quorum(0b011, 2));
         unreachable.add("b");
         assertThat(topology().hasEnough(at(Consistency.LOCAL_QUORUM))).isTrue();
         unreachable.add("c");

@@ -87,7 +87,8 @@ final class RegisterWorld {
                 formed.retirements(),
                 formed.moves(),
                 formed.access(),
-                formed.settings());
+                formed.settings(),
+                formed.regions());
     }
 
     RandomSource random() {

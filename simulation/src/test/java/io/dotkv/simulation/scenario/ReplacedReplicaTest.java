@@ -39,7 +39,7 @@ class ReplacedReplicaTest {
 
     ReplacedReplicaTest() {
         PlannedMoves plan = cluster.await(
-                a.admin().plan(view -> PlannedMoves.withJoined(view, d.id(), new MemberRole("", 3, false))));
+                a.admin().plan(view -> PlannedMoves.withJoined(view, d.id(), new MemberRole("", 3, false), "")));
         key = IntStream.range(0, 100)
                 .mapToObj(number -> "k" + number)
                 .filter(each -> !plan.targets()

@@ -55,7 +55,7 @@ final class FloorCoordinator extends ReplicationServiceImplBase {
     private static int replicas(Consistency level) {
         return switch (level) {
             case ONE -> 1;
-            case TWO, QUORUM, LOCAL_QUORUM, CONSISTENCY_UNSPECIFIED, UNRECOGNIZED -> 2;
+            case TWO, QUORUM, LOCAL_QUORUM, EACH_QUORUM, CONSISTENCY_UNSPECIFIED, UNRECOGNIZED -> 2;
             case ALL -> 3;
         };
     }

@@ -5,6 +5,10 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import java.util.HashSet;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
@@ -17,6 +21,7 @@ import java.util.regex.Pattern;
  * @param instances the instance of each founder, in the same order
  * @param partitions the number of partitions, a power of two
  * @param replicas how many replicas a partition is to have, if there are so many members
+ * @param regions those of the founders, if they all have one
  */
 public record Formation(
         String clusterId,
@@ -24,7 +29,9 @@ public record Formation(
         List<NodeId> members,
         List<String> instances,
         int partitions,
-        int replicas) {
+        int replicas,
+        Regions regions) {
+
     /** The most members that a cluster can be formed by. */
     public static final int MAX_MEMBERS = 1_000;
 
@@ -62,11 +69,63 @@ public record Formation(
         if (replicas < 1 || replicas > MAX_REPLICAS) {
             throw new IllegalArgumentException("a partition has 1 to " + MAX_REPLICAS + " replicas, not " + replicas);
         }
+        for (String region : regions.replicas().regions()) {
+            if (!regions.byNode().headMap(members.size() + 1).containsValue(region)) {
+                throw new IllegalArgumentException("--replicas " + regions.replicas() + " names the region " + region
+                        + ", and the founders are in "
+                        + new TreeSet<>(regions.byNode().values()) + ". Name only their regions, or raise --expect");
+            }
+        }
+    }
+
+    /** Without regions. */
+    public Formation(
+            String clusterId,
+            Bytes clusterKey,
+            List<NodeId> members,
+            List<String> instances,
+            int partitions,
+            int replicas) {
+        this(clusterId, clusterKey, members, instances, partitions, replicas, Regions.NONE);
+    }
+
+    /**
+     * The same facts with the regions of the founders. They have none unless every founder names one.
+     *
+     * @param named the region of each founder, in their order; empty for a founder without one
+     * @param wanted if it is empty, each region gets the number of replicas of this formation
+     * @throws IllegalArgumentException with a sentence, if the counts do not fit the founders
+     */
+    public Formation in(List<String> named, RegionReplicas wanted) {
+        if (named.contains("")) {
+            if (!wanted.isEmpty()) {
+                throw new IllegalArgumentException("--replicas " + wanted + " names regions, and node "
+                        + members.get(named.indexOf("")) + " has no --region");
+            }
+            return this;
+        }
+        SortedMap<Integer, String> byNode = new TreeMap<>();
+        named.forEach(region -> byNode.put(byNode.size() + 1, region));
+        SortedSet<String> present = new TreeSet<>(named);
+        Regions all = new Regions(byNode, wanted.isEmpty() ? RegionReplicas.each(present, replicas) : wanted);
+        return with(all);
+    }
+
+    /** The same facts with regions that are on. */
+    public Formation with(Regions on) {
+        return new Formation(
+                clusterId,
+                clusterKey,
+                members,
+                instances,
+                partitions,
+                on.replicas().total(),
+                on);
     }
 
     /** The first layout of the cluster. */
     public NumberedLayout layout() {
-        return NumberedLayout.first(members.size(), partitions, replicas);
+        return NumberedLayout.first(members.size(), partitions, replicas, regions);
     }
 
     /** Whether that life of a node is one of the founders. */

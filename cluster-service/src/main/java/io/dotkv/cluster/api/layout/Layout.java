@@ -66,6 +66,11 @@ public final class Layout {
         return number == null ? List.of() : numbered.heldBy(number);
     }
 
+    /** The number of a member; 0 if it has none. */
+    public int numberOf(NodeId node) {
+        return numbers.getOrDefault(node, 0);
+    }
+
     /** The members with these numbers that have a name. */
     public List<NodeId> named(int[] members) {
         List<NodeId> named = new ArrayList<>(members.length);

@@ -2,6 +2,7 @@ package io.dotkv.cluster.api.layout;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.primitives.Ints;
 import io.dotkv.kernel.PartitionId;
 import java.util.Arrays;
 import java.util.Collection;
@@ -72,20 +73,35 @@ public final class NumberedLayout {
      * @param members how many there are; they have the numbers from 1
      */
     public static NumberedLayout first(int members, int partitions, int replicas) {
-        int[][] round = new int[partitions][Math.min(replicas, members)];
-        for (int partition = 0; partition < partitions; partition++) {
-            int start = partition;
-            Arrays.setAll(round[partition], copy -> 1 + (start + copy) % members);
-        }
-        List<LayoutMember> equal = IntStream.rangeClosed(1, members)
-                .mapToObj(number -> new LayoutMember(number, "", 1))
-                .toList();
+        return first(members, partitions, replicas, Regions.NONE);
+    }
+
+    /** The same within each region. */
+    static NumberedLayout first(int members, int partitions, int replicas, Regions regions) {
+        int[][] sets = new int[partitions][0];
+        regions.groups(IntStream.rangeClosed(1, members).toArray()).forEach((region, group) -> {
+            int count = regions.isOn() ? regions.replicas().of(region) : replicas;
+            if (count > 0) {
+                int[][] part = spread(group, partitions, count);
+                Arrays.setAll(sets, partition -> Ints.concat(sets[partition], part[partition]));
+            }
+        });
         return new NumberedLayout(
                 1,
                 replicas,
-                Arrays.stream(LayoutFunction.next(equal, replicas, round))
-                        .map(set -> Placement.stable(1, set))
-                        .toArray(Placement[]::new));
+                Arrays.stream(sets).map(set -> Placement.stable(1, set)).toArray(Placement[]::new));
+    }
+
+    private static int[][] spread(int[] members, int partitions, int replicas) {
+        int[][] round = new int[partitions][Math.min(replicas, members.length)];
+        for (int partition = 0; partition < partitions; partition++) {
+            int start = partition;
+            Arrays.setAll(round[partition], copy -> members[(start + copy) % members.length]);
+        }
+        List<LayoutMember> equal = Arrays.stream(members)
+                .mapToObj(number -> new LayoutMember(number, "", 1))
+                .toList();
+        return LayoutFunction.next(equal, replicas, round);
     }
 
     /** The placement number, from 1. */

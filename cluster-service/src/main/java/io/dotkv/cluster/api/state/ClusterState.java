@@ -3,6 +3,8 @@ package io.dotkv.cluster.api.state;
 import com.google.common.collect.Lists;
 import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.cluster.api.layout.NumberedLayout;
+import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Retirement;
@@ -35,6 +37,7 @@ import java.util.stream.Stream;
  * @param moves how partitions move
  * @param access users, roles and tokens
  * @param settings of the numbered databases
+ * @param regions where the members are, and how many replicas each region is to have
  */
 public record ClusterState(
         long version,
@@ -48,7 +51,8 @@ public record ClusterState(
         Retirements retirements,
         MoveSettings moves,
         AccessRecord access,
-        SettingsRecord settings) {
+        SettingsRecord settings,
+        Regions regions) {
     /** The most members of a cluster. */
     public static final int MAX_MEMBERS = 10_000;
 
@@ -130,7 +134,8 @@ public record ClusterState(
                 Retirements.NONE,
                 MoveSettings.USUAL,
                 AccessRecord.NONE,
-                SettingsRecord.NONE);
+                SettingsRecord.NONE,
+                formation.regions());
     }
 
     public Optional<RegisteredMember> member(NodeId node) {
@@ -191,16 +196,24 @@ public record ClusterState(
     }
 
     /**
-     * How many partitions have no majority of their replicas without a member.
+     * How many partitions have no majority of their replicas without a member, in its region or in all.
      *
      * @param isThere whether another member, by number, counts
      */
     public int withoutMajorityAfter(RegisteredMember member, IntPredicate isThere) {
         BitSet others = numbers();
         others.clear(member.number());
-        return layout.which(placement ->
-                        placement.isHeldBy(member.number()) && !placement.isWholeWith(isThere.and(others::get)))
+        IntPredicate isLeft = isThere.and(others::get);
+        String region = regions.of(member.number());
+        return layout.which(placement -> placement.isHeldBy(member.number())
+                        && !(placement.isWholeWith(isLeft) && isWholeIn(region, placement, isLeft)))
                 .size();
+    }
+
+    /** Whether the members that are left have all local writes of a region. */
+    private boolean isWholeIn(String region, Placement placement, IntPredicate isLeft) {
+        return Placement.hasMajority(regions.home(placement.current(), region), isLeft)
+                || (placement.isReadAtNext() && Placement.hasMajority(regions.home(placement.next(), region), isLeft));
     }
 
     /** The numbers of the members that do not leave. */
@@ -249,7 +262,8 @@ public record ClusterState(
                 retirements,
                 moves,
                 access,
-                settings);
+                settings,
+                regions);
     }
 
     private ClusterState copy(
@@ -271,7 +285,8 @@ public record ClusterState(
                 retirements,
                 moves,
                 access,
-                settings);
+                settings,
+                regions);
     }
 
     ClusterState with(Acceptors newAcceptors) {
@@ -316,13 +331,46 @@ public record ClusterState(
                 retirements,
                 moves,
                 access,
-                newSettings);
+                newSettings,
+                regions);
+    }
+
+    /** With these regions, and with the sum of their counts as the number of replicas. */
+    ClusterState with(Regions newRegions) {
+        NumberedLayout counted =
+                newRegions.isOn() ? layout.withReplicas(newRegions.replicas().total()) : layout;
+        return new ClusterState(
+                version + 1,
+                clusterId,
+                clusterKey,
+                nextNumber,
+                members,
+                departures,
+                counted,
+                acceptors,
+                retirements,
+                moves,
+                access,
+                settings,
+                newRegions);
     }
 
     /** How many replicas a partition has after all moves: as many as are wanted and the members can hold. */
     public int possibleReplicas() {
-        long able = members.stream().filter(member -> member.role().canHold()).count();
-        return (int) Math.min(layout.replicas(), able);
+        return regions
+                .groups(members.stream()
+                        .filter(member -> member.role().canHold())
+                        .mapToInt(RegisteredMember::number)
+                        .toArray())
+                .entrySet()
+                .stream()
+                .mapToInt(able -> Math.min(replicasIn(able.getKey()), able.getValue().length))
+                .sum();
+    }
+
+    /** How many replicas of a partition a region is to have. While regions are off, that is the number for all. */
+    public int replicasIn(String region) {
+        return regions.isOn() ? regions.replicas().of(region) : layout.replicas();
     }
 
     /** Whether some member may keep writes for replicas on others. */

@@ -2,6 +2,7 @@ package io.dotkv.cluster.api.state;
 
 import io.dotkv.cluster.api.layout.NumberedLayout;
 import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.kernel.PartitionId;
 import java.util.Collection;
 import java.util.Collections;
@@ -98,10 +99,16 @@ public sealed interface LayoutChange extends StateChange {
         @Override
         public Outcome apply(ClusterState state) {
             int present = state.layout().replicas();
-            if (wanted < 1 || wanted > PartitionId.MAX_REPLICAS) {
+            if (state.regions().isOn()) {
                 return new Outcome.Refused(
                         Refusal.UNFIT,
-                        "a partition has 1 to " + PartitionId.MAX_REPLICAS + " replicas, not "
+                        "the cluster has regions, so each needs a number of replicas of its own, as in "
+                                + state.regions().replicas());
+            }
+            if (wanted < 1 || wanted > RegionReplicas.MOST_IN_ONE) {
+                return new Outcome.Refused(
+                        Refusal.UNFIT,
+                        "a partition has 1 to " + RegionReplicas.MOST_IN_ONE + " replicas, not "
                                 + Integer.toUnsignedString(wanted));
             }
             if (present == wanted) {

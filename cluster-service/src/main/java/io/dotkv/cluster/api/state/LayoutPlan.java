@@ -1,8 +1,10 @@
 package io.dotkv.cluster.api.state;
 
+import com.google.common.primitives.Ints;
 import io.dotkv.cluster.api.layout.LayoutFunction;
 import io.dotkv.cluster.api.layout.NumberedLayout;
 import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.kernel.PartitionId;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -19,6 +21,8 @@ import java.util.stream.IntStream;
  * <p>A member that is away keeps its partitions and gets none. Meanwhile only places are filled that somebody else has
  * left; the members are balanced when all are back. Nothing moves to replicas of which no majority is alive. A member
  * that is to hold nothing keeps the partitions that nobody else can take.
+ *
+ * <p>Each region is planned by itself, with its own count, and the results are united.
  */
 public final class LayoutPlan {
     private LayoutPlan() {}
@@ -47,23 +51,57 @@ public final class LayoutPlan {
     private static SortedMap<PartitionId, List<Integer>> moves(
             ClusterState state, IntPredicate isAlive, boolean isBalancing) {
         NumberedLayout layout = state.layout();
-        List<RegisteredMember> able = state.members().stream()
-                .filter(member -> member.role().canHold())
-                .filter(member -> isAlive.test(member.number()) || layout.isHolder(member.number()))
+        Regions regions = state.regions();
+        int[][] before = new int[layout.partitions()][];
+        Arrays.setAll(before, partition -> layout.placementOf(partition).next());
+        int[][] after = new int[layout.partitions()][0];
+        for (String region :
+                regions.groups(IntStream.range(1, state.nextNumber()).toArray()).sequencedKeySet()) {
+            int[][] present = Arrays.stream(before)
+                    .map(set -> regions.within(set, region))
+                    .toArray(int[][]::new);
+            int[][] wanted = within(region, state, present, isAlive, isBalancing);
+            Arrays.setAll(
+                    after,
+                    partition -> Ints.concat(
+                            after[partition],
+                            wanted[partition].length == 0 || Placement.hasMajority(wanted[partition], isAlive)
+                                    ? wanted[partition]
+                                    : present[partition]));
+        }
+        SortedMap<PartitionId, List<Integer>> changes = changes(before, after);
+        changes.values()
+                .removeIf(target -> target.size() > PartitionId.MAX_REPLICAS
+                        || !Placement.hasMajority(Ints.toArray(target), isAlive));
+        return changes;
+    }
+
+    /** The replicas that each partition is to have in one region. Replicas never spill into another region. */
+    private static int[][] within(
+            String region, ClusterState state, int[][] before, IntPredicate isAlive, boolean isBalancing) {
+        int count = state.replicasIn(region);
+        List<RegisteredMember> members = state.members().stream()
+                .filter(member -> state.regions().of(member.number()).equals(region))
+                .toList();
+        if (count == 0 || members.isEmpty()) {
+            return new int[before.length][0];
+        }
+        List<RegisteredMember> able = members.stream()
+                .filter(member -> member.role().canHold() && !awaitsCount(state, member))
+                .filter(member ->
+                        isAlive.test(member.number()) || state.layout().isHolder(member.number()))
                 .toList();
         List<RegisteredMember> alive =
                 able.stream().filter(member -> isAlive.test(member.number())).toList();
         if (alive.isEmpty()) {
-            return new TreeMap<>();
+            return before;
         }
-        int[][] before = new int[layout.partitions()][];
-        Arrays.setAll(before, partition -> layout.placementOf(partition).next());
         int[][] after = LayoutFunction.next(
-                alive.stream().map(member -> member.role().in(member.number())).toList(), layout.replicas(), before);
+                alive.stream().map(member -> member.role().in(member.number())).toList(), count, before);
         if (!isBalancing || alive.size() < able.size()) {
             BitSet staying = new BitSet();
             able.forEach(member -> staying.set(member.number()));
-            int replicas = Math.min(layout.replicas(), able.size());
+            int replicas = Math.min(count, able.size());
             Arrays.setAll(
                     after,
                     partition -> filled(
@@ -75,11 +113,18 @@ public final class LayoutPlan {
                             replicas));
         }
         BitSet keepers = state.staying();
-        Arrays.setAll(after, partition -> filled(after[partition], before[partition], keepers, layout.replicas()));
-        SortedMap<PartitionId, List<Integer>> changes = changes(before, after);
-        changes.values()
-                .removeIf(target -> 2 * target.stream().filter(isAlive::test).count() <= target.size());
-        return changes;
+        Arrays.setAll(after, partition -> filled(after[partition], before[partition], keepers, count));
+        return after;
+    }
+
+    /** Whether a member is of a new region, while the members that hold the data have not all named theirs. */
+    private static boolean awaitsCount(ClusterState state, RegisteredMember member) {
+        String named = state.regions().named(member.number());
+        return !state.regions().isOn()
+                && !named.isEmpty()
+                && state.regions().byNode().entrySet().stream()
+                        .noneMatch(other ->
+                                other.getValue().equals(named) && state.layout().isHolder(other.getKey()));
     }
 
     /** These replicas, and of the others that can be taken as many as are lacking. */

@@ -18,8 +18,14 @@ public sealed interface MemberChange extends StateChange {
      * and keeps its number. Answers with the number.
      *
      * @param replaces the instance that is known of that name and does not answer any more
+     * @param region that of a new member, so that it is never taken for one without; empty for none
      */
-    record Join(NodeId node, String instance, Optional<String> replaces) implements MemberChange {
+    record Join(NodeId node, String instance, Optional<String> replaces, String region) implements MemberChange {
+        /** Without a region. */
+        public Join(NodeId node, String instance, Optional<String> replaces) {
+            this(node, instance, replaces, "");
+        }
+
         @Override
         public Outcome apply(ClusterState state) {
             Optional<DepartedMember> gone = state.departure(node, instance);
@@ -35,7 +41,12 @@ public sealed interface MemberChange extends StateChange {
                                 + "new node");
             }
             if (member.isEmpty()) {
-                return joined(state, RegisteredMember.joined(node, state.nextNumber(), instance));
+                Outcome outcome = joined(state, RegisteredMember.joined(node, state.nextNumber(), instance));
+                return outcome instanceof Outcome.Changed(ClusterState with, int number) && !region.isEmpty()
+                        ? new RegionChange.SetRegion(node, instance, region)
+                                .apply(with)
+                                .answering(number)
+                        : outcome;
             }
             if (member.get().instance().equals(instance)) {
                 return new Outcome.Changed(state, member.get().number());

@@ -9,6 +9,7 @@ public sealed interface StateChange
         permits MemberChange,
                 AcceptorChange,
                 LayoutChange,
+                RegionChange,
                 RetirementChange,
                 AccessChange,
                 SettingsChange,
@@ -18,6 +19,11 @@ public sealed interface StateChange
 
     /** What comes of a change. */
     sealed interface Outcome {
+        /** The same with another answer, if it took effect. */
+        default Outcome answering(int answer) {
+            return this instanceof Changed changed ? new Changed(changed.state, answer) : this;
+        }
+
         /**
          * It took effect, or had taken effect before.
          *

@@ -18,6 +18,7 @@ import static io.dotkv.cluster.register.format.RegisterFields.writeStart;
 
 import io.dotkv.cluster.api.layout.NumberedLayout;
 import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.cluster.api.paxos.Accepted;
 import io.dotkv.cluster.api.paxos.AcceptorRecord;
 import io.dotkv.cluster.api.state.Acceptors;
@@ -61,7 +62,8 @@ import java.util.function.BiConsumer;
  *           byte moves paused, varint bytes per second, varint fallbacks, per fallback: varint number, varint since,
  *           varint configured roles, per one that differs from the role of its member: as above,
  *           varint revision of the access policy, its bytes,
- *           varint revision of the settings, their bytes as {@link SettingsFormat} says
+ *           varint revision of the settings, their bytes as {@link SettingsFormat} says,
+ *           the regions as {@link RegionsFormat} says
  * acceptors varint count, per acceptor: text name, id instance
  * ballot    varint round, 8 bytes life
  * start     varint number, 8 bytes life
@@ -70,11 +72,14 @@ import java.util.function.BiConsumer;
  * </pre>
  */
 public final class RegisterFormat {
-    private static final int VERSION = 6;
+    private static final int VERSION = 7;
 
     /**
      * Without the last line of the body. States that need no more are still written so, for nodes that know no other.
      */
+    private static final int NO_REGIONS = 6;
+
+    /** Also without the line before. */
     private static final int NO_SETTINGS = 5;
 
     /** Also without the line before. */
@@ -133,8 +138,11 @@ public final class RegisterFormat {
     }
 
     private static int versionOf(ClusterState state) {
-        if (state.settings().revision() > 0) {
+        if (!state.regions().equals(Regions.NONE)) {
             return VERSION;
+        }
+        if (state.settings().revision() > 0) {
+            return NO_REGIONS;
         }
         if (state.access().revision() > 0) {
             return NO_SETTINGS;
@@ -256,6 +264,9 @@ public final class RegisterFormat {
             writer.writeVarint(state.settings().revision());
             writer.writeBytes(SettingsFormat.encode(state.settings().value()));
         }
+        if (version > NO_REGIONS) {
+            RegionsFormat.write(writer, state.regions());
+        }
     }
 
     /** The roles in the options of members that have another one, by node number. */
@@ -346,6 +357,7 @@ public final class RegisterFormat {
                         : AccessRecord.NONE,
                 version > NO_SETTINGS
                         ? new SettingsRecord(reader.readVarint(), SettingsFormat.decode(reader.readBytes()))
-                        : SettingsRecord.NONE);
+                        : SettingsRecord.NONE,
+                version > NO_REGIONS ? RegionsFormat.read(reader) : Regions.NONE);
     }
 }

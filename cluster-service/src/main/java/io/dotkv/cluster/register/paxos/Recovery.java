@@ -63,7 +63,8 @@ public record Recovery(Accepted agreement, AcceptorRecord record) {
                 state.retirements(),
                 state.moves(),
                 state.access(),
-                state.settings());
+                state.settings(),
+                state.regions());
         long round = Math.max(newest.ballot().round(), record.promised().round()) + ROUNDS;
         Accepted agreement = new Accepted(new Ballot(round, life), first);
         return new Recovery(

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Verifies the guarantees on a running cluster. Once a second it takes the next of ten keys, reads it, changes it and
- * reads it again, all at QUORUM. A key is put, replaced, given a sibling and deleted. Then a new key takes its place.
+ * reads it again, all at the default level. A key is put, replaced, given a sibling and deleted. Then a new key takes
+ * its place.
  *
  * <p>Nobody else writes these keys, and a key is given up when a write is not acknowledged. So each read has exactly
  * one correct answer. The values expire, which removes those of keys that were given up.
@@ -137,7 +138,7 @@ public final class Canary {
                 value.isPresent() ? subject.expiresMillis : 0,
                 Mutation.Expected.ANYTHING);
         after(
-                replication.write(new Operation.Write(subject.key, mutation, Consistency.QUORUM, id, deadlineNanos())),
+                replication.write(new Operation.Write(subject.key, mutation, Consistency.DEFAULT, id, deadlineNanos())),
                 result -> {
                     if (result instanceof Result.Done) {
                         verify(subject, _ -> {
@@ -152,7 +153,7 @@ public final class Canary {
 
     /** Reads a key, and continues if the answer is correct. Otherwise the check ends. */
     private void verify(Subject subject, Consumer<ContextToken> next) {
-        after(replication.read(new Operation.Read(subject.key, Consistency.QUORUM, deadlineNanos())), result -> {
+        after(replication.read(new Operation.Read(subject.key, Consistency.DEFAULT, deadlineNanos())), result -> {
             if (clock.wallMillis() > subject.expiresMillis - EXPIRY_MILLIS / 2) {
                 // After a long outage the values may have expired, by this clock or by those of other nodes.
                 end(Verdict.UNAVAILABLE);

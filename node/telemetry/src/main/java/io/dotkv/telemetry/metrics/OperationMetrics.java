@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,8 +70,8 @@ public final class OperationMetrics {
     }
 
     /** Measures the time of operations on keys, and of the waits for locks. */
-    public ClientApi timed(ClientApi next) {
-        return observed(next, this::time);
+    public ClientApi timed(ClientApi next, UnaryOperator<Consistency> levels) {
+        return observed(next, operation -> time(operation, levels));
     }
 
     /** Counts a failure that a client receives. The answer to a put whose condition does not hold is none. */
@@ -110,14 +111,14 @@ public final class OperationMetrics {
         }
     }
 
-    private @Nullable Ending time(Operation<?> operation) {
+    private @Nullable Ending time(Operation<?> operation, UnaryOperator<Consistency> levels) {
         return switch (operation) {
-            case Operation.Write write -> time(write.verb(), write.level());
-            case Operation.Read read -> time("get", read.level());
-            case Operation.ReadContent(Operation.Read read, var _) -> time("read", read.level());
-            case Operation.Scan scan -> time("scan", scan.level());
-            case RunCommands commands -> time("commands", commands.level());
-            case CommitCommands commit -> time("commands", commit.level());
+            case Operation.Write write -> time(write.verb(), levels.apply(write.level()));
+            case Operation.Read read -> time("get", levels.apply(read.level()));
+            case Operation.ReadContent(Operation.Read read, var _) -> time("read", levels.apply(read.level()));
+            case Operation.Scan scan -> time("scan", levels.apply(scan.level()));
+            case RunCommands commands -> time("commands", levels.apply(commands.level()));
+            case CommitCommands commit -> time("commands", levels.apply(commit.level()));
             case LockOperation.Lock lock -> waitFor(lock);
             default -> null;
         };

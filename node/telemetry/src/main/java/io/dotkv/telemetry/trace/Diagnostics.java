@@ -3,6 +3,7 @@ package io.dotkv.telemetry.trace;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.trace.Tracer;
 import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.telemetry.activity.ActivitySurvey;
 import io.dotkv.telemetry.activity.RequestTally;
 import io.dotkv.telemetry.live.InitialSettings;
@@ -16,6 +17,7 @@ import io.opentelemetry.sdk.trace.export.SpanExporter;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Tracing, the log of slow requests, the counts of requests and the live settings of one process. */
 public final class Diagnostics implements AutoCloseable {
@@ -67,8 +69,8 @@ public final class Diagnostics implements AutoCloseable {
     }
 
     /** Traces the operations of clients, and logs the slow ones. */
-    public ClientApi traced(ClientApi next) {
-        return new TracedApi(tracer, slow, next);
+    public ClientApi traced(ClientApi next, UnaryOperator<Consistency> levels) {
+        return new TracedApi(tracer, slow, levels, next);
     }
 
     /** Continues traces in the other calls. */

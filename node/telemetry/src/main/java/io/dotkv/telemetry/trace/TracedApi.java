@@ -5,6 +5,7 @@ import io.dotkv.replication.api.AdminOperation;
 import io.dotkv.replication.api.BackupOperation;
 import io.dotkv.replication.api.BatchOperation;
 import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.LockOperation;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.RequestContext;
@@ -13,6 +14,7 @@ import io.dotkv.replication.api.RunCommands;
 import io.opentelemetry.api.trace.SpanContext;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.spi.LoggingEventBuilder;
 
@@ -20,7 +22,8 @@ import org.slf4j.spi.LoggingEventBuilder;
  * Gives each operation its span, and logs those that were slow. It reads the request id and the consistency level, and
  * nothing else of an operation. Streams are left out. Any thread.
  */
-record TracedApi(NodeTracer tracer, SlowRequestLog slow, ClientApi next) implements ClientApi {
+record TracedApi(NodeTracer tracer, SlowRequestLog slow, UnaryOperator<Consistency> levels, ClientApi next)
+        implements ClientApi {
 
     @Override
     public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
@@ -46,7 +49,7 @@ record TracedApi(NodeTracer tracer, SlowRequestLog slow, ClientApi next) impleme
         return span.isRecording() ? Result.cancelling(running, ended.thenApply(Function.identity())) : running;
     }
 
-    private static void end(
+    private void end(
             RequestContext context,
             Operation<?> operation,
             String status,
@@ -70,12 +73,12 @@ record TracedApi(NodeTracer tracer, SlowRequestLog slow, ClientApi next) impleme
         }
     }
 
-    private static String levelOf(Operation<?> operation) {
+    private String levelOf(Operation<?> operation) {
         return switch (operation) {
-            case RunCommands commands -> commands.level().name();
-            case Operation.Coordinated onKeys -> onKeys.level().name();
+            case RunCommands commands -> levels.apply(commands.level()).name();
+            case Operation.Coordinated onKeys -> levels.apply(onKeys.level()).name();
             case Operation.ReadContent(Operation.Read read, var _) ->
-                read.level().name();
+                levels.apply(read.level()).name();
             case BatchOperation.CombineSets sets
             when !sets.sets().isEmpty() -> levelOf(sets.parts().getFirst());
             default -> "";

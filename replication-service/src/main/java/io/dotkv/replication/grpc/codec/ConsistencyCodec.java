@@ -10,7 +10,9 @@ final class ConsistencyCodec {
     /** The level, the default when none is given; empty when it is unknown. */
     static Optional<io.dotkv.replication.api.Consistency> decode(Consistency level) {
         return switch (level) {
-            case CONSISTENCY_UNSPECIFIED, QUORUM -> Optional.of(io.dotkv.replication.api.Consistency.QUORUM);
+            case CONSISTENCY_UNSPECIFIED -> Optional.of(io.dotkv.replication.api.Consistency.DEFAULT);
+            case EACH_QUORUM -> Optional.of(io.dotkv.replication.api.Consistency.EACH_QUORUM);
+            case QUORUM -> Optional.of(io.dotkv.replication.api.Consistency.QUORUM);
             case ONE -> Optional.of(io.dotkv.replication.api.Consistency.ONE);
             case TWO -> Optional.of(io.dotkv.replication.api.Consistency.TWO);
             case ALL -> Optional.of(io.dotkv.replication.api.Consistency.ALL);

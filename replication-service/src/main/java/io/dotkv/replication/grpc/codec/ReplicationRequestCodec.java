@@ -119,7 +119,7 @@ public final class ReplicationRequestCodec {
         RequestCheck check = new RequestCheck("The get");
         Key key = check.key(
                 request.hasKey() ? request.getKeyBytes() : null, request.hasRawKey() ? request.getRawKey() : null);
-        Consistency level = check.level(request.getConsistency());
+        Consistency level = check.readLevel(request.getConsistency());
         check.form(request.getForm());
         Portion portion = new Portion(
                 check.answerBytes(request.getMaxAnswerBytes()),
@@ -162,7 +162,7 @@ public final class ReplicationRequestCodec {
         RequestCheck check = new RequestCheck("The read");
         Key key = check.key(
                 request.hasKey() ? request.getKeyBytes() : null, request.hasRawKey() ? request.getRawKey() : null);
-        Consistency level = check.level(request.getConsistency());
+        Consistency level = check.readLevel(request.getConsistency());
         Portion portion = new Portion(check.answerBytes(request.getMaxAnswerBytes()), Set.of());
         return check.passed(new Operation.ReadContent(
                 new Operation.Read(key, level, Optional.empty(), false, portion, deadlineNanos),
@@ -184,7 +184,7 @@ public final class ReplicationRequestCodec {
                     "page_size",
                     "is " + Integer.toUnsignedString(request.getPageSize()) + " and may be up to " + MAX_PAGE);
         }
-        Consistency level = check.level(request.getConsistency());
+        Consistency level = check.readLevel(request.getConsistency());
         check.form(request.getForm());
         // A client that knows one of these fields also knows left_out.
         boolean mayOmit = request.getMaxAnswerBytes() != 0 || request.getWithContent() || !range.equals(ScanRange.ALL);

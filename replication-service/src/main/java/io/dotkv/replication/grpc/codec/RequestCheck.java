@@ -121,6 +121,16 @@ public final class RequestCheck {
         return known.orElse(Consistency.ALL);
     }
 
+    /** The level of a get or a scan. */
+    public Consistency readLevel(io.dotkv.proto.replication.v1.Consistency level) {
+        if (level == io.dotkv.proto.replication.v1.Consistency.EACH_QUORUM) {
+            wrong(
+                    "consistency",
+                    "is EACH_QUORUM, which is for writes; a read at LOCAL_QUORUM sees such a write in every region");
+        }
+        return level(level);
+    }
+
     public void form(Form form) {
         if (form == Form.UNRECOGNIZED) {
             wrong("form", "is neither TEXT nor RAW");

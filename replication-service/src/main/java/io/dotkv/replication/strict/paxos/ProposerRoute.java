@@ -3,6 +3,8 @@ package io.dotkv.replication.strict.paxos;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.strict.BallotPromise;
 import io.dotkv.storage.api.strict.PartitionBallot;
@@ -41,11 +43,19 @@ public final class ProposerRoute {
 
     /**
      * The replica to ask to propose: the one with the highest ballot, or else the first of the layout. So coordinators
-     * agree on one without an election.
+     * agree on one without an election. With regions, a partition without a proposer gets one in the region that uses
+     * it first, which prepares its ballot without a further round trip.
      */
     public Optional<NodeId> proposer(Topology topology, PartitionId partition, Predicate<NodeId> isAvoided) {
         int[] readers = topology.layout().placementOf(partition).readers();
         List<NodeId> nodes = topology.layout().named(readers);
+        if (topology.hasRegions() && ballot().node() == 0) {
+            for (ReplicaClient near : topology.ranked(partition, Consistency.LOCAL_QUORUM)) {
+                if (near.isReachable() && !isAvoided.test(near.node())) {
+                    return Optional.of(near.node());
+                }
+            }
+        }
         NodeId found = null;
         for (int index = 0; index < readers.length; index++) {
             NodeId node = nodes.get(index);

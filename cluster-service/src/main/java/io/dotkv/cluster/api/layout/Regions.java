@@ -1,0 +1,87 @@
+package io.dotkv.cluster.api.layout;
+
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The regions of a cluster: where each member is, and how many replicas each region is to have. Regions are on once
+ * there are counts. Until then all members are treated as one region without a name. Immutable.
+ *
+ * @param byNode by node number, also of members that have departed; a member without a region has no entry
+ * @param replicas none of them is 0
+ */
+public record Regions(SortedMap<Integer, String> byNode, RegionReplicas replicas) {
+    public static final Regions NONE = new Regions(new TreeMap<>(), RegionReplicas.NONE);
+
+    /** The most characters of the name of a region. */
+    public static final int MAX_NAME_LENGTH = 63;
+
+    private static final Pattern NAME_FORM = Pattern.compile("[A-Za-z0-9._-]{1," + MAX_NAME_LENGTH + "}");
+
+    public Regions {
+        byNode = Collections.unmodifiableSortedMap(new TreeMap<>(byNode));
+        byNode.values().forEach(Regions::checkName);
+        replicas = RegionReplicas.NONE.with(replicas);
+    }
+
+    /** @throws IllegalArgumentException with a sentence, if a region cannot have this name */
+    public static void checkName(String region) {
+        if (!NAME_FORM.matcher(region).matches()) {
+            throw new IllegalArgumentException("the name of a region has 1 to " + MAX_NAME_LENGTH
+                    + " letters, digits, dots, hyphens and underscores: \"" + region + "\"");
+        }
+    }
+
+    public boolean isOn() {
+        return !replicas.isEmpty();
+    }
+
+    /** The region that a member has named; empty if it has named none. */
+    public String named(int member) {
+        return byNode.getOrDefault(member, "");
+    }
+
+    /** The region in which a member counts; empty while regions are off. */
+    public String of(int member) {
+        return isOn() ? named(member) : "";
+    }
+
+    /** Those of these members that count in a region. */
+    public int[] within(int[] set, String region) {
+        return Arrays.stream(set).filter(member -> of(member).equals(region)).toArray();
+    }
+
+    /** These members by region, in the order of the counts. Regions without a count come last. */
+    public SequencedMap<String, int[]> groups(int[] set) {
+        SequencedMap<String, int[]> groups = new LinkedHashMap<>();
+        Stream.concat(replicas.regions().stream(), Arrays.stream(set).mapToObj(this::of))
+                .distinct()
+                .forEach(region -> groups.put(region, within(set, region)));
+        groups.values().removeIf(group -> group.length == 0);
+        return groups;
+    }
+
+    /**
+     * Those of these replicas that serve the local requests of a region: its own, or else those of the first region.
+     */
+    public int[] home(int[] set, String region) {
+        int[] own = within(set, region);
+        return own.length > 0 ? own : groups(set).firstEntry().getValue();
+    }
+
+    public Regions with(int member, String region) {
+        SortedMap<Integer, String> changed = new TreeMap<>(byNode);
+        changed.put(member, region);
+        return new Regions(changed, replicas);
+    }
+
+    public Regions with(RegionReplicas counts) {
+        return new Regions(byNode, counts);
+    }
+}

@@ -1,0 +1,184 @@
+package io.dotkv.replication.route;
+
+import io.dotkv.cluster.api.layout.Layout;
+import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.layout.Regions;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.Consistency;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The replicas of one partition under one topology. Immutable but for what {@link ReplicaClient} counts. */
+final class ReplicaSet {
+    /** First those that answer reads, and in both groups the own one first. */
+    private final ReplicaClient[] replicas;
+
+    private final int readers;
+    private final Placement placement;
+    private final Layout layout;
+    private final List<ReplicaClient> ranked;
+    private final @Nullable Local local;
+
+    /** The replicas that serve the requests of this node's region, see {@link Regions#home}. */
+    private record Local(int[] current, int[] next, List<ReplicaClient> ranked) {}
+
+    /** @param isRotated whether the first in the order of commands changes from partition to partition */
+    ReplicaSet(Topology topology, PartitionId partition, boolean isRotated) {
+        this.layout = topology.layout();
+        this.placement = layout.placementOf(partition);
+        this.readers = layout.readersOf(partition).size();
+        this.replicas =
+                layout.holdersOf(partition).stream().map(topology::replica).toArray(ReplicaClient[]::new);
+        Comparator<ReplicaClient> ownFirst = Comparator.comparing(replica -> !replica.isOwn());
+        Arrays.sort(replicas, 0, readers, ownFirst);
+        Arrays.sort(replicas, readers, replicas.length, ownFirst);
+        int turn = isRotated ? partition.number() : 0;
+        this.ranked = rank(topology, placement.readers(), turn);
+        Regions regions = topology.agreement().state().regions();
+        this.local = regions.isOn()
+                ? new Local(
+                        regions.home(placement.current(), topology.region()),
+                        regions.home(placement.next(), topology.region()),
+                        rank(topology, regions.home(placement.readers(), topology.region()), turn))
+                : null;
+    }
+
+    private static List<ReplicaClient> rank(Topology topology, int[] members, int turn) {
+        List<NodeId> nodes = new ArrayList<>(
+                topology.layout().named(Arrays.stream(members).sorted().toArray()));
+        Collections.rotate(nodes, turn);
+        return nodes.stream().map(topology::replica).toList();
+    }
+
+    /** Not to be changed. */
+    ReplicaClient[] all() {
+        return replicas;
+    }
+
+    /** The replicas that can run commands, of all regions or of the own. */
+    List<ReplicaClient> ranked(boolean isLocal) {
+        return isLocal && local != null ? local.ranked : ranked;
+    }
+
+    /** See {@link Topology#preferred}. */
+    ReplicaClient[] preferred() {
+        ReplicaClient[] sorted = replicas.clone();
+        int[] ranks = new int[sorted.length];
+        int first = 0;
+        for (int index = 0; index < sorted.length; index++) {
+            first = index == readers ? index : first;
+            ReplicaClient replica = sorted[index];
+            int rank = replica.isOwn() ? -1 : replica.isReachable() ? replica.distance() : Integer.MAX_VALUE;
+            int at = index;
+            for (; at > first && ranks[at - 1] > rank; at--) {
+                ranks[at] = ranks[at - 1];
+                sorted[at] = sorted[at - 1];
+            }
+            ranks[at] = rank;
+            sorted[at] = replica;
+        }
+        return sorted;
+    }
+
+    /** Whether as many replicas can be reached as a level needs; also when there can never be that many. */
+    boolean hasEnough(Consistency level, boolean isWrite) {
+        // Every request asks this, and a scan for each partition: the usual cases make nothing.
+        if (countsAll(level)) {
+            return hasEnough(ranked, level);
+        } else if (!placement.isMoving() && local != null && level == Consistency.LOCAL_QUORUM) {
+            return hasEnough(local.ranked, level);
+        }
+        Candidates candidates = candidates(replicas, level);
+        Quorum quorum = isWrite ? candidates.writes() : candidates.reads();
+        return !quorum.isReachedBy(~0L) || quorum.isReachedBy(candidates.reachable());
+    }
+
+    private static boolean hasEnough(List<ReplicaClient> set, Consistency level) {
+        int missing = level.required(set.size());
+        if (missing > set.size()) {
+            return true;
+        }
+        for (int index = 0; index < set.size(); index++) {
+            missing -= set.get(index).isReachable() ? 1 : 0;
+        }
+        return missing <= 0;
+    }
+
+    private boolean countsAll(Consistency level) {
+        return !placement.isMoving() && level != Consistency.LOCAL_QUORUM && level != Consistency.EACH_QUORUM;
+    }
+
+    /** See {@link Topology#isAnyAhead}. */
+    boolean isAnyAhead(boolean isLocal) {
+        // New replicas have coordinated no writes yet.
+        int count = placement.phase() == Placement.Phase.JOINING ? readers : replicas.length;
+        for (int index = 0; index < count; index++) {
+            ReplicaClient replica = replicas[index];
+            if (!replica.isOwn() && !(isLocal && replica.isFar()) && replica.mayBeAhead(placement.version())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** What a request knows of the replicas in that order. */
+    Candidates candidates(ReplicaClient[] preferred, Consistency level) {
+        NodeId[] nodes = new NodeId[preferred.length];
+        long reachable = 0;
+        for (int index = 0; index < preferred.length; index++) {
+            nodes[index] = preferred[index].node();
+            reachable |= preferred[index].isReachable() ? 1L << index : 0;
+        }
+        List<NodeId> named = Arrays.asList(nodes);
+        if (countsAll(level)) {
+            return new Candidates(named, reachable, level);
+        }
+        boolean isLocal = level == Consistency.LOCAL_QUORUM;
+        long counting = isLocal && local == null ? inOwnZone(preferred) : ~0L;
+        long current = counting & indexes(isLocal && local != null ? local.current : placement.current(), named);
+        long next = placement.isMoving()
+                ? counting & indexes(isLocal && local != null ? local.next : placement.next(), named)
+                : current;
+        return new Candidates(
+                named,
+                reachable,
+                level,
+                placement.isReadAtNext() ? next : current,
+                current,
+                next,
+                Map.of(),
+                level == Consistency.EACH_QUORUM ? byRegion(preferred) : List.of());
+    }
+
+    private static long inOwnZone(ReplicaClient[] replicas) {
+        long near = 0;
+        for (int index = 0; index < replicas.length; index++) {
+            near |= replicas[index].isNear() ? 1L << index : 0;
+        }
+        return near;
+    }
+
+    private static List<Long> byRegion(ReplicaClient[] replicas) {
+        SortedMap<String, Long> groups = new TreeMap<>();
+        for (int index = 0; index < replicas.length; index++) {
+            groups.merge(replicas[index].region(), 1L << index, (some, more) -> some | more);
+        }
+        return List.copyOf(groups.values());
+    }
+
+    private long indexes(int[] members, List<NodeId> nodes) {
+        long indexes = 0;
+        for (NodeId member : layout.named(members)) {
+            indexes |= 1L << nodes.indexOf(member);
+        }
+        return indexes;
+    }
+}
