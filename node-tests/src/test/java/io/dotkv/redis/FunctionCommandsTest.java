@@ -117,6 +117,15 @@ class FunctionCommandsTest {
                         () -> killer.text("PING").startsWith("-BUSY"));
 
                 assertThat(other.call("PING")).isEqualTo("PONG");
+                assertThat(killer.text("SCRIPT", "FLUSH")).startsWith("-BUSY");
+                assertThat(killer.text("FUNCTION", "LIST")).startsWith("-BUSY");
+                assertThat(killer.text("FUNCTION", "STATS")).doesNotContain("BUSY");
+                assertThat(killer.text("CONFIG", "GET", "lua-time-limit")).doesNotContain("BUSY");
+                assertThat(killer.call("WATCH", "busy")).isEqualTo("OK");
+                assertThat(killer.call("UNWATCH")).isEqualTo("OK");
+                assertThat(killer.call("MULTI")).isEqualTo("OK");
+                assertThat(killer.call("DISCARD")).isEqualTo("OK");
+                assertThat(killer.call("RESET")).isEqualTo("RESET");
                 assertThat(killer.call("MULTI")).isEqualTo("OK");
                 assertThat(killer.text("EXEC")).startsWith("-EXECABORT").contains("BUSY");
                 assertThat(killer.call("SCRIPT", "KILL")).isEqualTo("OK");

@@ -6,6 +6,7 @@ import static io.dotkv.redis.session.CommandSpec.Flag.NO_AUTH;
 import static io.dotkv.redis.session.CommandSpec.Flag.NO_MULTI;
 import static io.dotkv.redis.session.CommandSpec.Flag.NO_SCRIPT;
 import static io.dotkv.redis.session.CommandSpec.Flag.UNQUEUED;
+import static io.dotkv.redis.session.CommandSpec.Flag.WHILE_BUSY;
 import static io.dotkv.redis.session.CommandSpec.Flag.WHILE_SUBSCRIBED;
 
 import io.dotkv.commands.Argument;
@@ -55,7 +56,8 @@ public final class ConnectionCommands {
         List.of(
                         CommandSpec.local("client", -2, new ClientCommand(port).subcommands(observation), NO_SCRIPT),
                         CommandSpec.local("command", -1, new CommandCommand(table)),
-                        CommandSpec.local("config", -2, config, NO_SCRIPT),
+                        // An administrator can always take the threshold of BUSY back.
+                        CommandSpec.local("config", -2, config, NO_SCRIPT, WHILE_BUSY),
                         CommandSpec.local(
                                 "info", -1, new InfoCommand(port, node, counters, observation.tracking, parameters)),
                         CommandSpec.local("slowlog", -2, timing.slowlog(), NO_SCRIPT),
@@ -92,13 +94,14 @@ public final class ConnectionCommands {
                                         (_, _, keyspace) -> time(keyspace.time(Instant.now())))),
                         immediate("role", 1, (_, _) -> role(), NO_SCRIPT),
                         immediate("cluster", -2, (_, _) -> NO_CLUSTER, NO_SCRIPT),
-                        immediate("auth", -2, ConnectionCommands::auth, NO_AUTH, NO_SCRIPT, NO_MULTI),
-                        immediate("hello", -1, ConnectionCommands::hello, NO_AUTH, NO_SCRIPT, NO_MULTI),
+                        immediate("auth", -2, ConnectionCommands::auth, NO_AUTH, WHILE_BUSY, NO_SCRIPT, NO_MULTI),
+                        immediate("hello", -1, ConnectionCommands::hello, NO_AUTH, WHILE_BUSY, NO_SCRIPT, NO_MULTI),
                         immediate(
                                 "quit",
                                 -1,
                                 (session, _) -> quit(session),
                                 NO_AUTH,
+                                WHILE_BUSY,
                                 NO_SCRIPT,
                                 UNQUEUED,
                                 WHILE_SUBSCRIBED),
@@ -107,6 +110,7 @@ public final class ConnectionCommands {
                                 1,
                                 (session, _) -> reset(session),
                                 NO_AUTH,
+                                WHILE_BUSY,
                                 NO_SCRIPT,
                                 UNQUEUED,
                                 WHILE_SUBSCRIBED))

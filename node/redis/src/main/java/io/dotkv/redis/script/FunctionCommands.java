@@ -57,7 +57,8 @@ final class FunctionCommands {
                     "ERR libraries cannot be changed inside a transaction");
             return function(session, request);
         });
-        table.add(new CommandSpec("function", -2, Set.of(Flag.NO_SCRIPT), KeyPositions.NONE, function));
+        table.add(new CommandSpec("function", -2, Set.of(Flag.NO_SCRIPT), KeyPositions.NONE, function)
+                .servingWhileBusy("kill", "stats"));
     }
 
     private CompletionStage<Reply> call(Session session, Request request, Keyspace keyspace) {

@@ -1,13 +1,10 @@
 package io.dotkv.redis.script;
 
-import io.dotkv.commands.Argument;
 import io.dotkv.commands.Reply;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.session.BusyCheck;
 import io.dotkv.redis.session.CommandSpec;
-import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.Session;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  * the node refuse the commands of the same user. Other users are served, since they could not kill the run. Any thread.
  */
 public final class RunningScripts implements BusyCheck {
-
-    /** If these were refused, a pipelined transaction would run in part, or unguarded. */
-    private static final Set<String> TRANSACTION_BOUNDS = Set.of("multi", "discard", "watch", "unwatch");
 
     private final Set<RunningScript> all = ConcurrentHashMap.newKeySet();
     private volatile long thresholdMillis;
@@ -50,7 +44,7 @@ public final class RunningScripts implements BusyCheck {
 
     @Override
     public Reply.@Nullable Failed refusal(Session session, CommandSpec command, Request request) {
-        return thresholdMillis == 0 || all.isEmpty() || isAlwaysServed(command, request)
+        return thresholdMillis == 0 || all.isEmpty() || command.isServedWhileBusy(request)
                 ? null
                 : busyError(session).map(Reply.Failed::new).orElse(null);
     }
@@ -65,16 +59,5 @@ public final class RunningScripts implements BusyCheck {
                 .findAny()
                 .map(run -> "BUSY This node is busy running a script. You can only call "
                         + (run.isFunction() ? "FUNCTION" : "SCRIPT") + " KILL.");
-    }
-
-    private static boolean isAlwaysServed(CommandSpec command, Request request) {
-        return switch (command.name()) {
-            case "script", "function" ->
-                List.of("kill", "stats")
-                        .contains(Argument.option(request.words().get(1)));
-            // An administrator can always take the threshold back.
-            case "config" -> true;
-            default -> command.has(Flag.NO_AUTH) || TRANSACTION_BOUNDS.contains(command.name());
-        };
     }
 }

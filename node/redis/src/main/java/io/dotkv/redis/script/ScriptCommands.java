@@ -53,7 +53,8 @@ public final class ScriptCommands {
         table.add(CommandSpec.program("evalsha", -3, keys, scripts::evalSha, Flag.SCRIPT, Flag.NO_SCRIPT));
         table.add(CommandSpec.program(
                 "evalsha_ro", -3, keys, scripts::evalSha, Flag.SCRIPT, Flag.NO_SCRIPT, Flag.READONLY));
-        table.add(CommandSpec.local("script", -2, scripts::script, Flag.NO_SCRIPT));
+        table.add(
+                CommandSpec.local("script", -2, scripts::script, Flag.NO_SCRIPT).servingWhileBusy("kill"));
     }
 
     private CompletionStage<Reply> eval(Session session, Request request, Keyspace keyspace) {

@@ -1,6 +1,7 @@
 package io.dotkv.redis.session;
 
 import com.google.common.collect.Sets;
+import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
@@ -18,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name in lower case
  * @param arity the number of words with the name; negative for at least so many
+ * @param subcommandsWhileBusy in lower case, those that are served as if they had {@link Flag#WHILE_BUSY}
  */
-public record CommandSpec(String name, int arity, Set<Flag> flags, KeyPositions keys, Handler handler) {
+public record CommandSpec(
+        String name, int arity, Set<Flag> flags, KeyPositions keys, Handler handler, Set<String> subcommandsWhileBusy) {
 
     /** What a command does, and when it is allowed. */
     public enum Flag {
@@ -34,6 +37,8 @@ public record CommandSpec(String name, int arity, Set<Flag> flags, KeyPositions 
         NO_MULTI,
         /** Allowed while a RESP2 client has subscriptions. */
         WHILE_SUBSCRIBED,
+        /** Served while a long script makes the node answer {@code BUSY}. */
+        WHILE_BUSY,
         /** Runs at once between {@code MULTI} and {@code EXEC}. */
         UNQUEUED,
         /** Has an effect beyond the session and the keys, which a program puts off until its commit. */
@@ -42,6 +47,10 @@ public record CommandSpec(String name, int arity, Set<Flag> flags, KeyPositions 
         SCRIPT,
         /** Treats each key by itself, so it takes keys of any groups, and is atomic only over one. */
         SEPARABLE
+    }
+
+    public CommandSpec(String name, int arity, Set<Flag> flags, KeyPositions keys, Handler handler) {
+        this(name, arity, flags, keys, handler, Set.of());
     }
 
     /** A command without keys. */
@@ -65,6 +74,20 @@ public record CommandSpec(String name, int arity, Set<Flag> flags, KeyPositions 
 
     public boolean has(Flag flag) {
         return flags.contains(flag);
+    }
+
+    /** The same command, of which these subcommands never get {@code BUSY}. */
+    public CommandSpec servingWhileBusy(String... subcommands) {
+        return new CommandSpec(name, arity, flags, keys, handler, Set.of(subcommands));
+    }
+
+    /** Whether a request of this command never gets {@code BUSY}. */
+    public boolean isServedWhileBusy(Request request) {
+        List<Bytes> words = request.words();
+        return has(Flag.WHILE_BUSY)
+                || (!subcommandsWhileBusy.isEmpty()
+                        && words.size() > 1
+                        && subcommandsWhileBusy.contains(Argument.option(words.get(1))));
     }
 
     /** Whether it takes so many words, with the name. */

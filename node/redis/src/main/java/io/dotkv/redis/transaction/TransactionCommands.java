@@ -35,15 +35,31 @@ public final class TransactionCommands {
     private TransactionCommands() {}
 
     public static void addTo(CommandTable table) {
+        // If its bounds got BUSY, a pipelined transaction would run in part, or unguarded.
         table.add(CommandSpec.local(
-                "multi", 1, Handler.immediate(TransactionCommands::multi), Flag.NO_SCRIPT, Flag.NO_MULTI));
+                "multi",
+                1,
+                Handler.immediate(TransactionCommands::multi),
+                Flag.NO_SCRIPT,
+                Flag.NO_MULTI,
+                Flag.WHILE_BUSY));
         table.add(CommandSpec.local("exec", 1, TransactionCommands::exec, Flag.NO_SCRIPT, Flag.UNQUEUED));
         table.add(CommandSpec.local(
-                "discard", 1, Handler.immediate(TransactionCommands::discard), Flag.NO_SCRIPT, Flag.UNQUEUED));
-        table.add(CommandSpec.local("unwatch", 1, Handler.immediate(TransactionCommands::unwatch), Flag.NO_SCRIPT));
+                "discard",
+                1,
+                Handler.immediate(TransactionCommands::discard),
+                Flag.NO_SCRIPT,
+                Flag.UNQUEUED,
+                Flag.WHILE_BUSY));
+        table.add(CommandSpec.local(
+                "unwatch", 1, Handler.immediate(TransactionCommands::unwatch), Flag.NO_SCRIPT, Flag.WHILE_BUSY));
         Handler.Local watch = (session, request) -> WatchedKeys.of(session).watch(session, request.after(0));
         table.add(new CommandSpec(
-                "watch", -2, Set.of(Flag.NO_SCRIPT, Flag.NO_MULTI), KeyPositions.range(1, -1, 1), watch));
+                "watch",
+                -2,
+                Set.of(Flag.NO_SCRIPT, Flag.NO_MULTI, Flag.WHILE_BUSY),
+                KeyPositions.range(1, -1, 1),
+                watch));
     }
 
     private static Reply multi(Session session, Request request) {
