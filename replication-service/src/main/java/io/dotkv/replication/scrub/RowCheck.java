@@ -2,6 +2,7 @@ package io.dotkv.replication.scrub;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
@@ -10,12 +11,15 @@ import io.dotkv.kernel.Row;
 import io.dotkv.replication.route.GatheredAnswers;
 import io.dotkv.replication.route.KeyText;
 import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Requests;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +69,22 @@ public final class RowCheck {
     }
 
     void start() {
-        read(first -> read(second -> judge(first, second)));
+        read(this::compareWith);
+    }
+
+    /** The clocks come first, so that each row has all that the clock of its replica says. */
+    private void compareWith(Map<NodeId, Row> first) {
+        GatheredAnswers.ask(
+                replicas,
+                run.scheduler(),
+                GatheredAnswers.calling(new Requests.Clocks(Set.of(partition))),
+                answers -> read(second -> judge(first, clocksOf(GatheredAnswers.done(answers)), second)));
+    }
+
+    private static Map<NodeId, DotSet> clocksOf(Map<NodeId, List<PartitionClock>> answers) {
+        Map<NodeId, DotSet> clocks = new TreeMap<>();
+        answers.forEach((node, found) -> found.forEach(each -> clocks.put(node, each.clock())));
+        return clocks;
     }
 
     private void read(Consumer<Map<NodeId, Row>> taker) {
@@ -77,11 +96,11 @@ public final class RowCheck {
                 answers -> taker.accept(GatheredAnswers.done(answers)));
     }
 
-    private void judge(Map<NodeId, Row> first, Map<NodeId, Row> second) {
-        RowComparison comparison = RowComparison.of(first, second, liveAtMillis);
+    private void judge(Map<NodeId, Row> first, Map<NodeId, DotSet> clocks, Map<NodeId, Row> second) {
+        RowComparison comparison = RowComparison.of(first, clocks, second, liveAtMillis);
         if (!comparison.isDecided() && ++tries < TRIES && run.isWanted().getAsBoolean()) {
             run.mender().hint();
-            run.scheduler().schedule(() -> read(again -> judge(first, again)), AGAIN_NANOS);
+            run.scheduler().schedule(() -> compareWith(first), AGAIN_NANOS);
             return;
         }
         if (comparison.unexplained().isEmpty()) {

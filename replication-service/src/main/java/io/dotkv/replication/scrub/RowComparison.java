@@ -3,6 +3,7 @@ package io.dotkv.replication.scrub;
 import com.google.common.collect.Maps;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Row;
@@ -19,22 +20,30 @@ import java.util.stream.Stream;
  * damage.
  *
  * <p>Each replica exports the row twice, all of them first, then all of them again. A leaf that one still has at the
- * second time, and that another said was replaced at the first, is damage when the one has seen, at the second time,
- * all that the other had seen at the first: whatever replaced the leaf has been applied there, and it is still there.
- * As long as it has not seen all that, nothing is known yet.
+ * second time, and that another said was replaced at the first, is damage when the one has applied, before the second
+ * time, all that the other had seen at the first: whatever replaced the leaf has been applied there, and it is still
+ * there. As long as it has not applied all that, nothing is known yet.
+ *
+ * <p>Only a clock tells what a replica has applied. A row also covers events that never came: if write 3 of an element
+ * replaces write 2, which replaced write 1, a replica that missed write 2 covers it, and still has the leaf of write 1.
  *
  * @param isDecided whether all that replicas say of each other could be judged
  * @param unexplained the leaves, by their dots, each with the different payloads that there are of it
  */
 record RowComparison(boolean isDecided, Map<Dot, Set<Bytes>> unexplained) {
-    /** Without the leaves that have expired at this wall time in any of the rows: that replica may remove them. */
-    static RowComparison of(Map<NodeId, Row> first, Map<NodeId, Row> second, long liveAtMillis) {
+    /**
+     * Without the leaves that have expired at this wall time in any of the rows: that replica may remove them.
+     *
+     * @param clocks of the replicas, between the two exports
+     */
+    static RowComparison of(
+            Map<NodeId, Row> first, Map<NodeId, DotSet> clocks, Map<NodeId, Row> second, long liveAtMillis) {
         Set<Dot> expiring = Stream.concat(first.values().stream(), second.values().stream())
                 .flatMap(row -> row.leaves().stream())
                 .filter(leaf -> leaf.isExpiredAt(liveAtMillis))
                 .map(Leaf::dot)
                 .collect(Collectors.toCollection(TreeSet::new));
-        return of(without(expiring, first), without(expiring, second));
+        return of(without(expiring, first), clocks, without(expiring, second));
     }
 
     private static Map<NodeId, Row> without(Set<Dot> dots, Map<NodeId, Row> rows) {
@@ -47,12 +56,13 @@ record RowComparison(boolean isDecided, Map<Dot, Set<Bytes>> unexplained) {
                         row.context())));
     }
 
-    static RowComparison of(Map<NodeId, Row> first, Map<NodeId, Row> second) {
+    private static RowComparison of(Map<NodeId, Row> first, Map<NodeId, DotSet> clocks, Map<NodeId, Row> second) {
         Map<Dot, Set<Bytes>> unexplained = new TreeMap<>();
         boolean isDecided = true;
-        for (Row later : second.values()) {
+        for (Map.Entry<NodeId, Row> later : second.entrySet()) {
+            DotSet applied = clocks.getOrDefault(later.getKey(), DotSet.EMPTY);
             for (Row earlier : first.values()) {
-                isDecided &= judge(earlier, later, unexplained);
+                isDecided &= judge(earlier, applied, later.getValue(), unexplained);
             }
         }
         differentContents(second, unexplained);
@@ -60,8 +70,9 @@ record RowComparison(boolean isDecided, Map<Dot, Set<Bytes>> unexplained) {
     }
 
     /** Whether what the earlier row says of the leaves of the later one can be judged. */
-    private static boolean judge(Row earlier, Row later, Map<Dot, Set<Bytes>> unexplained) {
-        boolean hasSeenAll = later.context().containsAll(earlier.context());
+    private static boolean judge(Row earlier, DotSet applied, Row later, Map<Dot, Set<Bytes>> unexplained) {
+        boolean hasSeenAll =
+                applied.containsAll(earlier.context()) && later.context().containsAll(earlier.context());
         boolean isDecided = true;
         for (Leaf leaf : later.leaves()) {
             boolean isSaidToBeReplaced =

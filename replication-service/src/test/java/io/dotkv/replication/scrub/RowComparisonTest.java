@@ -2,6 +2,7 @@ package io.dotkv.replication.scrub;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
@@ -38,24 +39,29 @@ class RowComparisonTest {
         return new TreeMap<>(Map.of(new NodeId("ann"), ann, new NodeId("ben"), ben));
     }
 
+    /** Of replicas that have applied all that their rows cover. */
+    private static RowComparison compare(Map<NodeId, Row> first, Map<NodeId, Row> second, long liveAtMillis) {
+        return RowComparison.of(first, Maps.transformValues(second, Row::context), second, liveAtMillis);
+    }
+
     @Test
     void equalRowsAreNoDamage() {
         Map<NodeId, Row> rows = rows(row(clock(3, 2), leaf(A, 3, "v")), row(clock(3, 2), leaf(A, 3, "v")));
-        assertThat(RowComparison.of(rows, rows)).isEqualTo(new RowComparison(true, Map.of()));
+        assertThat(compare(rows, rows, 0)).isEqualTo(new RowComparison(true, Map.of()));
     }
 
     @Test
     void aValueThatOnlyOneHasYetIsNews() {
         Map<NodeId, Row> rows = rows(row(clock(3, 2), leaf(A, 3, "v")), row(clock(2, 2)));
-        assertThat(RowComparison.of(rows, rows)).isEqualTo(new RowComparison(true, Map.of()));
+        assertThat(compare(rows, rows, 0)).isEqualTo(new RowComparison(true, Map.of()));
     }
 
     @Test
     void aValueThatOneSaysWasReplacedIsNotJudgedBeforeTheOtherHasSeenWhatThatOneHas() {
         Map<NodeId, Row> rows = rows(row(clock(3, 2), leaf(A, 3, "v")), row(clock(3, 3), leaf(B, 3, "w")));
-        assertThat(RowComparison.of(rows, rows)).isEqualTo(new RowComparison(false, Map.of()));
+        assertThat(compare(rows, rows, 0)).isEqualTo(new RowComparison(false, Map.of()));
         Map<NodeId, Row> later = rows(row(clock(3, 3), leaf(B, 3, "w")), row(clock(3, 9), leaf(B, 9, "x")));
-        RowComparison comparison = RowComparison.of(rows, later);
+        RowComparison comparison = compare(rows, later, 0);
         assertThat(comparison.unexplained()).isEmpty();
     }
 
@@ -63,14 +69,13 @@ class RowComparisonTest {
     void aValueThatIsStillThereAfterAllWasSeenThatTheOtherHadIsDamage() {
         Map<NodeId, Row> first = rows(row(clock(3, 2), leaf(A, 3, "v")), row(clock(3, 3)));
         Map<NodeId, Row> second = rows(row(clock(3, 3), leaf(A, 3, "v")), row(clock(3, 7)));
-        assertThat(RowComparison.of(first, second).unexplained())
-                .isEqualTo(Map.of(new Dot(A, 3), Set.of(Bytes.utf8("v"))));
+        assertThat(compare(first, second, 0).unexplained()).isEqualTo(Map.of(new Dot(A, 3), Set.of(Bytes.utf8("v"))));
     }
 
     @Test
     void oneEventWithTwoContentsIsDamageAndBothContentsAreNamed() {
         Map<NodeId, Row> rows = rows(row(clock(3, 2), leaf(A, 3, "v")), row(clock(3, 2), leaf(A, 3, "w")));
-        assertThat(RowComparison.of(rows, rows))
+        assertThat(compare(rows, rows, 0))
                 .isEqualTo(new RowComparison(true, Map.of(new Dot(A, 3), Set.of(Bytes.utf8("v"), Bytes.utf8("w")))));
     }
 
@@ -79,9 +84,24 @@ class RowComparisonTest {
         Leaf lost = leaf(A, 3, "v");
         Map<NodeId, Row> first = rows(row(clock(9, 2), lost), row(clock(5, 8)));
         Map<NodeId, Row> second = rows(row(clock(12, 8), lost), row(clock(9, 11)));
-        RowComparison comparison = RowComparison.of(first, second);
+        RowComparison comparison = compare(first, second, 0);
         assertThat(comparison.isDecided()).isTrue();
         assertThat(comparison.unexplained()).containsOnlyKeys(lost.dot());
+    }
+
+    @Test
+    void aValueIsNotJudgedWhileTheWriteThatReplacedItIsCoveredButNotApplied() {
+        Leaf third = leaf(A, 3, "x");
+        Map<NodeId, Row> rows = rows(row(clock(3, 2), third), row(clock(3, 2), leaf(A, 1, "v"), third));
+        DotSet withoutSecond = clock(3, 2).minus(DotSet.of(new Dot(A, 2)));
+        Map<NodeId, DotSet> clocks = Map.of(new NodeId("ann"), clock(3, 2), new NodeId("ben"), withoutSecond);
+        assertThat(RowComparison.of(rows, clocks, rows, 0)).isEqualTo(new RowComparison(false, Map.of()));
+    }
+
+    @Test
+    void aValueIsNotJudgedWithoutTheClockOfItsReplica() {
+        Map<NodeId, Row> rows = rows(row(clock(3, 2)), row(clock(3, 2), leaf(A, 1, "v")));
+        assertThat(RowComparison.of(rows, Map.of(), rows, 0)).isEqualTo(new RowComparison(false, Map.of()));
     }
 
     private static Leaf persisted(Leaf leaf) {
@@ -92,13 +112,13 @@ class RowComparisonTest {
     void aRenewalThatOnlyOneHasYetIsNoDamageWhetherTheOldExpiryIsNearOrFar() {
         Leaf written = leaf(A, 3, "v").expiring(5000, null);
         Map<NodeId, Row> rows = rows(row(clock(4, 2), persisted(written)), row(clock(3, 2), written));
-        assertThat(RowComparison.of(rows, rows, 4000)).isEqualTo(new RowComparison(true, Map.of()));
-        assertThat(RowComparison.of(rows, rows, 6000)).isEqualTo(new RowComparison(true, Map.of()));
+        assertThat(compare(rows, rows, 4000)).isEqualTo(new RowComparison(true, Map.of()));
+        assertThat(compare(rows, rows, 6000)).isEqualTo(new RowComparison(true, Map.of()));
     }
 
     @Test
     void aValueThatWasRemovedWithoutItsRenewalIsNotJudged() {
         Map<NodeId, Row> rows = rows(row(clock(4, 2), persisted(leaf(A, 3, "v"))), row(clock(3, 2)));
-        assertThat(RowComparison.of(rows, rows, 0)).isEqualTo(new RowComparison(false, Map.of()));
+        assertThat(compare(rows, rows, 0)).isEqualTo(new RowComparison(false, Map.of()));
     }
 }
