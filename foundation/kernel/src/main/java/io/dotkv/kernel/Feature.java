@@ -20,6 +20,8 @@ public enum Feature {
     FENCED_HINTS(5),
     /** A pull can tell the id of a write with neither its row nor its key. */
     IDS_WITHOUT_KEYS(5),
+    /** An attempt of a write does not leave its row by expiry while another attempt lives. */
+    KEPT_ATTEMPTS(5),
     /** The preferred replica for commands depends on the partition, and replicas take the calls that go with that. */
     SHARED_COMMANDS(5),
     /**

@@ -215,7 +215,23 @@ class RenewalScenariosTest {
         c.pass(70 * SECOND);
         renewThroughAll();
         c.pass(20 * SECOND);
-        c.assertEverywhere("k", "v");
+        c.nodes()
+                .forEach(node -> assertThat(ScriptedNode.texts(read(node, Consistency.ONE)))
+                        .containsExactly("v"));
+    }
+
+    @Test
+    void aRenewalOfOneAttemptOfAPutDoesNotUndoTheDeleteOfTheOther() {
+        Mutation<ContextToken> put = put(in(3600), Optional.empty());
+        c.cut("n3", "n1", "n2");
+        c.pass(10 * SECOND);
+        applied(send(n3, put, Consistency.ONE, "twice"));
+        applied(send(n1, put, Consistency.QUORUM, "twice"));
+        applied(send(n1, DELETE, Consistency.QUORUM));
+        applied(send(n3, renewal(in(7200)), Consistency.ONE));
+        c.heal();
+        c.pass(40 * SECOND);
+        c.assertEverywhere("k");
     }
 
     @Test

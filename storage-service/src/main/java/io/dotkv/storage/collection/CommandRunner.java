@@ -329,7 +329,13 @@ public final class CommandRunner {
                 requestId = WriteId.ofShape(requestId, delta);
                 requireUnknown(requestId, key, attempt);
             }
-            return write.stageInline(delta, requestId);
+            Delta staged = write.stageInline(delta, requestId);
+            WriteId name = edit.string() == null || edit.clears() ? null : WriteId.of(requestId, key);
+            if (name != null) {
+                // The string is made from the one that this replica had, as by SETBIT.
+                ports.rows().writes().triesMayDiffer(name);
+            }
+            return staged;
         }
     }
 }

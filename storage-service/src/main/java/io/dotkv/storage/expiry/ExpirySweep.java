@@ -15,6 +15,7 @@ import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.ExpiryIndex;
 import io.dotkv.storage.replica.store.ExpiryNotices;
+import io.dotkv.storage.replica.store.KeptAttempts;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -155,13 +156,14 @@ public final class ExpirySweep {
         return 0;
     }
 
-    /** Returns when to look at the row again if it stays overdue, else 0. */
+    /** Returns when to look at the row again if its own change sets no mark for that, else 0. */
     private long expire(Actor own, Key key, long nowMillis, long passedMillis) throws DamagedRowException {
         Row row = rows.row(key);
         spent += (int) (row.weightBytes() / ROW_BYTES);
         long dueMillis = ExpiryIndex.dueMillis(key, row);
         if (dueMillis == 0 || dueMillis > passedMillis) {
-            return 0;
+            // A row of format 4 has its only mark at the expiry of an attempt that is kept now.
+            return row.leaves().size() > 1 ? dueMillis : 0;
         }
         if (KeySpace.isGroup(key)) {
             var _ = dueGroups.offer(key);
@@ -170,7 +172,7 @@ public final class ExpirySweep {
         if (latches.isHeld(key)) {
             return passedMillis + RETRY_MILLIS;
         }
-        Row live = row.liveAt(passedMillis - ExpiryIndex.GRACE_MILLIS);
+        Row live = new KeptAttempts(row).remainingAt(passedMillis - ExpiryIndex.GRACE_MILLIS);
         if (history.keeps(key)) {
             history.rewrite(own, key, row, live.leaves(), nowMillis, true);
         } else {

@@ -129,7 +129,11 @@ public final class LocalWrites {
             throws DamagedRowException, ImpossibleChangeException {
         Row before = rows.row(key);
         Update understood = peers.support(Feature.RENEWALS) ? update : update.renewingByCopy();
-        Draft draft = understood.draft(key, before.fill(rows.clock()), history.next(own, key), time, wallMillis);
+        Row exported = before.fill(rows.clock());
+        Dot next = history.next(own, key);
+        Draft draft = update.isRenewal() && mayHaveAttempts(key, before)
+                ? understood.draftKeepingCopies(key, exported, next, time, wallMillis)
+                : understood.draft(key, exported, next, time, wallMillis);
         // Concurrent writes can have made a row of a backup larger than the limits.
         if (!update.isRestore()) {
             limits.check(before.leaves(), draft.leaves());
@@ -142,6 +146,13 @@ public final class LocalWrites {
             rows.writes().took(name, Addition.of(update));
         }
         return made;
+    }
+
+    /** Whether several leaves of a row may be attempts of one write. */
+    private boolean mayHaveAttempts(Key key, Row row) {
+        return rows.writes().hasDuplicate(key)
+                || row.leaves().stream()
+                        .anyMatch(leaf -> rows.writeIds().unknown().contains(leaf.dot()));
     }
 
     /**

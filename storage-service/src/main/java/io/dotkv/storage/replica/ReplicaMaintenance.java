@@ -88,6 +88,7 @@ public final class ReplicaMaintenance {
      */
     public void agreed(Retirements retirements, @Nullable Actor own) {
         agreed = new Agreed(retirements, own);
+        rows.writes().keepTriesOf(peers.support(Feature.KEPT_ATTEMPTS) ? own : null);
     }
 
     /** What the other replicas of the partition have. Any thread. */

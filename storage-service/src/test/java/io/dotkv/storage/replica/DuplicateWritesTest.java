@@ -6,6 +6,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Retirements;
@@ -30,6 +31,7 @@ class DuplicateWritesTest {
     private static final Key KEY = Key.of("k");
     private static final WriteId NAME = Objects.requireNonNull(WriteId.of("request 1", KEY));
     private static final Place COUNTER = new Place(List.of(), DataType.COUNTER);
+    private static final Step RENEW = new Step(Place.PLAIN, new TypeChange.Renew(true));
 
     private final Peer ann = new Peer(1);
     private final Peer ben = new Peer(2);
@@ -289,6 +291,46 @@ class DuplicateWritesTest {
         ben.delete("k");
         converge();
         assertThat(ann.values("k")).isEmpty();
+    }
+
+    @Test
+    void aRenewedTryGoesWhenTheOtherWasDeletedAlsoAfterARestart() {
+        upgrade();
+        put(ann, "v");
+        put(ben, "v");
+        ben.delete("k");
+        ann.update(KEY, RENEW);
+        ann.restart();
+        converge();
+        assertThat(ann.values("k")).isEmpty();
+    }
+
+    @Test
+    void aRenewalTakesNoTriesWithEqualTimesForCopies() {
+        upgrade();
+        put(ann, "v");
+        put(ben, "v");
+        converge();
+        ben.update(KEY, RENEW);
+        converge();
+        assertThat(ann.values("k")).containsExactly("v", "v");
+    }
+
+    @Test
+    void aRenewalTakesNoTryWhoseNameIsStillToComeForACopy() {
+        upgrade();
+        put(ann, "v");
+        put(ben, "v");
+        repair(ann, ben);
+        ben.update(KEY, RENEW);
+        converge();
+        assertThat(ann.values("k")).containsExactly("v", "v");
+    }
+
+    private void upgrade() {
+        List.of(ann, ben, cyd)
+                .forEach(peer -> peer.replica.maintenance().peers().announced(Feature.CURRENT_FORMAT));
+        converge();
     }
 
     @Test

@@ -46,6 +46,7 @@ public final class Draft {
     private long next;
     private long expiresMillis;
     private long wallMillis;
+    private boolean keepsCopies;
 
     /**
      * A delta without any effect yet.
@@ -72,6 +73,15 @@ public final class Draft {
     /** Sets when the leaves of the next steps expire. */
     void expire(long atMillis) {
         expiresMillis = atMillis;
+    }
+
+    /** Makes a renewal in place remove no leaf. */
+    void keepCopies() {
+        keepsCopies = true;
+    }
+
+    boolean keepsCopies() {
+        return keepsCopies;
     }
 
     /** How many dots it has taken. */

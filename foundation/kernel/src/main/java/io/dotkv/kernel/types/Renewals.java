@@ -45,8 +45,9 @@ final class Renewals {
         List<Leaf> renewed = new ArrayList<>();
         List<Leaf> redundant = new ArrayList<>();
         for (List<Leaf> copies : renewable(draft, true)) {
-            renewed.add(copies.getLast());
-            redundant.addAll(copies.subList(0, copies.size() - 1));
+            int firstKept = draft.keepsCopies() ? 0 : copies.size() - 1;
+            redundant.addAll(copies.subList(0, firstKept));
+            renewed.addAll(copies.subList(firstKept, copies.size()));
         }
         draft.renew(renewed, redundant);
     }

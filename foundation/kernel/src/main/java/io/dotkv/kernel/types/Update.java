@@ -72,7 +72,21 @@ public record Update(List<Step> steps, long expiresMillis) {
      */
     public Draft draft(Key key, Row exported, Dot next, HybridTime time, long wallMillis)
             throws ImpossibleChangeException {
+        return applyTo(new Draft(key, exported, next, time), wallMillis);
+    }
+
+    /**
+     * The same for a row whose leaves may be attempts of one write. Two attempts with equal times look like copies, and
+     * a renewal must not remove one of them: the other would follow it.
+     */
+    public Draft draftKeepingCopies(Key key, Row exported, Dot next, HybridTime time, long wallMillis)
+            throws ImpossibleChangeException {
         Draft draft = new Draft(key, exported, next, time);
+        draft.keepCopies();
+        return applyTo(draft, wallMillis);
+    }
+
+    private Draft applyTo(Draft draft, long wallMillis) throws ImpossibleChangeException {
         draft.expire(expiresMillis, wallMillis);
         for (Step step : steps) {
             step.apply(draft);

@@ -63,8 +63,8 @@ public final class DuplicateWriteRules {
         boolean isSuperseded = !leaves.isEmpty()
                 && !gone.isEmpty()
                 && !Addition.isCounter(leaves.getFirst().path())
-                // A try that the renewal did not see expires before the one that it saw.
-                && leaves.stream().allMatch(leaf -> leaf.renewal() == null)
+                // Unless it is kept, a try that the renewal did not see expires before the one that it saw.
+                && (record.areTriesKept() || leaves.stream().allMatch(leaf -> leaf.renewal() == null))
                 && there.stream().allMatch(each -> gone.stream().allMatch(each::hasSpared))
                 // Of a try that is not known as one the value shows here, if it has replaced another.
                 && row.leaves().stream().noneMatch(leaf -> !leaves.contains(leaf) && isSame(leaf, leaves.getFirst()));

@@ -58,6 +58,8 @@ public final class WriteIdTable {
     private @Nullable Boolean hasRecords;
     /** The own node, if the long keys of other nodes' writes are omitted; else 0. */
     private int omittingNode;
+    /** The own actor, while all replicas keep an expired try of a write beside a live one. */
+    private volatile @Nullable Actor keeping;
     /** The name that was looked for in vain last: it is looked for again when its write is taken. */
     private @Nullable WriteId absent;
 
@@ -101,6 +103,21 @@ public final class WriteIdTable {
     /** From now on only the writes that this node has taken keep a long key in their record; with 0, all do. */
     public void keepLongKeysOf(int ownNode) {
         omittingNode = ownNode;
+    }
+
+    /** All replicas keep the tries of this actor's writes from now on; with null, that is not known. Any thread. */
+    public void keepTriesOf(@Nullable Actor own) {
+        keeping = own;
+    }
+
+    /** The tries of an own write can have different plain values, so a replica cannot tell that it must keep one. */
+    public void triesMayDiffer(WriteId name) {
+        change(name, toAmend(name).withTriesKept(false));
+    }
+
+    /** Whether a write of this key is known to have got the events of several tries. */
+    public boolean hasDuplicate(Key key) {
+        return ofKey.containsKey(key);
     }
 
     /**
@@ -160,7 +177,7 @@ public final class WriteIdTable {
             return;
         }
         WriteRecord more = known.with(dot).withKey(key == null ? known.key() : key.bytes());
-        change(name, more);
+        change(name, dot.actor().equals(keeping) ? more.withTriesKept(true) : more);
         if (more.tries().size() > 1
                 && !more.key().isEmpty()
                 && !duplicates.containsKey(name)
@@ -174,7 +191,14 @@ public final class WriteIdTable {
     public void put(WriteId name, Dot dot, Key key, DotSet past) {
         if (toAmend(name).tries().isEmpty()) {
             WriteRecord.Try only = new WriteRecord.Try(dot.actor(), dot.counter(), dot.counter(), atMost(past));
-            change(name, new WriteRecord(key.bytes(), List.of(only), List.of(), 0));
+            change(
+                    name,
+                    new WriteRecord(
+                            key.bytes(),
+                            List.of(only),
+                            List.of(),
+                            0,
+                            dot.actor().equals(keeping)));
         } else {
             learn(name, dot, key);
             replaced(name, dot.actor(), past);

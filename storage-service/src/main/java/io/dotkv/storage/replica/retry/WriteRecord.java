@@ -20,15 +20,20 @@ import java.util.List;
  *     taken for different writes
  * @param additions what its own try added to counters and has not given back
  * @param epoch under which the additions were noted; see {@link WriteIdTable#distrustAdditions}
+ * @param areTriesKept whether all replicas {@linkplain io.dotkv.storage.replica.store.KeptAttempts keep} each try
+ *     while another lives. Only a node that took a try knows that
  */
-public record WriteRecord(Bytes key, List<Try> tries, List<Addition> additions, int epoch) {
-    static final WriteRecord NONE = new WriteRecord(Bytes.EMPTY, List.of(), List.of(), 0);
+public record WriteRecord(Bytes key, List<Try> tries, List<Addition> additions, int epoch, boolean areTriesKept) {
+    static final WriteRecord NONE = new WriteRecord(Bytes.EMPTY, List.of(), List.of(), 0, false);
 
     /**
      * Begins what is encoded. Records of before began with 0 or the number of their tries and told less: they are read
      * as unknown.
      */
     private static final int LAYOUT = 100;
+
+    /** The same layout, of a record whose tries are kept. */
+    private static final int LAYOUT_OF_KEPT = 101;
 
     private static final int SHORT_KEY_BYTES = 64;
 
@@ -101,7 +106,7 @@ public record WriteRecord(Bytes key, List<Try> tries, List<Addition> additions, 
             }
         }
         more.add(new Try(dot.actor(), first, last, past));
-        return new WriteRecord(key, more, additions, epoch);
+        return new WriteRecord(key, more, additions, epoch, areTriesKept);
     }
 
     /** With what the try of an actor may have replaced. What was known of that before is true as well. */
@@ -113,15 +118,19 @@ public record WriteRecord(Bytes key, List<Try> tries, List<Addition> additions, 
                     ? new Try(actor, each.first, each.last, each.past.isEmpty() ? past : each.past.intersect(past))
                     : each;
         }
-        return new WriteRecord(key, List.of(known), additions, epoch);
+        return new WriteRecord(key, List.of(known), additions, epoch, areTriesKept);
     }
 
     public WriteRecord withAdditions(List<Addition> newAdditions, int newEpoch) {
-        return new WriteRecord(key, tries, newAdditions, newEpoch);
+        return new WriteRecord(key, tries, newAdditions, newEpoch, areTriesKept);
+    }
+
+    WriteRecord withTriesKept(boolean areKept) {
+        return new WriteRecord(key, tries, additions, epoch, areKept);
     }
 
     WriteRecord withKey(Bytes newKey) {
-        return new WriteRecord(newKey, tries, additions, newKey.isEmpty() ? KEY_OMITTED : epoch);
+        return new WriteRecord(newKey, tries, additions, newKey.isEmpty() ? KEY_OMITTED : epoch, areTriesKept);
     }
 
     /** False for the record of a counter's reset, which pulls do not pass on. */
@@ -143,7 +152,7 @@ public record WriteRecord(Bytes key, List<Try> tries, List<Addition> additions, 
 
     byte[] encode() {
         ByteWriter writer = new ByteWriter(key.length() + 40);
-        writer.writeVarint(LAYOUT);
+        writer.writeVarint(areTriesKept ? LAYOUT_OF_KEPT : LAYOUT);
         writer.writeBytes(key);
         writer.writeVarint(tries.size());
         for (Try each : tries) {
@@ -166,7 +175,8 @@ public record WriteRecord(Bytes key, List<Try> tries, List<Addition> additions, 
 
     static WriteRecord decode(byte[] encoded) throws MalformedException {
         ByteReader reader = new ByteReader(encoded);
-        if (reader.readVarint() != LAYOUT) {
+        long layout = reader.readVarint();
+        if (layout != LAYOUT && layout != LAYOUT_OF_KEPT) {
             return NONE;
         }
         Bytes key = reader.readBytes();
@@ -182,6 +192,6 @@ public record WriteRecord(Bytes key, List<Try> tries, List<Addition> additions, 
             Bytes path = reader.readBytes();
             additions.add(new Addition(path, (int) reader.readVarint(), reader.readLong()));
         }
-        return new WriteRecord(key, tries, additions, epoch);
+        return new WriteRecord(key, tries, additions, epoch, layout == LAYOUT_OF_KEPT);
     }
 }

@@ -46,9 +46,10 @@ public final class ExpiryIndex {
 
     /** When something in a row is due first; 0 for never. */
     public static long dueMillis(Key key, Row row) {
+        KeptAttempts kept = new KeptAttempts(row);
         long earliest = 0;
         for (Leaf leaf : row.leaves()) {
-            long due = KeySpace.isGroup(key) ? Proposal.dueMillis(leaf.payload()) : dueMillis(leaf.expiresMillis());
+            long due = KeySpace.isGroup(key) ? Proposal.dueMillis(leaf.payload()) : dueMillis(kept.expiryOf(leaf));
             earliest = due > 0 && (earliest == 0 || due < earliest) ? due : earliest;
         }
         return earliest;
