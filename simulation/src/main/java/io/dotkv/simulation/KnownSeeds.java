@@ -34,8 +34,11 @@ public final class KnownSeeds {
     private static Known known(String line) {
         String[] words = line.split(" ", 3);
         List<String> kinds = List.of(words[0].toUpperCase(Locale.ROOT).split(",", -1));
-        RunOptions options =
-                kinds.getFirst().equals("DATA-LOSS") ? RunOptions.defaults().withDataLoss() : RunOptions.defaults();
+        RunOptions options = switch (kinds.getFirst()) {
+            case "NO-LOSS" -> RunOptions.defaults();
+            case "DATA-LOSS" -> RunOptions.defaults().withDataLoss();
+            default -> throw new IllegalStateException("a line of seeds.txt begins with no-loss or data-loss: " + line);
+        };
         for (String kind : kinds.subList(1, kinds.size())) {
             options = Enums.getIfPresent(SimulatedEngine.class, kind).isPresent()
                     ? options.with(SimulatedEngine.valueOf(kind))

@@ -277,6 +277,14 @@ public final class World implements SimulationContext {
     }
 
     @Override
+    public void attempted(Actor actor, Requests.Execute request) {
+        for (int at = 0; at < request.commands().size(); at++) {
+            history.commandAttempts()
+                    .add(actor.node(), request.id().plus(at), request.commands().get(at));
+        }
+    }
+
+    @Override
     public void viewed(SimulatedNode node, ClusterView view) {
         view.agreement().map(Agreement::state).ifPresent(this::note);
         departures.add(view);
@@ -292,6 +300,7 @@ public final class World implements SimulationContext {
             newest = state;
             if (isMove) {
                 history.partitionsMove(layout.which(Placement::isMoving));
+                history.commandAttempts().placed(layout);
                 trace.event("", layout + ": " + layout.which(Placement::isMoving) + " move, " + layout.placementOf(0));
             }
         }

@@ -28,12 +28,14 @@ public final class History {
     private final DiscardedEvents discardedEvents = new DiscardedEvents();
     private final Set<Key> commanded = new TreeSet<>();
     private final Set<PartitionId> moved = new TreeSet<>();
+    private final CommandAttempts commandAttempts;
     private boolean moves;
 
     /** @param losses how many replicas may lose what they have before the others have it again */
     public History(int partitions, int losses) {
         this.partitioning = new Partitioning(partitions);
         this.losses = losses;
+        this.commandAttempts = new CommandAttempts(partitioning);
     }
 
     /** Partitions move to other members. */
@@ -90,6 +92,10 @@ public final class History {
 
     public boolean isCommanded(Key key) {
         return commanded.contains(key);
+    }
+
+    public CommandAttempts commandAttempts() {
+        return commandAttempts;
     }
 
     /** The event of a dot. */

@@ -1,5 +1,6 @@
 package io.dotkv.simulation.machine;
 
+import io.dotkv.kernel.Actor;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
 import io.dotkv.storage.api.Confirmation;
@@ -10,13 +11,18 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The storage of a node as other nodes and its own coordination use it. It records each issued dot. */
+/**
+ * The storage of a node as other nodes and its own coordination use it. It records each issued dot, and each attempt of
+ * a command.
+ */
 final class ObservedStorage extends ForwardingStorage {
     private final SimulatedNode node;
     private final NodeProcess process;
     private final SimulationContext context;
+    private Optional<Actor> own = Optional.empty();
 
     ObservedStorage(Storage storage, SimulatedNode node, NodeProcess process, SimulationContext context) {
         super(storage);
@@ -59,6 +65,9 @@ final class ObservedStorage extends ForwardingStorage {
 
     @Override
     public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
+        if (call instanceof Requests.Execute commands) {
+            own.ifPresent(actor -> context.attempted(actor, commands));
+        }
         return super.call(call).whenComplete((outcome, failure) -> {
             if (call instanceof Requests.Absorb(PullMessage.End end)) {
                 context.mayVote(end.partition());
@@ -71,9 +80,10 @@ final class ObservedStorage extends ForwardingStorage {
     }
 
     private void assumed(Assignment assignment, AssignmentAck assumed) {
-        assumed.actor().ifPresent(node::worksAs);
+        own = assumed.actor();
+        own.ifPresent(node::worksAs);
         assignment.held().forEach(held -> context.mayVote(held.partition()));
-        String role = assumed.actor().map(actor -> "actor " + actor).orElse("a replica without a boot");
+        String role = own.map(actor -> "actor " + actor).orElse("a replica without a boot");
         context.trace().event(node.id().name(), "works as " + role + ", without a vote in " + assumed.notVoting());
     }
 }

@@ -62,6 +62,9 @@ public interface SimulationContext {
     /** A replica has given a write its dots. */
     void issued(SimulatedNode node, Requests.Mutate request, StampedWrite write);
 
+    /** A storage that works as this actor is asked to run commands. */
+    default void attempted(Actor actor, Requests.Execute request) {}
+
     /** A request has not ended by its deadline. */
     void late(String request);
 

@@ -1,7 +1,13 @@
 package io.dotkv.simulation.redis;
 
+import io.dotkv.commands.Command;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.simulation.history.CommandAttempts;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -9,7 +15,8 @@ import java.util.TreeMap;
 
 /**
  * Increments of a string, and of fields and scores that come into use one after the other. In the end each number has
- * all acknowledged increments, and beyond them at most those with an unknown outcome.
+ * all acknowledged increments, and beyond them at most those with an unknown outcome. The manual makes
+ * one exception: a surplus attempt can stay if its partition has {@linkplain CommandAttempts moved away} from its node.
  */
 final class Increments implements CommandHistory {
 
@@ -20,12 +27,24 @@ final class Increments implements CommandHistory {
     private static final int CALLS_OF_NAME = 20;
 
     private final SortedMap<String, Sum> sums = new TreeMap<>();
+    private final int database;
+    private final CommandAttempts attempts;
     private int calls;
 
     private static final class Sum {
+        final Command command;
         long acknowledged;
         long unknown;
         long found;
+
+        Sum(Command command) {
+            this.command = command;
+        }
+    }
+
+    Increments(int database, CommandAttempts attempts) {
+        this.database = database;
+        this.attempts = attempts;
     }
 
     @Override
@@ -39,11 +58,19 @@ final class Increments implements CommandHistory {
     }
 
     private Pipeline increment(String line, String read) {
-        Sum sum = sums.computeIfAbsent(read, _ -> new Sum());
+        Sum sum = sums.computeIfAbsent(read, _ -> new Sum(commandOf(line)));
         return new Pipeline(0, List.of(line), answer -> {
             sum.acknowledged += answer.isDone() ? 1 : 0;
             sum.unknown += answer.ending() == PipelineAnswer.Ending.UNKNOWN ? 1 : 0;
         });
+    }
+
+    private Command commandOf(String line) {
+        List<String> words = List.of(line.split(" ", -1));
+        return Command.of(
+                words.getFirst().toLowerCase(Locale.ROOT),
+                DatabaseKeys.stored(database, Key.of(words.get(1))),
+                words.stream().skip(2).map(Bytes::utf8).toArray(Bytes[]::new));
     }
 
     @Override
@@ -62,9 +89,11 @@ final class Increments implements CommandHistory {
     public Optional<String> violation() {
         for (Map.Entry<String, Sum> entry : sums.entrySet()) {
             Sum sum = entry.getValue();
-            if (sum.found < sum.acknowledged || sum.found > sum.acknowledged + sum.unknown) {
+            long stranded = attempts.stranded(sum.command);
+            if (sum.found < sum.acknowledged || sum.found > sum.acknowledged + sum.unknown + stranded) {
                 return Optional.of(entry.getKey() + " is " + sum.found + " after " + sum.acknowledged
-                        + " acknowledged increments, and " + sum.unknown + " with an unknown outcome");
+                        + " acknowledged increments, " + sum.unknown + " with an unknown outcome, and " + stranded
+                        + " surplus attempts at nodes that have lost the partition");
             }
         }
         return Optional.empty();

@@ -3,6 +3,7 @@ package io.dotkv.simulation.redis;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.simulation.history.CommandAttempts;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,13 +20,18 @@ public final class MergingHistory implements CommandHistory {
     public static final List<String> KEYS =
             List.of(Increments.STRING, "set", Increments.HASH, Increments.SORTED_SET, "list", ReplacedKey.KEY);
 
-    private final List<CommandHistory> parts = List.of(
-            new Increments(),
-            new UniqueElements(Kind.SET, "set"),
-            new UniqueElements(Kind.HASH, Increments.HASH),
-            new UniqueElements(Kind.SORTED_SET, Increments.SORTED_SET),
-            new UniqueElements(Kind.LIST, "list"),
-            new ReplacedKey());
+    private final List<CommandHistory> parts;
+
+    /** @param database to which its commands are sent */
+    public MergingHistory(int database, CommandAttempts attempts) {
+        parts = List.of(
+                new Increments(database, attempts),
+                new UniqueElements(Kind.SET, "set"),
+                new UniqueElements(Kind.HASH, Increments.HASH),
+                new UniqueElements(Kind.SORTED_SET, Increments.SORTED_SET),
+                new UniqueElements(Kind.LIST, "list"),
+                new ReplacedKey());
+    }
 
     @Override
     public Pipeline next(RandomSource random) {

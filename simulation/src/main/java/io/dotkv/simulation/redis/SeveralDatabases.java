@@ -1,6 +1,7 @@
 package io.dotkv.simulation.redis;
 
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.simulation.history.CommandAttempts;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -19,10 +20,10 @@ public final class SeveralDatabases implements CommandHistory {
 
     private final SortedMap<Integer, CommandHistory> histories = new TreeMap<>();
 
-    public SeveralDatabases() {
+    public SeveralDatabases(CommandAttempts attempts) {
         NUMBERS.stream()
                 .filter(number -> number != FLUSHED)
-                .forEach(number -> histories.put(number, new MergingHistory()));
+                .forEach(number -> histories.put(number, new MergingHistory(number, attempts)));
     }
 
     @Override

@@ -47,7 +47,7 @@ public final class DatabaseClients implements CheckedClients {
                         "FieldsExpireAlone",
                         "The expiry of a field neither ends another field nor undoes a delete."),
                 new Checked(
-                        new SeveralDatabases(),
+                        new SeveralDatabases(ports.history().commandAttempts()),
                         2,
                         "DatabasesStayApart",
                         "Each database has what was written there, and nothing else."));

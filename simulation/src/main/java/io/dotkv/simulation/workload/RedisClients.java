@@ -27,7 +27,7 @@ public final class RedisClients implements CheckedClients {
     private final ClientPorts ports;
     private final CommandRounds rounds;
     private final CommandHistory strict;
-    private final CommandHistory merging = new MergingHistory();
+    private final CommandHistory merging;
     private final List<CompletableFuture<?>> clients = new ArrayList<>();
     private final CompletableFuture<Void> connectionsSound = new CompletableFuture<>();
     private boolean isOver;
@@ -36,6 +36,7 @@ public final class RedisClients implements CheckedClients {
         this.ports = ports;
         this.rounds = new CommandRounds(ports);
         this.strict = new LinearHistory(1, ports::nowNanos);
+        this.merging = new MergingHistory(0, ports.history().commandAttempts());
     }
 
     @Override
