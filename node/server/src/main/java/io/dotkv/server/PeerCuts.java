@@ -8,13 +8,16 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import java.net.ConnectException;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
  * The peers that this process must not reach, as in a network partition. Its sockets to them are closed, and new ones
- * are refused. An open socket has no handler of this class, so its traffic costs nothing.
+ * are refused. Peers can also be made to seem far away. An open socket without a delay has no handler of this class, so
+ * its traffic costs nothing.
  *
  * <p>Threading: any thread.
  */
@@ -24,7 +27,14 @@ public final class PeerCuts {
 
     private volatile Predicate<HostPort> isCut = _ -> false;
 
+    private volatile Function<HostPort, Duration> roundTrips = _ -> Duration.ZERO;
+
     PeerCuts() {}
+
+    /** Adds a time to each round trip over the sockets that are opened from now on. Zero adds nothing. */
+    public void delay(Function<HostPort, Duration> byPeer) {
+        roundTrips = byPeer;
+    }
 
     /** Cuts these peers off, and no others. Nothing that is written afterwards reaches them. */
     public void set(Predicate<HostPort> peers) {
@@ -62,6 +72,10 @@ public final class PeerCuts {
                 var _ = promise.setFailure(new ConnectException("this node is cut off from " + peer));
                 var _ = context.close();
             } else {
+                Duration roundTrip = roundTrips.apply(peer);
+                if (roundTrip.isPositive()) {
+                    context.pipeline().addAfter(context.name(), null, new SocketDelay(roundTrip));
+                }
                 var _ = context.connect(remote, local, promise);
                 context.pipeline().remove(this);
             }

@@ -1,11 +1,13 @@
 package io.dotkv.demo;
 
+import java.util.Set;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.process.Child;
 import io.dotkv.cli.api.process.Program;
 import io.dotkv.cli.api.process.Readiness;
 import io.dotkv.client.call.Endpoint;
+import io.dotkv.proto.demo.v1.DemoRegionLink;
 import io.dotkv.proto.demo.v1.ProcessState;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,9 +55,13 @@ final class Demo {
         this.folder = folder;
     }
 
-    /** Starts the nodes and waits until all serve; false, with the reason said, when one does not. */
-    boolean start(List<DemoNode> founders) throws IOException, InterruptedException {
-        Map<SupervisedNode, Child> started = launch(founders);
+    /**
+     * Starts the nodes and waits until all serve; false, with the reason said, when one does not.
+     *
+     * @param delay is added to each round trip between two regions
+     */
+    boolean start(List<DemoNode> founders, Duration delay) throws IOException, InterruptedException {
+        Map<SupervisedNode, Child> started = launch(founders, delay);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
         for (Map.Entry<SupervisedNode, Child> entry : started.entrySet()) {
             DemoNode node = entry.getKey().plan();
@@ -74,11 +80,15 @@ final class Demo {
     }
 
     /** Nodes that an earlier demo has added in this folder hold data, so they start too. They may have left. */
-    private synchronized Map<SupervisedNode, Child> launch(List<DemoNode> founders) throws IOException {
+    private synchronized Map<SupervisedNode, Child> launch(List<DemoNode> founders, Duration delay) throws IOException {
         Map<SupervisedNode, Child> started = new LinkedHashMap<>();
         if (stopping.getCount() > 0) {
             port = new ControlPort(new DemoControls(this));
-            cuts = new DemoCuts(folder, port.link());
+            DemoRegions regions = DemoRegions.apart(delay);
+for (DemoNode founder : founders) {
+regions = regions.with(founder);
+}
+cuts = new DemoCuts(folder, port.link().with(regions));
             founders.forEach(node -> nodes.add(supervised(node)));
             for (SupervisedNode node : nodes) {
                 started.put(node, node.launch());
@@ -101,6 +111,8 @@ final class Demo {
         }
         SupervisedNode node = supervised(DemoNode.after(plans(), DemoNode::isTaken));
         Files.writeString(markOfAdded(node.plan().name()), "");
+        // A connection keeps the delay with which it was opened, so the others learn the region first.
+        cuts().change(regions -> regions.with(node.plan()), running());
         var _ = node.launch();
         nodes.add(node);
         follow(node);
@@ -149,6 +161,15 @@ final class Demo {
     void cutOff(SupervisedNode node, boolean isCut) throws IOException {
         cuts().set(node.plan(), isCut, running());
         report(node.plan().name() + (isCut ? " is cut off from the other nodes." : " is connected again."));
+    }
+
+    List<DemoRegionLink> links() {
+        return cuts().regions().links();
+    }
+
+    void cutLink(List<String> two, boolean isCut) throws IOException {
+        cuts().change(regions -> regions.withCut(Set.copyOf(two), isCut), running());
+        report("The link between " + String.join(" and ", two) + (isCut ? " is cut." : " is healed."));
     }
 
     void report(String news) {

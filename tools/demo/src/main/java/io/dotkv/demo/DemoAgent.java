@@ -118,7 +118,7 @@ public final class DemoAgent extends DemoServiceGrpc.DemoServiceImplBase impleme
         try {
             DemoLink now = DemoLink.read(file);
             if (!now.equals(link)) {
-                LOG.info("the demo has cut off the nodes at the ports {}", now.cutOff());
+                LOG.info("the demo has cut off the nodes at the ports {}, and the links {}", now.cutOff(), now.regions().cuts());
                 obey(now);
             }
         } catch (IOException gone) {
@@ -128,6 +128,7 @@ public final class DemoAgent extends DemoServiceGrpc.DemoServiceImplBase impleme
 
     private void obey(DemoLink now) {
         link = now;
+        cuts.delay(peer -> now.regions().delayBetween(ownPort, peer.port()));
         cuts.set(peer -> now.severs(ownPort, peer.port()));
     }
 

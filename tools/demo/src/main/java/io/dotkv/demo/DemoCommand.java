@@ -1,6 +1,7 @@
 package io.dotkv.demo;
 
 import static io.dotkv.cli.api.UsageException.refuse;
+import java.time.Duration;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Option;
         name = "demo",
         description = {
             "Starts a cluster on this machine, one process per node, and prints commands to try.",
-            "Its console, in a browser, can kill, pause, cut off and add nodes.",
+            "Its console, in a browser, can kill, pause, cut off and add nodes, and cut the links between regions.",
             "The nodes listen on the loopback address only. Ctrl-C stops all nodes; they also stop when "
                     + "this process ends."
         },
@@ -40,6 +41,12 @@ public final class DemoCommand extends ConsoleCommand {
     private static final int USUAL_REDIS_PORT = 6381;
     private static final String STRICT_OPTION = "--redis-strict-database";
 
+    /** A probe of the failure detector waits for 500 ms. */
+    private static final Duration LONGEST_DELAY = Duration.ofMillis(400);
+
+    /** Six or nine nodes must fit on a laptop. */
+    private static final String MEMORY_MIB_WITH_REGIONS = "512";
+
     @Option(
             names = "--data",
             paramLabel = "DIR",
@@ -52,8 +59,20 @@ public final class DemoCommand extends ConsoleCommand {
     @Option(
             names = "--nodes",
             paramLabel = "COUNT",
-            description = "Number of nodes, 1 to 9. Default: ${DEFAULT-VALUE}.")
+            description = "Number of nodes, 1 to 9; with --regions, in each region. Default: ${DEFAULT-VALUE}.")
     private int nodes = 3;
+
+    @Option(
+            names = "--regions",
+            paramLabel = "COUNT",
+            description = "Number of regions, 2 or 3. Their names are eu, us and ap. Default: no regions.")
+    private @Nullable Integer regions;
+
+    @Option(
+            names = "--delay",
+            paramLabel = "TIME",
+            description = "Time added to each round trip between two regions, such as 80ms; at most 400ms. Default: none.")
+    private @Nullable Duration delay;
 
     @Option(
             names = "--port",
@@ -83,12 +102,13 @@ public final class DemoCommand extends ConsoleCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        checkRegions();
         refuse(
-                nodes < 1 || nodes > DemoNode.MOST || port < 1 || port + nodes > 65_536,
+                nodes < 1 || nodes > DemoNode.MOST || port < 1 || port + total() > 65_536,
                 "--nodes is 1 to 9, and the ports from --port on must exist");
-        refuse(metricsPort < 0 || metricsPort + nodes > 65_536, "the ports from --metrics-port on must exist");
+        refuse(metricsPort < 0 || metricsPort + total() > 65_536, "the ports from --metrics-port on must exist");
         refuse(
-                redisPort != null && (redisPort < 0 || redisPort > 65_536 - nodes),
+                redisPort != null && (redisPort < 0 || redisPort > 65_536 - total()),
                 "the ports from --redis-port on must exist");
         refuse(
                 strictDatabase != null && !strictDatabase.matches("[1-9]|1[0-5]|none"),
@@ -104,6 +124,37 @@ public final class DemoCommand extends ConsoleCommand {
         return run(program.get(), data == null ? Files.createTempDirectory("dotkv-demo-") : data.toAbsolutePath());
     }
 
+    private void checkRegions() {
+        refuse(regions != null && (regions < 2 || regions > DemoRegions.NAMES.size()), "--regions is 2 or 3");
+        refuse(
+                regions != null && nodes > DemoNode.MOST / regions,
+                "a demo has at most " + DemoNode.MOST + " nodes, and --nodes counts those of each region");
+        refuse(delay != null && regions == null, "--delay is the round trip between regions, so it needs --regions");
+        refuse(
+                delay != null && delay.compareTo(LONGEST_DELAY) > 0,
+                "--delay is at most " + LONGEST_DELAY.toMillis() + "ms, because nodes take a slower peer for dead");
+    }
+
+    /** The number of nodes in all regions. */
+    private int total() {
+        return regions == null ? nodes : nodes * regions;
+    }
+
+    private List<String> nodeOptions() {
+        List<String> options = new ArrayList<>();
+        if (strictDatabase != null) {
+            options.addAll(List.of(STRICT_OPTION, strictDatabase));
+        }
+        if (regions != null && System.getenv("DOTKV_MEMORY_MIB") == null) {
+            options.addAll(List.of("--memory-mib", MEMORY_MIB_WITH_REGIONS));
+        }
+        return options;
+    }
+
+    private DemoNode placed(DemoNode node) {
+        return regions == null ? node : node.in(DemoRegions.NAMES.get((node.listen().port() - port) / nodes));
+    }
+
     private boolean areFree(int first, String option) {
         OptionalInt taken = firstTaken(first);
         taken.ifPresent(each -> console.say("port " + each + " of " + DemoNode.LOOPBACK
@@ -112,7 +163,7 @@ public final class DemoCommand extends ConsoleCommand {
     }
 
     private OptionalInt firstTaken(int first) {
-        return IntStream.range(first, first + nodes).filter(DemoNode::isTaken).findFirst();
+        return IntStream.range(first, first + total()).filter(DemoNode::isTaken).findFirst();
     }
 
     /** 0 for none. A demo on other ports is a second one, and leaves the usual Redis ports to the first. */
@@ -133,17 +184,17 @@ public final class DemoCommand extends ConsoleCommand {
     private int run(Program program, Path folder) throws IOException, InterruptedException {
         Files.createDirectories(folder);
         int firstRedis = firstRedisPort();
-        List<DemoNode> plan = plan(nodes, port, folder).stream()
+        List<DemoNode> plan = plan(total(), port, folder).stream().map(this::placed)
                 .map(node -> with(with(node, "--metrics", metricsPort), "--redis", firstRedis))
                 .toList();
         Demo demo = new Demo(
-                console, program, folder, strictDatabase == null ? List.of() : List.of(STRICT_OPTION, strictDatabase));
+                console, program, folder, nodeOptions());
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(demo, folder), "demo-end"));
         console.out()
-                .println("Starting " + nodes + (nodes == 1 ? " node" : " nodes") + "; data in " + folder
+                .println("Starting " + total() + (total() == 1 ? " node" : " nodes") + (regions == null ? "" : " in " + regions + " regions") + "; data in " + folder
                         + (data == null ? ", deleted at the end." : "."));
         console.out().flush();
-        boolean started = demo.start(plan);
+        boolean started = demo.start(plan, delay == null ? Duration.ZERO : delay);
         if (started) {
             new Introduction(console, program).print(demo.founders());
             demo.watch();

@@ -63,6 +63,7 @@ final class DemoControls extends DemoServiceGrpc.DemoServiceImplBase {
             status.addNodes(DemoRules.describe(node.plan(), states.apply(node), demo.isCutOff(node)));
         }
         return status.setLoadRunning(demo.load().isOn())
+                .addAllLinks(demo.links())
                 .setCanAddNode(status.getNodesCount() < DemoNode.MOST)
                 .build();
     }
@@ -106,9 +107,9 @@ final class DemoControls extends DemoServiceGrpc.DemoServiceImplBase {
                         status(each -> each.equals(node.get()) ? silenced.get() : each.state()));
                 RoundTrip.through(List.of(node.get().plan().listen()));
                 Thread.sleep(ANSWER_FIRST);
-                var _ = act(request.getAction(), node);
+                var _ = act(request, node);
             } else {
-                send(answer, act(request.getAction(), node), status());
+                send(answer, act(request, node), status());
             }
         } catch (IOException | InterruptedException failed) {
             String why = request.getAction() + " failed: " + failed.getMessage();
@@ -120,7 +121,8 @@ final class DemoControls extends DemoServiceGrpc.DemoServiceImplBase {
     }
 
     /** The name of the node that was acted on or added. */
-    private String act(DemoAction action, Optional<SupervisedNode> node) throws IOException, InterruptedException {
+    private String act(ControlDemoRequest request, Optional<SupervisedNode> node) throws IOException, InterruptedException {
+DemoAction action = request.getAction();
         switch (action) {
             case DEMO_ACTION_KILL -> node.orElseThrow().kill();
             case DEMO_ACTION_PAUSE -> node.orElseThrow().pause();
@@ -128,6 +130,8 @@ final class DemoControls extends DemoServiceGrpc.DemoServiceImplBase {
             case DEMO_ACTION_RESTART -> node.orElseThrow().restart();
             case DEMO_ACTION_CUT_OFF -> demo.cutOff(node.orElseThrow(), true);
             case DEMO_ACTION_RECONNECT -> demo.cutOff(node.orElseThrow(), false);
+            case DEMO_ACTION_CUT_LINK -> demo.cutLink(request.getRegionsList(), true);
+            case DEMO_ACTION_HEAL_LINK -> demo.cutLink(request.getRegionsList(), false);
             case DEMO_ACTION_START_LOAD -> demo.load().start();
             case DEMO_ACTION_STOP_LOAD -> demo.load().stop();
             case DEMO_ACTION_ADD_NODE -> {

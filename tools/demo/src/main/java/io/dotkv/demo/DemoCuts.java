@@ -4,8 +4,9 @@ import io.dotkv.client.call.Endpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
-/** Keeps the file of the {@link DemoLink}, which says who is cut off. Threading: any thread. */
+/** Keeps the file of the {@link DemoLink}, which says who is cut off, and where the nodes are. Threading: any thread. */
 final class DemoCuts {
     private final Path file;
     private volatile DemoLink link;
@@ -26,7 +27,22 @@ final class DemoCuts {
 
     /** Returns when the running nodes have obeyed. One that does not answer in time finds the change by itself. */
     synchronized void set(DemoNode node, boolean isCut, List<Endpoint> running) throws IOException {
-        DemoLink next = link.withCut(node.listen().port(), isCut);
+        publish(link.withCut(node.listen().port(), isCut), running);
+    }
+
+    DemoRegions regions() {
+        return link.regions();
+    }
+
+    /** Changes the regions, and returns like {@link #set}. */
+    synchronized void change(UnaryOperator<DemoRegions> change, List<Endpoint> running) throws IOException {
+        DemoLink next = link.with(change.apply(link.regions()));
+        if (!next.equals(link)) {
+            publish(next, running);
+        }
+    }
+
+    private void publish(DemoLink next, List<Endpoint> running) throws IOException {
         next.write(file);
         link = next;
         RoundTrip.through(running);

@@ -24,14 +24,20 @@ import java.util.stream.Collectors;
  * @param port its control port, on the loopback address
  * @param secret what a call to that port must present, in hexadecimal digits
  * @param cutOff the ports of the nodes that are cut off
+ * @param regions where the nodes are, and which links between regions are cut
  */
-public record DemoLink(long pid, int port, String secret, Set<Integer> cutOff) {
+public record DemoLink(long pid, int port, String secret, Set<Integer> cutOff, DemoRegions regions) {
     private static final int MAX_BYTES = 1024;
     private static final Pattern TEXT =
-            Pattern.compile("pid (\\d{1,18})\nport (\\d{1,5})\nsecret (\\p{XDigit}+)\ncut-off((?: \\d{1,5})*)\n");
+            Pattern.compile("pid (\\d{1,18})\nport (\\d{1,5})\nsecret (\\p{XDigit}+)\ncut-off((?: \\d{1,5})*)\n" + DemoRegions.TEXT);
 
     public DemoLink {
         cutOff = Set.copyOf(cutOff);
+    }
+
+    /** Of a demo without regions. */
+    public DemoLink(long pid, int port, String secret, Set<Integer> cutOff) {
+        this(pid, port, secret, cutOff, DemoRegions.NONE);
     }
 
     public static DemoLink read(Path file) throws IOException {
@@ -48,7 +54,8 @@ public record DemoLink(long pid, int port, String secret, Set<Integer> cutOff) {
                             .omitEmptyStrings()
                             .splitToStream(text.group(4))
                             .map(Integer::valueOf)
-                            .collect(Collectors.toSet()));
+                            .collect(Collectors.toSet()),
+ text.group(5) == null ? DemoRegions.NONE : DemoRegions.parse(text.group(5), text.group(6), text.group(7)));
         }
     }
 
@@ -58,7 +65,7 @@ public record DemoLink(long pid, int port, String secret, Set<Integer> cutOff) {
         Path next = file.resolveSibling(file.getFileName() + ".next");
         Files.deleteIfExists(next);
         try (OutputStream out = Channels.newOutputStream(PrivateFiles.open(next))) {
-            out.write(("pid " + pid + "\nport " + port + "\nsecret " + secret + "\ncut-off" + ports + "\n")
+            out.write(("pid " + pid + "\nport " + port + "\nsecret " + secret + "\ncut-off" + ports + "\n" + regions.text())
                     .getBytes(US_ASCII));
         }
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
@@ -71,12 +78,16 @@ public record DemoLink(long pid, int port, String secret, Set<Integer> cutOff) {
         } else {
             ports.remove(nodePort);
         }
-        return new DemoLink(pid, port, secret, ports);
+        return new DemoLink(pid, port, secret, ports, regions);
+    }
+
+    DemoLink with(DemoRegions changed) {
+        return new DemoLink(pid, port, secret, cutOff, changed);
     }
 
     /** Whether the nodes at these ports must not reach each other. */
     boolean severs(int one, int other) {
-        return one != other && (cutOff.contains(one) || cutOff.contains(other));
+        return one != other && (cutOff.contains(one) || cutOff.contains(other) || regions.severs(one, other));
     }
 
     /** Without the secret. */

@@ -1,5 +1,7 @@
 package io.dotkv.demo;
 
+import java.util.Comparator;
+import java.util.Collections;
 import io.dotkv.client.call.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,25 +25,30 @@ import java.util.stream.Stream;
  * @param data where it stores
  * @param ports further ports on its host, by their options
  * @param isAdded whether it joins the cluster that the others have formed
+ * @param region empty in a demo without regions
  */
-record DemoNode(String name, Endpoint listen, Path data, Map<String, Integer> ports, boolean isAdded) {
+record DemoNode(String name, Endpoint listen, Path data, Map<String, Integer> ports, boolean isAdded, String region) {
     static final String LOOPBACK = "127.0.0.1";
     static final int MOST = 9;
     private static final int LAST_PORT = 65_535;
 
     DemoNode(String name, Endpoint listen, Path data) {
-        this(name, listen, data, Map.of(), false);
+        this(name, listen, data, Map.of(), false, "");
+    }
+
+    DemoNode in(String other) {
+        return new DemoNode(name, listen, data, ports, isAdded, other);
     }
 
     /** The same node with one more port, such as that of {@code --metrics}. */
     DemoNode with(String option, int port) {
         Map<String, Integer> more = new TreeMap<>(ports);
         more.put(option, port);
-        return new DemoNode(name, listen, data, more, isAdded);
+        return new DemoNode(name, listen, data, more, isAdded, region);
     }
 
     /**
-     * The node to add to these. It has the next name, and for each port of the last one the next that is free.
+     * The node to add to these. It has the next name, and for each port of the last one the next that is free. It is in the first of the regions with the fewest nodes.
      *
      * @throws IOException if no port is free
      */
@@ -54,11 +61,16 @@ record DemoNode(String name, Endpoint listen, Path data, Map<String, Integer> po
         DemoNode last = all.getLast();
         String name = "n" + (all.size() + 1);
         Endpoint listen = new Endpoint(LOOPBACK, claimAfter(last.listen.port(), used, isTaken));
-        DemoNode next = new DemoNode(name, listen, last.data.resolveSibling(name), Map.of(), true);
+        DemoNode next = new DemoNode(name, listen, last.data.resolveSibling(name), Map.of(), true, smallestRegion(all));
         for (Map.Entry<String, Integer> port : last.ports.entrySet()) {
             next = next.with(port.getKey(), claimAfter(port.getValue(), used, isTaken));
         }
         return next;
+    }
+
+    private static String smallestRegion(List<DemoNode> all) {
+        List<String> regions = all.stream().map(DemoNode::region).toList();
+        return Collections.min(regions, Comparator.comparingInt(region -> Collections.frequency(regions, region)));
     }
 
     private static int claimAfter(int before, Set<Integer> used, IntPredicate isTaken) throws IOException {
@@ -114,7 +126,8 @@ record DemoNode(String name, Endpoint listen, Path data, Map<String, Integer> po
         Stream<String> further = ports.entrySet().stream()
                 .flatMap(port -> Stream.of(port.getKey(), listen.host() + ":" + port.getValue()));
         Stream<String> joining = isAdded ? Stream.of("--join-only") : Stream.empty();
-        return Stream.of(usual, further, joining).flatMap(words -> words).toList();
+        Stream<String> placed = region.isEmpty() ? Stream.empty() : Stream.of("--region", region);
+        return Stream.of(usual, further, joining, placed).flatMap(words -> words).toList();
     }
 
     /** Where people reach it. */

@@ -36,6 +36,7 @@ final class DemoRules {
                 .setConsoleUrl(node.consoleUrl())
                 .setState(state)
                 .setCutOff(isCutOff)
+                .setRegion(node.region())
                 .build();
         return process.toBuilder()
                 .addAllActions(ON_A_NODE.stream()
@@ -47,6 +48,10 @@ final class DemoRules {
     /** OK, or why the request is refused. */
     static Status check(ControlDemoRequest request, DemoStatus demo) {
         DemoAction action = request.getAction();
+        boolean isOnLink = action == DemoAction.DEMO_ACTION_CUT_LINK || action == DemoAction.DEMO_ACTION_HEAL_LINK;
+        if (!isOnLink && request.getRegionsCount() > 0) {
+            return Status.INVALID_ARGUMENT.withDescription(action + " takes no regions");
+        }
         if (ON_A_NODE.contains(action)) {
             return checkOnNode(request, demo);
         }
@@ -56,12 +61,34 @@ final class DemoRules {
         if (!request.getNode().isEmpty()) {
             return Status.INVALID_ARGUMENT.withDescription(action + " takes no node");
         }
+        if (isOnLink) {
+            return checkOnLink(request, demo);
+        }
         if (action == DemoAction.DEMO_ACTION_ADD_NODE) {
             return require(demo.getCanAddNode(), "a demo has at most " + DemoNode.MOST + " nodes");
         }
         return action == DemoAction.DEMO_ACTION_START_LOAD
                 ? require(!demo.getLoadRunning(), "the load is on already")
                 : require(demo.getLoadRunning(), "the load is off already");
+    }
+
+    private static Status checkOnLink(ControlDemoRequest request, DemoStatus demo) {
+        if (demo.getLinksCount() == 0) {
+            return Status.NOT_FOUND.withDescription("the demo has no regions; start it with --regions 2");
+        }
+        Set<String> two = Set.copyOf(request.getRegionsList());
+        if (request.getRegionsCount() != 2 || two.size() != 2) {
+            return Status.INVALID_ARGUMENT.withDescription(request.getAction() + " needs two different regions");
+        }
+        String is = "the link between " + String.join(" and ", request.getRegionsList()) + " is ";
+        String names = demo.getNodesList().stream().map(DemoProcess::getRegion).distinct().collect(Collectors.joining(", "));
+        return demo.getLinksList().stream()
+                .filter(link -> link.getRegionsList().containsAll(two))
+                .findFirst()
+                .map(link -> request.getAction() == DemoAction.DEMO_ACTION_CUT_LINK
+                        ? require(!link.getCut(), is + "cut already")
+                        : require(link.getCut(), is + "not cut"))
+                .orElseGet(() -> Status.NOT_FOUND.withDescription("the demo has no such link; its regions are " + names));
     }
 
     private static Status checkOnNode(ControlDemoRequest request, DemoStatus demo) {
@@ -92,6 +119,7 @@ final class DemoRules {
             case DEMO_ACTION_ADD_NODE,
                     DEMO_ACTION_START_LOAD,
                     DEMO_ACTION_STOP_LOAD,
+DEMO_ACTION_CUT_LINK, DEMO_ACTION_HEAL_LINK,
                     DEMO_ACTION_UNSPECIFIED,
                     UNRECOGNIZED -> throw new IllegalArgumentException(action + " is no action on a node");
         };

@@ -50,4 +50,28 @@ final class Examples {
         lines.add(dotkv(program, nodes).getLast());
         return lines;
     }
+
+    /** A write at the speed of one region, a read in another, and a write that waits for all. */
+    static List<String> regions(String program, DemoNode here, DemoNode there) {
+        return List.of(
+                program + " put cart:42 '3 apples'" + at(here),
+                program + " get cart:42" + at(there),
+                program + " put cart:42 '4 pears' --consistency each_quorum" + at(there),
+                program + " cluster status" + at(here));
+    }
+
+    /** How to cut the link between two regions, and see that both go on and lose nothing. */
+    static List<String> cut(String program, DemoNode here, DemoNode there) {
+        String control = "curl -H 'Content-Type: application/json' -d '{\"action\": \"DEMO_ACTION_%s_LINK\", \"regions\": [\"%s\", \"%s\"]}' %s/v1/demo";
+        return List.of(
+                control.formatted("CUT", here.region(), there.region(), here.localhost()),
+                program + " update likes counter add 1" + at(here),
+                program + " update likes counter add 1" + at(there),
+                control.formatted("HEAL", here.region(), there.region(), here.localhost()),
+                program + " read likes" + at(here));
+    }
+
+    private static String at(DemoNode node) {
+        return " --endpoint " + node.localhost() + "    # in " + node.region();
+    }
 }

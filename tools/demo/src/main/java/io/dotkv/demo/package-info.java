@@ -5,7 +5,7 @@
  * {@code SupervisedNode}. A call of {@code DemoService} arrives at the {@link io.dotkv.demo.DemoAgent} of a
  * node, which passes it to the {@code ControlPort} of the demo. There {@code DemoControls} checks it by the
  * {@code DemoRules}, and carries it out. The file of the {@link io.dotkv.demo.DemoLink} tells the nodes that
- * port, its secret, and who is cut off.
+ * port, its secret, who is cut off, and the {@link io.dotkv.demo.DemoRegions} with their delay and their cut links.
  */
 @NullMarked
 package io.dotkv.demo;
