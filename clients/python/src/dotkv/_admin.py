@@ -1,7 +1,8 @@
 """The status of the cluster, and plans to move partitions. See docs/operate/scale.md."""
 
 import enum
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 
 from dotkv._proto import cluster as pb
 from dotkv._transport.caller import Caller
@@ -10,6 +11,7 @@ from dotkv._transport.rpc import CLUSTER, Rpc
 
 _PLAN = Rpc(CLUSTER, "PlanLayout", pb.PlanLayoutResponse)
 _REBALANCE = Rpc(CLUSTER, "Rebalance", pb.RebalanceResponse, is_write=True)
+_SET_REPLICAS = Rpc(CLUSTER, "SetReplicas", pb.SetReplicasResponse, is_write=True)
 
 
 class Health(enum.Enum):
@@ -34,6 +36,8 @@ class Member:
     capacity: int
     partitions: int
     is_leaving: bool
+    region: str = ""
+    """Empty if it has none."""
 
 
 @dataclass(frozen=True)
@@ -52,6 +56,8 @@ class ClusterStatus:
     """Those that lack a replica, but have a live majority."""
     partitions_without_quorum: int
     partitions_moving: int
+    regions: Mapping[str, int] = field(default_factory=dict, hash=False)
+    """How many replicas of each partition each region is to have. Empty in a cluster without regions."""
 
 
 @dataclass(frozen=True)
@@ -95,6 +101,7 @@ class AsyncAdmin:
             partitions_degraded=view.partitions_degraded,
             partitions_without_quorum=view.partitions_without_quorum,
             partitions_moving=view.partitions_joining + view.partitions_leaving,
+            regions={count.region: count.replicas for count in view.regions},
         )
 
     async def layout(self) -> tuple[tuple[str, ...], ...]:
@@ -108,13 +115,22 @@ class AsyncAdmin:
         join: str | None = None,
         leave: str | None = None,
         remove: str | None = None,
-        replicas: int | None = None,
+        replicas: int | Mapping[str, int] | None = None,
+        region: str = "",
     ) -> Plan:
-        """What would move now, or after one of these changes of a named node or of the replicas. Changes nothing."""
+        """What would move now, or after one of these changes of a named node or of the replicas. Changes nothing.
+
+        `replicas` is as in `set_replicas`, and `region` is that of the node that joins.
+        """
         if sum(change is not None for change in (join, leave, remove, replicas)) > 1:
             raise ValueError("give only one of join, leave, remove and replicas")
-        joining = None if join is None else pb.MemberSettings(node=join)
-        request = pb.PlanLayoutRequest(join=joining, leave=leave, remove=remove, replicas=replicas)
+        if region and join is None:
+            raise ValueError("region is that of a node that joins, so it needs join")
+        if isinstance(replicas, Mapping):
+            request = pb.PlanLayoutRequest(regions=pb.RegionCounts(regions=_counts(replicas)))
+        else:
+            joining = None if join is None else pb.MemberSettings(node=join, region=region)
+            request = pb.PlanLayoutRequest(join=joining, leave=leave, remove=remove, replicas=replicas)
         plan = await self._caller.call(_PLAN, request)
         moves = tuple(Move(move.partition, tuple(move.previous), tuple(move.next)) for move in plan.moves)
         return Plan(plan.plan, moves, plan.replicas, plan.safe, plan.reason)
@@ -125,7 +141,22 @@ class AsyncAdmin:
             return 0
         return (await self._caller.call(_REBALANCE, pb.RebalanceRequest(plan=plan.id))).partitions
 
+    async def set_replicas(self, replicas: int | Mapping[str, int]) -> int:
+        """Changes the replicas of each partition, and returns how many partitions have to move.
+
+        A mapping such as `{"eu": 3, "us": 3}` has numbers for regions. Other regions keep theirs, and 0 drains one.
+        """
+        if isinstance(replicas, Mapping):
+            request = pb.SetReplicasRequest(regions=_counts(replicas))
+        else:
+            request = pb.SetReplicasRequest(replicas=replicas)
+        return (await self._caller.call(_SET_REPLICAS, request)).partitions
+
+
+def _counts(replicas: Mapping[str, int]) -> list[pb.RegionReplicas]:
+    return [pb.RegionReplicas(region=region, replicas=count) for region, count in replicas.items()]
+
 
 def _member(member: pb.Member) -> Member:
     endpoint, health = member.addresses.replication, Health(member.health)
-    return Member(member.node, endpoint, health, member.zone, member.capacity, member.partitions, member.leaving)
+    return Member(member.node, endpoint, health, member.zone, member.capacity, member.partitions, member.leaving, member.region)

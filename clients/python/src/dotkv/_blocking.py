@@ -174,6 +174,7 @@ class Admin:
         self.layout = blocking(admin.layout)
         self.plan = blocking(admin.plan)
         self.rebalance = blocking(admin.rebalance)
+        self.set_replicas = blocking(admin.set_replicas)
 
 
 class DotKv(Views):

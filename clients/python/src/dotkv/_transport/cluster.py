@@ -50,6 +50,9 @@ class Cluster:
 
     Each connection begins with GetCluster, which shows that the node is of the same cluster, and names the others. Work
     in the background is started by calls, so an idle client does nothing.
+
+    In a cluster with regions, the client is at home in the region of the first seed whose region it knows. It finds
+    only the nodes of that region. Seeds of other regions come last.
     """
 
     def __init__(self, settings: Settings) -> None:
@@ -59,6 +62,7 @@ class Cluster:
         self._settings = settings
         self._nodes = {seed: Node(seed, self._dial_soon) for seed in settings.seeds}
         self._members: dict[str, Node] = {}
+        self._regions_of_seeds: dict[Endpoint, str] = {}
         self._replicas: list[tuple[str, ...]] = []
         self._cluster_id = ""
         self._layout_version = 0
@@ -117,7 +121,7 @@ class Cluster:
             node = min(self._nodes.values(), key=lambda node: (node.channel is None, node.failed_at))
             if node.channel is not None:
                 self._refresh_at = now + _REFRESH_SECONDS
-                self.spawn(self._learn(node.channel))
+                self.spawn(self._learn(node.endpoint, node.channel))
 
     def _dial_soon(self, endpoint: Endpoint) -> asyncio.Task[Channel | Failure]:
         return self.spawn(self._dial(endpoint))
@@ -127,7 +131,7 @@ class Cluster:
         self._connections.add(channel.connection)
         try:
             async with asyncio.timeout(_DIAL_SECONDS):
-                failure = await channel.connect() or await self._learn(channel)
+                failure = await channel.connect() or await self._learn(endpoint, channel)
         except TimeoutError:
             failure = silence(str(endpoint))
         if failure is None:
@@ -138,7 +142,7 @@ class Cluster:
         log.debug("no connection: %r", failure.message)
         return failure.unsent()
 
-    async def _learn(self, channel: Channel) -> Failure | None:
+    async def _learn(self, source: Endpoint, channel: Channel) -> Failure | None:
         view = await channel.call(GET_CLUSTER, pb.GetClusterRequest(), _DIAL_SECONDS)
         if isinstance(view, Failure):
             # A process that runs only the replication layer does not offer the call.
@@ -149,6 +153,7 @@ class Cluster:
             channel.connection.close()
             message = f"{endpoint} is not a node of the cluster {self._cluster_id}, which this client has met first"
             return Failure(Code.UNAVAILABLE, message, endpoint, reason="WRONG_CLUSTER")
+        self._locate_seeds(source, view)
         if self._settings.discovers and view.layout_version >= self._layout_version:
             self._set_members(view)
             if view.layout_version > self._layout_version:
@@ -158,15 +163,28 @@ class Cluster:
                     self._replicas = [tuple(partition.nodes) for partition in layout.partitions]
         return None
 
+    def _locate_seeds(self, source: Endpoint, view: pb.GetClusterResponse) -> None:
+        """The region of a seed, once known, stays."""
+        for member in view.members if view.regions else ():
+            for seed in self._settings.seeds:
+                is_it = member.node == view.answered_by if seed == source else member.addresses.replication == str(seed)
+                if is_it and member.region:
+                    self._regions_of_seeds.setdefault(seed, member.region)
+
     def _set_members(self, view: pb.GetClusterResponse) -> None:
+        seeds, regions = self._settings.seeds, self._regions_of_seeds
+        home = next((regions[seed] for seed in seeds if seed in regions), None)
         former = self._nodes
-        self._nodes = {seed: former[seed] for seed in self._settings.seeds}
+        self._nodes = {seed: former[seed] for seed in seeds if regions.get(seed, home) == home}
         self._members = {}
         for member in view.members:
+            if home not in (None, member.region):
+                continue
             with contextlib.suppress(ValueError):
                 endpoint = parse(member.addresses.replication)
                 node = former.get(endpoint) or Node(endpoint, self._dial_soon)
                 self._members[member.node] = self._nodes.setdefault(endpoint, node)
+        self._nodes |= {seed: former[seed] for seed in seeds}
         for endpoint in former.keys() - self._nodes.keys():
             former[endpoint].retire()
 

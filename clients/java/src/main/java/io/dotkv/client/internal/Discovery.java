@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A given endpoint is always used. An address that a member publishes may mean another machine where the client is,
  * or none, as behind a tunnel or outside of a container's network. So it is used only after it has answered as that
  * member, and each call to it names the member. A node that has failed a call comes last until it answers a probe.
+ *
+ * <p>In a cluster with regions, the client is at home in the region of the first given endpoint whose region it knows.
+ * It finds only the nodes of that region. Given endpoints of other regions come after all nodes at home that answer.
  *
  * <p>Threading: the I/O thread; others read the {@link Routes}.
  */
@@ -63,6 +67,10 @@ final class Discovery implements Nodes {
         final Endpoint endpoint;
         final boolean isGiven;
         String node = "";
+
+        /** Of a given endpoint; empty while it is not known, and without regions. Once known, it stays. */
+        String region = "";
+
         boolean isUsable;
         boolean isAnswering;
         boolean isProbed;
@@ -186,23 +194,51 @@ final class Discovery implements Nodes {
             layout = List.of();
             layoutVersion = 0;
             keepOnly(Map.of());
-        } else if (cluster.getLayoutVersion() < layoutVersion) {
-            return false;
+            contacts.values().forEach(contact -> contact.region = "");
         }
-        Map<Endpoint, String> published = published(cluster);
+        boolean hasLocated = locateGiven(cluster);
+        if (cluster.getLayoutVersion() < layoutVersion) {
+            return hasLocated;
+        }
+        Map<Endpoint, String> published = published(cluster, home());
         boolean hasDropped = keepOnly(published);
         published.forEach(this::add);
         if (cluster.getLayoutVersion() > layoutVersion && !isFetchingLayout) {
             fetchLayout(source);
         }
-        return isNew || hasDropped;
+        return isNew || hasDropped || hasLocated;
     }
 
-    private static Map<Endpoint, String> published(GetClusterResponse cluster) {
+    /** Finds the regions of the given endpoints by name or by address. Returns whether one was found. */
+    private boolean locateGiven(GetClusterResponse cluster) {
+        boolean hasLocated = false;
+        for (Contact contact : contacts.values()) {
+            if (contact.isGiven && contact.region.isEmpty() && cluster.getRegionsCount() > 0) {
+                contact.region = cluster.getMembersList().stream()
+                        .filter(member -> contact.node.isEmpty()
+                                ? member.getAddresses().getReplication().equals(contact.endpoint.toString())
+                                : member.getNode().equals(contact.node))
+                        .map(Member::getRegion)
+                        .findFirst()
+                        .orElse("");
+                hasLocated |= !contact.region.isEmpty();
+            }
+        }
+        return hasLocated;
+    }
+
+    /** Empty if no node is farther away than another. */
+    private String home() {
+        return contacts.values().stream().map(contact -> contact.region).filter(region -> !region.isEmpty()).findFirst().orElse("");
+    }
+
+    private static Map<Endpoint, String> published(GetClusterResponse cluster, String home) {
         Map<Endpoint, String> published = new LinkedHashMap<>();
         for (Member member : cluster.getMembersList()) {
             try {
+                if (home.isEmpty() || member.getRegion().equals(home)) {
                 published.put(Endpoint.parse(member.getAddresses().getReplication()), member.getNode());
+                }
             } catch (IllegalArgumentException noAddress) {
                 // The member takes no calls of clients.
             }
@@ -256,13 +292,15 @@ final class Discovery implements Nodes {
     }
 
     private void publish() {
+        String home = home();
+        Predicate<Contact> isFar = contact -> !contact.region.isEmpty() && !contact.region.equals(home);
         List<Contact> usable = contacts.values().stream()
                 .filter(contact -> contact.isUsable)
-                .sorted(Comparator.comparing(contact -> !contact.isAnswering))
+                .sorted(Comparator.comparing((Contact contact) -> !contact.isAnswering).thenComparing(isFar::test))
                 .toList();
         Map<String, Endpoint> answering = new HashMap<>();
         usable.stream()
-                .filter(contact -> contact.isAnswering)
+                .filter(contact -> contact.isAnswering && !isFar.test(contact))
                 .forEach(contact -> answering.putIfAbsent(contact.node, contact.endpoint));
         routes = new Routes(usable.stream().map(contact -> contact.endpoint).toList(), answering, layout);
     }

@@ -22,7 +22,7 @@ final class Routes {
 
     /**
      * @param all those that answer first
-     * @param answering by the names of their nodes
+     * @param answering those that may be preferred as replicas, by the names of their nodes
      * @param layout the names of the replicas of each partition; empty while it is not known
      */
     Routes(List<Endpoint> all, Map<String, Endpoint> answering, List<List<String>> layout) {

@@ -10,6 +10,7 @@ import io.dotkv.proto.cluster.v1.GetLayoutResponse;
 import io.dotkv.proto.cluster.v1.Member;
 import io.dotkv.proto.cluster.v1.PartitionReplicas;
 import io.dotkv.proto.cluster.v1.Phase;
+import io.dotkv.proto.cluster.v1.RegionReplicas;
 import io.dotkv.proto.replication.v1.Failure;
 import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.PipelineResponse;
@@ -40,6 +41,8 @@ final class ScriptedNode implements AutoCloseable {
     final Queue<Runnable> unanswered = new ConcurrentLinkedQueue<>();
     volatile String clusterId = "c1";
     volatile List<ScriptedNode> replicas = List.of(this);
+    volatile String region = "";
+    volatile boolean hasRegions;
     volatile long layoutVersion = 1;
     volatile Status answer = Status.OK;
     volatile boolean hangs;
@@ -147,7 +150,11 @@ final class ScriptedNode implements AutoCloseable {
                     .setLayoutVersion(layoutVersion);
             replicas.forEach(node -> cluster.addMembers(Member.newBuilder()
                     .setNode(node.name)
+                    .setRegion(node.region)
                     .setAddresses(Addresses.newBuilder().setReplication(node.endpoint.toString()))));
+            if (hasRegions) {
+                cluster.addRegions(RegionReplicas.newBuilder().setRegion(region).setReplicas(1));
+            }
             probes.incrementAndGet();
             respond(caller, cluster.build());
         }

@@ -38,8 +38,11 @@ import picocli.CommandLine.Option;
             ExitCode.LINE_INTERNAL
         })
 final class ClusterPlanCommand extends ConsoleCommand {
-    @Option(names = "--join", paramLabel = "NODE", description = "Plan for a new node, with --zone and --capacity.")
+    @Option(names = "--join", paramLabel = "NODE", description = "Plan for a new node, with --zone, --capacity and --region.")
     private @Nullable String join;
+
+    @Option(names = "--region", paramLabel = "NAME", description = "The region of the node of --join.")
+    private @Nullable String region;
 
     @Option(names = "--set", paramLabel = "NODE", description = "Plan for another --zone or --capacity of this node.")
     private @Nullable String set;
@@ -68,8 +71,8 @@ final class ClusterPlanCommand extends ConsoleCommand {
     @Option(
             names = "--replicas",
             paramLabel = "COUNT",
-            description = "Plan for another number of replicas of each partition, 1 to 9.")
-    private @Nullable Integer replicas;
+            description = "Plan for another number of replicas of each partition, 1 to 9; or for other numbers in some regions, such as eu=3,us=3.")
+    private @Nullable String replicas;
 
     @Mixin
     private OutputOption output = new OutputOption();
@@ -88,11 +91,9 @@ final class ClusterPlanCommand extends ConsoleCommand {
         refuse(role.isGiven() && join == null && set == null, "--zone and --capacity need --join or --set");
         refuse(set != null && !role.isGiven(), "--set needs --zone or --capacity");
         refuse(replace != null && !replace.matches("[^=]+=[^=]+"), "--replace takes two names, such as n3=n4");
-        if (replicas != null) {
-            ClusterReplicasCommand.check(replicas);
-        }
+        refuse(region != null && join == null, "--region needs --join; a member gets its region when it starts");
+        Optional<PlannedChange> change = change();
         try (DotKv db = options.open()) {
-            Optional<PlannedChange> change = change();
             MovePlan plan = db.admin().cluster().plan(change.orElse(PlannedChange.NONE));
             switch (output.form()) {
                 case JSON -> console.out().println(Json.of(json(plan)));
@@ -114,7 +115,7 @@ final class ClusterPlanCommand extends ConsoleCommand {
 
     private Optional<PlannedChange> change() {
         return Optional.ofNullable(join)
-                .map(node -> PlannedChange.join(node, role.get()))
+                .map(node -> PlannedChange.join(node, region == null ? role.get() : role.get().withRegion(region)))
                 .or(() -> Optional.ofNullable(set).map(node -> PlannedChange.update(node, role.get())))
                 .or(() -> Optional.ofNullable(replace)
                         .map(both -> both.split("=", -1))
@@ -122,7 +123,7 @@ final class ClusterPlanCommand extends ConsoleCommand {
                 .or(() -> Optional.ofNullable(removeZone).map(PlannedChange::removeZone))
                 .or(() -> Optional.ofNullable(leave).map(PlannedChange::leave))
                 .or(() -> Optional.ofNullable(remove).map(PlannedChange::remove))
-                .or(() -> Optional.ofNullable(replicas).map(PlannedChange::setReplicas));
+                .or(() -> Optional.ofNullable(replicas).map(ReplicasArgument::parse).map(ReplicasArgument::planned));
     }
 
     private static Fields json(MovePlan plan) {

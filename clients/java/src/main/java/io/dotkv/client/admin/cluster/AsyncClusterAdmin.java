@@ -62,6 +62,14 @@ public final class AsyncClusterAdmin {
                 MemberMessages::decode);
     }
 
+    /** See {@link ClusterAdmin#regions()}. */
+    public CompletionStage<RegionInfo> regions() {
+        return Stages.map(
+                caller.call(
+                        Call.read(ClusterServiceGrpc.getGetClusterMethod(), GetClusterRequest.getDefaultInstance())),
+                RegionInfo::decode);
+    }
+
     /** See {@link ClusterAdmin#watch(ClusterListener)}. */
     public CompletionStage<Void> watch(ClusterListener listener) {
         Call<WatchRequest, WatchResponse> call =
@@ -70,7 +78,7 @@ public final class AsyncClusterAdmin {
                 caller,
                 PAUSE,
                 before -> StreamReader.follow(
-                        caller, call, seen -> listener.changed(MemberMessages.decode(seen.getCluster()))),
+                        caller, call, seen -> listener.changed(MemberMessages.decode(seen.getCluster()), RegionInfo.decode(seen.getCluster()))),
                 broken -> {
                     broken.ifPresent(listener::interrupted);
                     return broken.isEmpty();
@@ -129,6 +137,14 @@ public final class AsyncClusterAdmin {
         return change(
                 ClusterServiceGrpc.getSetReplicasMethod(),
                 SetReplicasRequest.newBuilder().setReplicas(replicas).build(),
+                SetReplicasResponse::getPartitions);
+    }
+
+    /** See {@link ClusterAdmin#setReplicas(ReplicasByRegion)}. */
+    public CompletionStage<Integer> setReplicas(ReplicasByRegion replicas) {
+        return change(
+                ClusterServiceGrpc.getSetReplicasMethod(),
+                SetReplicasRequest.newBuilder().addAllRegions(replicas.messages()).build(),
                 SetReplicasResponse::getPartitions);
     }
 

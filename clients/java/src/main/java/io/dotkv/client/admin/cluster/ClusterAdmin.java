@@ -33,6 +33,11 @@ public final class ClusterAdmin {
         return Blocking.await(async.info());
     }
 
+    /** The regions with their numbers of replicas, and the region of each member, as the first node that answers sees them. */
+    public RegionInfo regions() {
+        return Blocking.await(async.regions());
+    }
+
     /**
      * Follows {@link #info} until the listener has enough. When the node that is followed fails, another is followed.
      * It fails when no node answers.
@@ -96,6 +101,15 @@ public final class ClusterAdmin {
      * @return how many partitions have to move
      */
     public int setReplicas(int replicas) {
+        return Blocking.await(async.setReplicas(replicas));
+    }
+
+    /**
+     * Changes the numbers of replicas of some regions. The other regions keep theirs, and the number 0 drains a region.
+     *
+     * @return how many partitions have to move
+     */
+    public int setReplicas(ReplicasByRegion replicas) {
         return Blocking.await(async.setReplicas(replicas));
     }
 

@@ -12,6 +12,11 @@ public interface ClusterListener {
      */
     boolean changed(ClusterInfo cluster);
 
+    /** The same with the regions of the members. The watch calls this method, which by default calls the other. */
+    default boolean changed(ClusterInfo cluster, RegionInfo regions) {
+        return changed(cluster);
+    }
+
     /** The node that was watched has failed. The watch goes on with the first node that answers. */
     default void interrupted(DotKvException why) {}
 }

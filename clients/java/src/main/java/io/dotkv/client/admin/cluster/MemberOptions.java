@@ -2,9 +2,9 @@ package io.dotkv.client.admin.cluster;
 
 import io.dotkv.proto.cluster.v1.MemberSettings;
 
-/** The zone and the capacity of a member. What is not given stays as it is. Immutable. */
+/** The zone, the capacity and the region of a member. What is not given stays as it is. Immutable. */
 public final class MemberOptions {
-    /** Gives neither. */
+    /** Gives none of them. */
     public static final MemberOptions DEFAULT = new MemberOptions(MemberSettings.newBuilder());
 
     private final MemberSettings settings;
@@ -21,6 +21,11 @@ public final class MemberOptions {
     /** With this share of the data relative to other members, 0 to 1,000,000. */
     public MemberOptions withCapacity(int capacity) {
         return new MemberOptions(settings.toBuilder().setCapacity(capacity));
+    }
+
+    /** In this region. Only for {@link PlannedChange#join}: a member gets its region from its option {@code --region}. */
+    public MemberOptions withRegion(String region) {
+        return new MemberOptions(settings.toBuilder().setRegion(region));
     }
 
     MemberSettings of(String node) {

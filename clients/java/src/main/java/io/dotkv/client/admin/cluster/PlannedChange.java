@@ -1,6 +1,7 @@
 package io.dotkv.client.admin.cluster;
 
 import io.dotkv.proto.cluster.v1.PlanLayoutRequest;
+import io.dotkv.proto.cluster.v1.RegionCounts;
 import io.dotkv.proto.cluster.v1.Replacement;
 
 /** A change of the cluster to plan for, see {@link ClusterAdmin#plan(PlannedChange)}. Immutable. */
@@ -48,6 +49,11 @@ public final class PlannedChange {
     /** Each partition is to have so many replicas, 1 to 9. */
     public static PlannedChange setReplicas(int replicas) {
         return new PlannedChange(PlanLayoutRequest.newBuilder().setReplicas(replicas));
+    }
+
+    /** These regions are to have so many replicas of each partition. The other regions keep their numbers. */
+    public static PlannedChange setReplicas(ReplicasByRegion replicas) {
+        return new PlannedChange(PlanLayoutRequest.newBuilder().setRegions(RegionCounts.newBuilder().addAllRegions(replicas.messages())));
     }
 
     PlanLayoutRequest request() {
