@@ -6,7 +6,9 @@ from test_scripted import Script
 
 import dotkv
 from dotkv._admin import AsyncAdmin
+from dotkv._keys import AsyncKeys
 from dotkv._proto import cluster as pb
+from dotkv._proto import replication
 from dotkv._transport.cluster import Cluster, Settings
 from dotkv._transport.endpoint import parse
 
@@ -56,6 +58,11 @@ class RegionsTest(unittest.IsolatedAsyncioTestCase):
 
     async def test_a_client_leaves_the_level_to_the_cluster_unless_one_is_chosen(self) -> None:
         async with dotkv.AsyncDotKv("localhost:1") as db:
-            views = (db, db.with_consistency(dotkv.Consistency.EACH_QUORUM))
-            levels = [view._caller.consistency.value for view in views]
-        self.assertEqual(levels, [0, 6])
+            usual = db._caller.consistency
+        for level, sent in [(usual, [0, 0]), (dotkv.Consistency.EACH_QUORUM, [replication.EACH_QUORUM, 0])]:
+            script = Script([replication.PutResponse(), replication.GetResponse()])
+            script.consistency = level
+            keys = AsyncKeys(script, dotkv.BYTES, dotkv.BYTES)
+            await keys.put(b"k", b"v")
+            await keys.get(b"k")
+            self.assertEqual([request.consistency for request in script.requests], sent)

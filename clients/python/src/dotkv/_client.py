@@ -52,7 +52,7 @@ class Views:
         return self._with(replace(self._caller, timeout=seconds(timeout, "timeout")))
 
     def with_consistency(self, level: Consistency) -> Self:
-        """For plain keys, data types and collections. The default is QUORUM."""
+        """For plain keys, data types and collections. By default the cluster chooses; see `Consistency.DEFAULT`."""
         return self._with(replace(self._caller, consistency=level))
 
     def with_sloppy_quorum(self, sloppy: bool = True) -> Self:

@@ -4,7 +4,7 @@ from collections.abc import AsyncIterator, Callable, Iterable
 from dataclasses import dataclass, replace
 from typing import Any, TypeVar
 
-from dotkv._options import new_id
+from dotkv._options import read_level, write_level, new_id
 from dotkv._pages import by_token
 from dotkv._proto import collection as pb
 from dotkv._transport.caller import Caller
@@ -82,7 +82,8 @@ class Elements:
         return by_token(fetch)
 
     def _read(self) -> dict[str, Any]:
-        return {"raw_key": self.key, "consistency": self.caller.consistency.name}
+        return {"raw_key": self.key, "consistency": read_level(self.caller.consistency)}
 
     def _write(self, request_id: str) -> dict[str, Any]:
-        return {**self._read(), "request_id": request_id or new_id()}
+        level = write_level(self.caller.consistency)
+        return {"raw_key": self.key, "consistency": level, "request_id": request_id or new_id()}

@@ -12,7 +12,7 @@ from dotkv._content import bytes_of
 from dotkv._errors import RefusedError
 from dotkv._key_results import DeleteResult, GetResult, KeyEntry, PutResult, acknowledgement, stored_of
 from dotkv._many import Results, each
-from dotkv._options import WriteOptions, new_id, write_fields
+from dotkv._options import read_level, write_level, WriteOptions, new_id, write_fields
 from dotkv._pages import by_token
 from dotkv._proto import replication as pb
 from dotkv._session import Contexts
@@ -74,7 +74,7 @@ class AsyncKeys(Generic[K, V]):
         raw = self._keys.encode(key)
         request = pb.GetRequest(
             raw_key=raw,
-            consistency=self._caller.consistency.name,
+            consistency=read_level(self._caller.consistency),
             form="RAW",
             context=context or self._contexts.of(raw),
             monotonic=monotonic,
@@ -99,7 +99,7 @@ class AsyncKeys(Generic[K, V]):
             raw_key=raw,
             raw_value=self._values.encode(value),
             context=context or self._contexts.of(raw),
-            consistency=self._caller.consistency.name,
+            consistency=write_level(self._caller.consistency),
             sloppy=self._caller.sloppy,
             **write_fields(**options),
         )
@@ -117,7 +117,7 @@ class AsyncKeys(Generic[K, V]):
         request = pb.DeleteRequest(
             raw_key=raw,
             context=context or self._contexts.of(raw),
-            consistency=self._caller.consistency.name,
+            consistency=write_level(self._caller.consistency),
             sloppy=self._caller.sloppy,
             request_id=request_id or new_id(),
         )
@@ -197,7 +197,8 @@ class AsyncKeys(Generic[K, V]):
         return sum([count async for count in by_token(page)])
 
     async def _expire(self, key: K, request: pb.ExpireRequest) -> None:
-        request.MergeFrom(pb.ExpireRequest(raw_key=self._keys.encode(key), consistency=self._caller.consistency.name))
+        level = write_level(self._caller.consistency)
+        request.MergeFrom(pb.ExpireRequest(raw_key=self._keys.encode(key), consistency=level))
         await self._caller.call(_EXPIRE, request, request.raw_key)
 
     def _scan_request(
@@ -210,7 +211,7 @@ class AsyncKeys(Generic[K, V]):
             raw_end=raw_end,
             reverse=reverse,
             page_size=page_size,
-            consistency=self._caller.consistency.name,
+            consistency=read_level(self._caller.consistency),
             form="RAW",
             max_answer_bytes=MAX_ANSWER_BYTES,
         )

@@ -7,7 +7,7 @@ from typing import Generic, Unpack
 from dotkv._change import Change, request_of
 from dotkv._codecs import Codec, K, V
 from dotkv._content import Content, content_of, elements_of
-from dotkv._options import WriteOptions, write_fields
+from dotkv._options import read_level, write_level, WriteOptions, write_fields
 from dotkv._proto import replication as pb
 from dotkv._transport.caller import Caller
 from dotkv._transport.rpc import MAX_ANSWER_BYTES, REPLICATION, Rpc
@@ -78,7 +78,7 @@ class AsyncTypes(Generic[K, V]):
         request = pb.CombineSetsRequest(
             operation=operation.name,
             sets=[pb.SetOperand(raw_key=self._keys.encode(key), remove_wins=remove_wins) for key in keys],
-            consistency=self._caller.consistency.name,
+            consistency=read_level(self._caller.consistency),
             max_answer_bytes=MAX_ANSWER_BYTES,
         )
         return elements_of((await self._caller.call(_COMBINE, request)).set, self._values)
@@ -87,7 +87,7 @@ class AsyncTypes(Generic[K, V]):
         raw = self._keys.encode(key)
         request = pb.UpdateRequest(
             raw_key=raw,
-            consistency=self._caller.consistency.name,
+            consistency=write_level(self._caller.consistency),
             sloppy=self._caller.sloppy,
             **write_fields(**options),
         )
@@ -98,6 +98,6 @@ class AsyncTypes(Generic[K, V]):
     async def _read(self, key: K) -> pb.Content:
         raw = self._keys.encode(key)
         request = pb.ReadRequest(
-            raw_key=raw, consistency=self._caller.consistency.name, max_answer_bytes=MAX_ANSWER_BYTES
+            raw_key=raw, consistency=read_level(self._caller.consistency), max_answer_bytes=MAX_ANSWER_BYTES
         )
         return (await self._caller.call(_READ, request, raw)).content

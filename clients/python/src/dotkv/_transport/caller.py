@@ -75,7 +75,7 @@ class Caller:
 
     link: Link
     timeout: float
-    consistency: Consistency = Consistency.QUORUM
+    consistency: Consistency = Consistency.DEFAULT
     sloppy: bool | None = None
 
     async def call(self, rpc: Rpc[R], request: Message, key: bytes | None = None) -> R:

@@ -30,7 +30,7 @@ class KeyCommandsTest extends RealNodeTest {
             read a b                        | 'b' is an extra argument
             get k --endpoint nowhere       | write host:port
             get k --timeout 5              | 5s
-            get k --consistency most       | is one of: one, two, quorum, all, local_quorum; not 'most'
+            get k --consistency most       | is one of: one, two, quorum, all, local_quorum, each_quorum; not 'most'
             get xyz --raw-key=hex          | KEY "xyz" is not hex
             put '' v                       | KEY has 0 bytes; a key has 1 to 4096
             put k                          | either VALUE, or --file FILE

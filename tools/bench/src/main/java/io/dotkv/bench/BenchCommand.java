@@ -8,7 +8,11 @@ import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Interruption;
 import io.dotkv.cli.api.LevelOption;
 import io.dotkv.cli.api.process.Program;
+import io.dotkv.cli.api.Connection;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.Consistency;
 import io.dotkv.client.call.Credentials;
+import io.dotkv.client.call.DotKvException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -145,6 +149,8 @@ public final class BenchCommand extends ConsoleCommand {
             description = "Output format: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     private BenchReport.Form output = BenchReport.Form.TABLE;
 
+    private Consistency consistency = Consistency.QUORUM;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         check(keyCount >= 1 && keyCount <= 100_000_000, "--key-count is 1 to 100000000");
@@ -164,6 +170,7 @@ public final class BenchCommand extends ConsoleCommand {
             console.say("--floor starts further processes of dotkv, and its start script was not found.");
             return ExitCode.INTERNAL;
         }
+        consistency = level.level() == Consistency.DEFAULT ? levelOfCluster() : level.level();
         CountDownLatch shown = new CountDownLatch(1);
         try (Bench bench = new Bench(
                         settings(), endpoint.all(), endpoint.credentials().get());
@@ -172,6 +179,16 @@ public final class BenchCommand extends ConsoleCommand {
             return interruption.begun() ? ExitCode.INTERRUPTED : exitCode;
         } finally {
             shown.countDown();
+        }
+    }
+
+    /** The default of the cluster. A benchmark names it in its requests, so that its report can say what was measured. */
+    private Consistency levelOfCluster() {
+        try (DotKv db = Connection.open(endpoint.settings(timeout))) {
+            return db.admin().cluster().regions().isOn() ? Consistency.LOCAL_QUORUM : Consistency.QUORUM;
+        } catch (DotKvException unanswered) {
+            // The requests of the benchmark then say what is wrong.
+            return Consistency.QUORUM;
         }
     }
 
@@ -248,7 +265,7 @@ public final class BenchCommand extends ConsoleCommand {
                 Duration.ofSeconds(seconds),
                 operations,
                 workload == Workload.STRICT ? BenchSettings.Path.UNARY : path,
-                level.level(),
+                consistency,
                 timeout);
     }
 

@@ -136,7 +136,7 @@ public final class AsyncCollectionKeys<K, V> {
     }
 
     private CollectionCalls calls(K key) {
-        return new CollectionCalls(caller, settings.key(key), settings.level(), requestId);
+        return new CollectionCalls(caller, settings.key(key), settings.consistency(), requestId);
     }
 
     private static CollectionInfo unlessStream(StoredInfo info) {

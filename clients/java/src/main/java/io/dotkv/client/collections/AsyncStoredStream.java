@@ -81,7 +81,7 @@ public final class AsyncStoredStream<V> extends AsyncStoredCollection<StreamEntr
     public CompletionStage<List<StreamGroupInfo>> groups() {
         ListStreamGroupsRequest request = ListStreamGroupsRequest.newBuilder()
                 .setRawKey(calls.key())
-                .setConsistency(calls.level())
+                .setConsistency(calls.readLevel())
                 .build();
         return Stages.map(
                 calls.read(CollectionServiceGrpc.getListStreamGroupsMethod(), request),
@@ -97,7 +97,7 @@ public final class AsyncStoredStream<V> extends AsyncStoredCollection<StreamEntr
     private CompletionStage<Long> trim(TrimEntriesRequest.Builder kept) {
         kept.setRawKey(calls.key()).setConsistency(calls.level());
         // Only the first call has the request id of the view.
-        CollectionCalls further = new CollectionCalls(calls.caller(), calls.key(), calls.level(), "");
+        CollectionCalls further = new CollectionCalls(calls.caller(), calls.key(), calls.consistency(), "");
         AtomicLong removed = new AtomicLong();
         return AsyncLoop.repeat(
                 () -> Stages.map(

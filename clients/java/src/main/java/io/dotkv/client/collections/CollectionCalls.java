@@ -2,6 +2,7 @@ package io.dotkv.client.collections;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.dotkv.client.call.Consistency;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.data.Page;
 import io.dotkv.client.internal.Call;
@@ -48,14 +49,23 @@ import java.util.stream.Stream;
  * @param requestId of all writes; empty for a new one each
  */
 record CollectionCalls(
-        Caller caller, ByteString key, io.dotkv.proto.replication.v1.Consistency level, String requestId) {
+        Caller caller, ByteString key, Consistency consistency, String requestId) {
+
+    /** For writes. */
+    io.dotkv.proto.replication.v1.Consistency level() {
+        return Messages.of(consistency);
+    }
+
+    io.dotkv.proto.replication.v1.Consistency readLevel() {
+        return Messages.ofReads(consistency);
+    }
 
     CompletableFuture<AddResponse> add(Kind kind, Stream<Element.Builder> elements, boolean isFront) {
         AddRequest.Builder request = AddRequest.newBuilder()
                 .setRawKey(key)
                 .setKind(kind)
                 .setFront(isFront)
-                .setConsistency(level);
+                .setConsistency(level());
         elements.forEachOrdered(request::addElements);
         return write(
                 CollectionServiceGrpc.getAddMethod(),
@@ -64,7 +74,7 @@ record CollectionCalls(
 
     <M> CompletableFuture<Integer> remove(Kind kind, Codec<M> codec, Collection<? extends M> members) {
         RemoveRequest.Builder request =
-                RemoveRequest.newBuilder().setRawKey(key).setKind(kind).setConsistency(level);
+                RemoveRequest.newBuilder().setRawKey(key).setKind(kind).setConsistency(level());
         members.forEach(member -> request.addRawMembers(Messages.encode(codec, member)));
         return Stages.map(
                 write(
@@ -78,7 +88,7 @@ record CollectionCalls(
     }
 
     CompletableFuture<IncrementResponse> increment(IncrementRequest.Builder amount) {
-        amount.setRawKey(key).setConsistency(level);
+        amount.setRawKey(key).setConsistency(level());
         return write(
                 CollectionServiceGrpc.getIncrementMethod(),
                 id -> amount.setRequestId(id).build());
@@ -95,7 +105,7 @@ record CollectionCalls(
                 .setBack(isBack)
                 .setRequestId(KeySettings.requestId(requestId))
                 .setForm(Form.RAW)
-                .setConsistency(level);
+                .setConsistency(level());
         // A replica that has missed the first attempt would pop again, and hide that elements were lost.
         return Stages.map(
                 once(CollectionServiceGrpc.getPopMethod(), request.build(), request.getRequestId()),
@@ -108,7 +118,7 @@ record CollectionCalls(
                 .setRawKey(key)
                 .setKind(kind)
                 .setForm(Form.RAW)
-                .setConsistency(level)
+                .setConsistency(readLevel())
                 .setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES);
         members.forEach(member -> request.addRawMembers(Messages.encode(codec, member)));
         return Stages.map(
@@ -121,7 +131,7 @@ record CollectionCalls(
                 .setRawKey(key)
                 .setRawMember(member)
                 .setReverse(isReverse)
-                .setConsistency(level)
+                .setConsistency(readLevel())
                 .build();
         return Stages.map(
                 read(CollectionServiceGrpc.getRankMethod(), request),
@@ -135,7 +145,7 @@ record CollectionCalls(
                         .setRawKey(key)
                         .setKind(kind)
                         .setForm(Form.RAW)
-                        .setConsistency(level)
+                        .setConsistency(readLevel())
                         .build());
     }
 
@@ -145,12 +155,12 @@ record CollectionCalls(
                 DescribeRequest.newBuilder()
                         .setRawKey(key)
                         .setKind(kind)
-                        .setConsistency(level)
+                        .setConsistency(readLevel())
                         .build());
     }
 
     CompletableFuture<Boolean> expire(ExpireRequest.Builder time) {
-        time.setRawKey(key).setConsistency(level);
+        time.setRawKey(key).setConsistency(level());
         return Stages.map(
                 write(
                         CollectionServiceGrpc.getExpireMethod(),
@@ -163,7 +173,7 @@ record CollectionCalls(
                 .setRawKey(key)
                 .setKind(kind)
                 .setPageToken(token)
-                .setConsistency(level)
+                .setConsistency(readLevel())
                 .build();
         return Stages.map(
                 read(CollectionServiceGrpc.getReadRecordsMethod(), request),
@@ -179,7 +189,7 @@ record CollectionCalls(
 
     CompletableFuture<Integer> load(Kind kind, List<StoredRecord> records) {
         LoadRecordsRequest.Builder request =
-                LoadRecordsRequest.newBuilder().setRawKey(key).setKind(kind).setConsistency(level);
+                LoadRecordsRequest.newBuilder().setRawKey(key).setKind(kind).setConsistency(level());
         records.forEach(each -> request.addRecordsBuilder()
                 .setName(Messages.of(each.name()))
                 .setRank(Messages.of(each.rank()))
@@ -193,7 +203,7 @@ record CollectionCalls(
 
     CompletableFuture<Boolean> delete() {
         DeleteRequest.Builder request =
-                DeleteRequest.newBuilder().setRawKey(key).setConsistency(level);
+                DeleteRequest.newBuilder().setRawKey(key).setConsistency(level());
         return Stages.map(
                 write(
                         CollectionServiceGrpc.getDeleteMethod(),

@@ -48,7 +48,7 @@ public final class CollectionKeys<K, V> {
         return async;
     }
 
-    /** A view whose calls wait for so many replicas. Default: {@code QUORUM}. */
+    /** A view whose calls wait for so many replicas. Default: {@link Consistency#DEFAULT}. */
     public CollectionKeys<K, V> withConsistency(Consistency level) {
         return new CollectionKeys<>(async.withConsistency(level));
     }

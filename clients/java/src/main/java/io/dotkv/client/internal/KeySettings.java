@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 public record KeySettings<K, V>(Codec<K> keys, Codec<V> values, Consistency consistency, Optional<Boolean> sloppy) {
     public KeySettings(Codec<K> keys, Codec<V> values) {
-        this(keys, values, Consistency.QUORUM, Optional.empty());
+        this(keys, values, Consistency.DEFAULT, Optional.empty());
     }
 
     public KeySettings<K, V> withConsistency(Consistency level) {
@@ -30,8 +30,13 @@ public record KeySettings<K, V>(Codec<K> keys, Codec<V> values, Consistency cons
         return Messages.encode(keys, key);
     }
 
+    /** For writes. */
     public io.dotkv.proto.replication.v1.Consistency level() {
         return Messages.of(consistency);
+    }
+
+    public io.dotkv.proto.replication.v1.Consistency readLevel() {
+        return Messages.ofReads(consistency);
     }
 
     /** The read of everything under a key. */
@@ -41,7 +46,7 @@ public record KeySettings<K, V>(Codec<K> keys, Codec<V> values, Consistency cons
 
     private Call<ReadRequest, ReadResponse> read(ByteString key, ReadRequest.Builder paging) {
         ReadRequest request = paging.setRawKey(key)
-                .setConsistency(level())
+                .setConsistency(readLevel())
                 .setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES)
                 .build();
         return Call.read(ReplicationServiceGrpc.getReadMethod(), request).about(key);

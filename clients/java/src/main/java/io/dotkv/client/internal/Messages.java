@@ -27,6 +27,13 @@ public final class Messages {
     }
 
     public static io.dotkv.proto.replication.v1.Consistency of(Consistency level) {
-        return io.dotkv.proto.replication.v1.Consistency.valueOf(level.name());
+        return level == Consistency.DEFAULT
+                ? io.dotkv.proto.replication.v1.Consistency.CONSISTENCY_UNSPECIFIED
+                : io.dotkv.proto.replication.v1.Consistency.valueOf(level.name());
+    }
+
+    /** The level of the reads of a view. Nodes refuse a read at EACH_QUORUM, and their default sees all such writes. */
+    public static io.dotkv.proto.replication.v1.Consistency ofReads(Consistency level) {
+        return of(level == Consistency.EACH_QUORUM ? Consistency.DEFAULT : level);
     }
 }

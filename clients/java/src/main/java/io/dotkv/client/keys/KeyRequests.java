@@ -24,7 +24,7 @@ record KeyRequests<K, V>(KeySettings<K, V> settings, Session session) {
         GetRequest request = options.template.toBuilder()
                 .setRawKey(key)
                 .setContext(session.contextFor(key, options.template.getContext()))
-                .setConsistency(settings.level())
+                .setConsistency(settings.readLevel())
                 .setForm(Form.RAW)
                 .setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES)
                 .build();

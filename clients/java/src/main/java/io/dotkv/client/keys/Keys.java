@@ -50,7 +50,7 @@ public final class Keys<K, V> {
         return async;
     }
 
-    /** A view whose calls wait for so many replicas. Default: {@code QUORUM}. */
+    /** A view whose calls wait for so many replicas. Default: {@link Consistency#DEFAULT}. */
     public Keys<K, V> withConsistency(Consistency level) {
         return new Keys<>(async.withConsistency(level));
     }

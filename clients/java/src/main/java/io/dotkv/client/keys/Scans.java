@@ -102,7 +102,7 @@ record Scans<K, V>(Caller caller, KeySettings<K, V> settings) {
     }
 
     private CompletableFuture<ScanResponse> send(ScanRequest.Builder request) {
-        request.setConsistency(settings.level()).setForm(Form.RAW);
+        request.setConsistency(settings.readLevel()).setForm(Form.RAW);
         return caller.call(Call.read(ReplicationServiceGrpc.getScanMethod(), inDatabase(request.build())));
     }
 

@@ -129,7 +129,7 @@ public final class AsyncTypes<K, V> {
     public CompletionStage<Set<V>> combineSets(SetOperation operation, List<SetOperand<K>> sets) {
         CombineSetsRequest.Builder request = CombineSetsRequest.newBuilder()
                 .setOperation(io.dotkv.proto.replication.v1.SetOperation.valueOf(operation.name()))
-                .setConsistency(settings.level())
+                .setConsistency(settings.readLevel())
                 .setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES);
         sets.forEach(set ->
                 request.addSetsBuilder().setRawKey(settings.key(set.key())).setRemoveWins(set.removeWins()));

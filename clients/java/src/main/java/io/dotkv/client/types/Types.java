@@ -44,7 +44,7 @@ public final class Types<K, V> {
         return async;
     }
 
-    /** A view whose calls wait for so many replicas. Default: {@code QUORUM}. */
+    /** A view whose calls wait for so many replicas. Default: {@link Consistency#DEFAULT}. */
     public Types<K, V> withConsistency(Consistency level) {
         return new Types<>(async.withConsistency(level));
     }

@@ -22,15 +22,19 @@ import { StrictKey } from "./strict.js";
 
 const PAGE_SIZE = 20;
 const LEVELS = /** @type {const} */ (["ONE", "TWO", "QUORUM", "LOCAL_QUORUM", "ALL"]);
+/** A request with this level leaves the choice to the node. */
+const UNSET = "CONSISTENCY_UNSPECIFIED";
 const SPACES = { "": "Keys", strict: "Strict keys", feed: "Live feed" };
 
 /** The choice outlasts a visit to another view. */
-let chosen = /** @type {Levels} */ ({ reads: "QUORUM", writes: "QUORUM" });
+let chosen = /** @type {Levels} */ ({ reads: UNSET, writes: UNSET });
 
 /** @param {{params: Params}} props */
 export function Keys({ params }) {
   const database = databaseIn(params);
-  const access = accessOf(useSession().access, database);
+  const session = useSession();
+  const access = accessOf(session.access, database);
+  const usual = /** @type {const} */ ([UNSET, `Default (${session.cluster.regions.length ? "LOCAL_QUORUM" : "QUORUM"})`]);
   const [levels, setLevels] = useState(chosen);
   const choose = (/** @type {Partial<Levels>} */ next) => setLevels((chosen = { ...levels, ...next }));
   const space = params.in ?? "";
@@ -45,8 +49,8 @@ export function Keys({ params }) {
       "Find, read and change what the cluster stores.",
       !space &&
         choice("Database", String(database), (next) => (location.hash = link("keys", { database: next })), DATABASES),
-      !space && reader && choice("Read at", levels.reads, (reads) => choose({ reads }), LEVELS),
-      !space && access.writable.length > 0 && choice("Write at", levels.writes, (writes) => choose({ writes }), LEVELS),
+      !space && reader && choice("Read at", levels.reads, (reads) => choose({ reads }), [usual, ...LEVELS]),
+      !space && access.writable.length > 0 && choice("Write at", levels.writes, (writes) => choose({ writes }), [usual, ...LEVELS, "EACH_QUORUM"]),
     ),
     reader && tabs("Kinds of keys", links),
     space === "feed" && reader ? h(Feed, { params }) : h(Browser, { key: database, params, levels, choose }),

@@ -2,6 +2,7 @@ package io.dotkv.cli.api;
 
 import io.dotkv.client.call.Consistency;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The option for the number of replicas that must take part. */
@@ -12,7 +13,8 @@ public final class LevelOption {
         TWO,
         QUORUM,
         ALL,
-        LOCAL_QUORUM;
+        LOCAL_QUORUM,
+        EACH_QUORUM;
 
         @Override
         public String toString() {
@@ -24,10 +26,11 @@ public final class LevelOption {
             names = {"-c", "--consistency"},
             paramLabel = "LEVEL",
             description = "Consistency level, the number of replicas that must take part: "
-                    + "${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
-    private Level level = Level.QUORUM;
+                    + "${COMPLETION-CANDIDATES}. each_quorum is for writes. Default: quorum, or local_quorum in a cluster with regions.")
+    private @Nullable Level level;
 
+    /** {@link Consistency#DEFAULT} unless the user has chosen a level. */
     public Consistency level() {
-        return Consistency.valueOf(level.name());
+        return level == null ? Consistency.DEFAULT : Consistency.valueOf(level.name());
     }
 }
