@@ -59,7 +59,7 @@ class RegionsTest(unittest.IsolatedAsyncioTestCase):
     async def test_a_client_leaves_the_level_to_the_cluster_unless_one_is_chosen(self) -> None:
         async with dotkv.AsyncDotKv("localhost:1") as db:
             usual = db._caller.consistency
-        for level, sent in [(usual, [0, 0]), (dotkv.Consistency.EACH_QUORUM, [replication.EACH_QUORUM, 0])]:
+        for level, sent in [(usual, [0, 0]), (dotkv.Consistency.EACH_QUORUM, [6, 0])]:
             script = Script([replication.PutResponse(), replication.GetResponse()])
             script.consistency = level
             keys = AsyncKeys(script, dotkv.BYTES, dotkv.BYTES)

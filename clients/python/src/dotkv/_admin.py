@@ -159,4 +159,6 @@ def _counts(replicas: Mapping[str, int]) -> list[pb.RegionReplicas]:
 
 def _member(member: pb.Member) -> Member:
     endpoint, health = member.addresses.replication, Health(member.health)
-    return Member(member.node, endpoint, health, member.zone, member.capacity, member.partitions, member.leaving, member.region)
+    return Member(
+        member.node, endpoint, health, member.zone, member.capacity, member.partitions, member.leaving, member.region
+    )

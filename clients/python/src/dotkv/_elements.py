@@ -4,7 +4,7 @@ from collections.abc import AsyncIterator, Callable, Iterable
 from dataclasses import dataclass, replace
 from typing import Any, TypeVar
 
-from dotkv._options import read_level, write_level, new_id
+from dotkv._options import new_id, read_level, write_level
 from dotkv._pages import by_token
 from dotkv._proto import collection as pb
 from dotkv._transport.caller import Caller

@@ -12,7 +12,7 @@ from dotkv._content import bytes_of
 from dotkv._errors import RefusedError
 from dotkv._key_results import DeleteResult, GetResult, KeyEntry, PutResult, acknowledgement, stored_of
 from dotkv._many import Results, each
-from dotkv._options import read_level, write_level, WriteOptions, new_id, write_fields
+from dotkv._options import WriteOptions, new_id, read_level, write_fields, write_level
 from dotkv._pages import by_token
 from dotkv._proto import replication as pb
 from dotkv._session import Contexts

@@ -7,7 +7,7 @@ from typing import Generic, Unpack
 from dotkv._change import Change, request_of
 from dotkv._codecs import Codec, K, V
 from dotkv._content import Content, content_of, elements_of
-from dotkv._options import read_level, write_level, WriteOptions, write_fields
+from dotkv._options import WriteOptions, read_level, write_fields, write_level
 from dotkv._proto import replication as pb
 from dotkv._transport.caller import Caller
 from dotkv._transport.rpc import MAX_ANSWER_BYTES, REPLICATION, Rpc

@@ -40,7 +40,8 @@ final class ReleasedCommandsTest {
     void everyCommandOptionAndDefaultIsThere(Release release) throws ReflectiveOperationException {
         Set<String> offered = CommandLineFacts.all();
         assertThat(release.lines("command-line.txt").stream()
-                        .filter(fact -> !offered.contains(fact) && !COMPUTED.contains(fact) && !fact.endsWith(LEFT_TO_NODES)))
+                        .filter(fact ->
+                                !offered.contains(fact) && !COMPUTED.contains(fact) && !fact.endsWith(LEFT_TO_NODES)))
                 .containsExactlyInAnyOrderElementsOf(release.isFirst() ? CONFLICTS : List.of());
     }
 

@@ -32,7 +32,8 @@ import java.util.List;
  * }</pre>
  *
  * <p>It finds the other nodes, sends each call to a replica of its key, and retries through another node what is safe
- * to retry. In a cluster with regions it stays in the region of its first endpoint, and calls a node of another region only if that is an endpoint too. A call that fails nevertheless throws a {@link DotKvException}.
+ * to retry. In a cluster with regions it stays in the region of its first endpoint, and calls a node of another region
+ * only if that is an endpoint too. A call that fails nevertheless throws a {@link DotKvException}.
  *
  * <p>Threading: any thread. The stages of asynchronous calls complete on the client's one I/O thread, so what depends
  * on them must not block, or must run on an executor.

@@ -2,13 +2,13 @@ package io.dotkv.bench;
 
 import static io.dotkv.cli.api.UsageException.refuse;
 
+import io.dotkv.cli.api.Connection;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.EndpointOption;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Interruption;
 import io.dotkv.cli.api.LevelOption;
 import io.dotkv.cli.api.process.Program;
-import io.dotkv.cli.api.Connection;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.call.Consistency;
 import io.dotkv.client.call.Credentials;
@@ -182,7 +182,9 @@ public final class BenchCommand extends ConsoleCommand {
         }
     }
 
-    /** The default of the cluster. A benchmark names it in its requests, so that its report can say what was measured. */
+    /**
+     * The default of the cluster. A benchmark names it in its requests, so that its report can say what was measured.
+     */
     private Consistency levelOfCluster() {
         try (DotKv db = Connection.open(endpoint.settings(timeout))) {
             return db.admin().cluster().regions().isOn() ? Consistency.LOCAL_QUORUM : Consistency.QUORUM;

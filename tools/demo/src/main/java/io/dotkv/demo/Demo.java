@@ -1,6 +1,5 @@
 package io.dotkv.demo;
 
-import java.util.Set;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.process.Child;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -85,10 +85,10 @@ final class Demo {
         if (stopping.getCount() > 0) {
             port = new ControlPort(new DemoControls(this));
             DemoRegions regions = DemoRegions.apart(delay);
-for (DemoNode founder : founders) {
-regions = regions.with(founder);
-}
-cuts = new DemoCuts(folder, port.link().with(regions));
+            for (DemoNode founder : founders) {
+                regions = regions.with(founder);
+            }
+            cuts = new DemoCuts(folder, port.link().with(regions));
             founders.forEach(node -> nodes.add(supervised(node)));
             for (SupervisedNode node : nodes) {
                 started.put(node, node.launch());

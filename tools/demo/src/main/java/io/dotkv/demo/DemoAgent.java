@@ -118,7 +118,10 @@ public final class DemoAgent extends DemoServiceGrpc.DemoServiceImplBase impleme
         try {
             DemoLink now = DemoLink.read(file);
             if (!now.equals(link)) {
-                LOG.info("the demo has cut off the nodes at the ports {}, and the links {}", now.cutOff(), now.regions().cuts());
+                LOG.info(
+                        "the demo has cut off the nodes at the ports {}, and the links {}",
+                        now.cutOff(),
+                        now.regions().cuts());
                 obey(now);
             }
         } catch (IOException gone) {

@@ -1,7 +1,6 @@
 package io.dotkv.demo;
 
 import static io.dotkv.cli.api.UsageException.refuse;
-import java.time.Duration;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
@@ -12,6 +11,7 @@ import io.dotkv.client.call.Endpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +71,8 @@ public final class DemoCommand extends ConsoleCommand {
     @Option(
             names = "--delay",
             paramLabel = "TIME",
-            description = "Time added to each round trip between two regions, such as 80ms; at most 400ms. Default: none.")
+            description =
+                    "Time added to each round trip between two regions, such as 80ms; at most 400ms. Default: none.")
     private @Nullable Duration delay;
 
     @Option(
@@ -152,7 +153,9 @@ public final class DemoCommand extends ConsoleCommand {
     }
 
     private DemoNode placed(DemoNode node) {
-        return regions == null ? node : node.in(DemoRegions.NAMES.get((node.listen().port() - port) / nodes));
+        return regions == null
+                ? node
+                : node.in(DemoRegions.NAMES.get((node.listen().port() - port) / nodes));
     }
 
     private boolean areFree(int first, String option) {
@@ -184,14 +187,15 @@ public final class DemoCommand extends ConsoleCommand {
     private int run(Program program, Path folder) throws IOException, InterruptedException {
         Files.createDirectories(folder);
         int firstRedis = firstRedisPort();
-        List<DemoNode> plan = plan(total(), port, folder).stream().map(this::placed)
+        List<DemoNode> plan = plan(total(), port, folder).stream()
+                .map(this::placed)
                 .map(node -> with(with(node, "--metrics", metricsPort), "--redis", firstRedis))
                 .toList();
-        Demo demo = new Demo(
-                console, program, folder, nodeOptions());
+        Demo demo = new Demo(console, program, folder, nodeOptions());
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(demo, folder), "demo-end"));
         console.out()
-                .println("Starting " + total() + (total() == 1 ? " node" : " nodes") + (regions == null ? "" : " in " + regions + " regions") + "; data in " + folder
+                .println("Starting " + total() + (total() == 1 ? " node" : " nodes")
+                        + (regions == null ? "" : " in " + regions + " regions") + "; data in " + folder
                         + (data == null ? ", deleted at the end." : "."));
         console.out().flush();
         boolean started = demo.start(plan, delay == null ? Duration.ZERO : delay);

@@ -121,8 +121,9 @@ final class DemoControls extends DemoServiceGrpc.DemoServiceImplBase {
     }
 
     /** The name of the node that was acted on or added. */
-    private String act(ControlDemoRequest request, Optional<SupervisedNode> node) throws IOException, InterruptedException {
-DemoAction action = request.getAction();
+    private String act(ControlDemoRequest request, Optional<SupervisedNode> node)
+            throws IOException, InterruptedException {
+        DemoAction action = request.getAction();
         switch (action) {
             case DEMO_ACTION_KILL -> node.orElseThrow().kill();
             case DEMO_ACTION_PAUSE -> node.orElseThrow().pause();

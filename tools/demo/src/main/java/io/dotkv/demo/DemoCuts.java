@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Keeps the file of the {@link DemoLink}, which says who is cut off, and where the nodes are. Threading: any thread. */
+/**
+ * Keeps the file of the {@link DemoLink}, which says who is cut off, and where the nodes are. Threading: any thread.
+ */
 final class DemoCuts {
     private final Path file;
     private volatile DemoLink link;

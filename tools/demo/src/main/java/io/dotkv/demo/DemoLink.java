@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
  */
 public record DemoLink(long pid, int port, String secret, Set<Integer> cutOff, DemoRegions regions) {
     private static final int MAX_BYTES = 1024;
-    private static final Pattern TEXT =
-            Pattern.compile("pid (\\d{1,18})\nport (\\d{1,5})\nsecret (\\p{XDigit}+)\ncut-off((?: \\d{1,5})*)\n" + DemoRegions.TEXT);
+    private static final Pattern TEXT = Pattern.compile(
+            "pid (\\d{1,18})\nport (\\d{1,5})\nsecret (\\p{XDigit}+)\ncut-off((?: \\d{1,5})*)\n" + DemoRegions.TEXT);
 
     public DemoLink {
         cutOff = Set.copyOf(cutOff);
@@ -55,7 +55,9 @@ public record DemoLink(long pid, int port, String secret, Set<Integer> cutOff, D
                             .splitToStream(text.group(4))
                             .map(Integer::valueOf)
                             .collect(Collectors.toSet()),
- text.group(5) == null ? DemoRegions.NONE : DemoRegions.parse(text.group(5), text.group(6), text.group(7)));
+                    text.group(5) == null
+                            ? DemoRegions.NONE
+                            : DemoRegions.parse(text.group(5), text.group(6), text.group(7)));
         }
     }
 
@@ -65,7 +67,8 @@ public record DemoLink(long pid, int port, String secret, Set<Integer> cutOff, D
         Path next = file.resolveSibling(file.getFileName() + ".next");
         Files.deleteIfExists(next);
         try (OutputStream out = Channels.newOutputStream(PrivateFiles.open(next))) {
-            out.write(("pid " + pid + "\nport " + port + "\nsecret " + secret + "\ncut-off" + ports + "\n" + regions.text())
+            out.write(("pid " + pid + "\nport " + port + "\nsecret " + secret + "\ncut-off" + ports + "\n"
+                            + regions.text())
                     .getBytes(US_ASCII));
         }
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);

@@ -1,13 +1,13 @@
 package io.dotkv.demo;
 
-import java.util.Comparator;
-import java.util.Collections;
 import io.dotkv.client.call.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,8 @@ record DemoNode(String name, Endpoint listen, Path data, Map<String, Integer> po
     }
 
     /**
-     * The node to add to these. It has the next name, and for each port of the last one the next that is free. It is in the first of the regions with the fewest nodes.
+     * The node to add to these. It has the next name, and for each port of the last one the next that is free. It is in
+     * the first of the regions with the fewest nodes.
      *
      * @throws IOException if no port is free
      */
@@ -127,7 +128,9 @@ record DemoNode(String name, Endpoint listen, Path data, Map<String, Integer> po
                 .flatMap(port -> Stream.of(port.getKey(), listen.host() + ":" + port.getValue()));
         Stream<String> joining = isAdded ? Stream.of("--join-only") : Stream.empty();
         Stream<String> placed = region.isEmpty() ? Stream.empty() : Stream.of("--region", region);
-        return Stream.of(usual, further, joining, placed).flatMap(words -> words).toList();
+        return Stream.of(usual, further, joining, placed)
+                .flatMap(words -> words)
+                .toList();
     }
 
     /** Where people reach it. */

@@ -81,14 +81,18 @@ final class DemoRules {
             return Status.INVALID_ARGUMENT.withDescription(request.getAction() + " needs two different regions");
         }
         String is = "the link between " + String.join(" and ", request.getRegionsList()) + " is ";
-        String names = demo.getNodesList().stream().map(DemoProcess::getRegion).distinct().collect(Collectors.joining(", "));
+        String names = demo.getNodesList().stream()
+                .map(DemoProcess::getRegion)
+                .distinct()
+                .collect(Collectors.joining(", "));
         return demo.getLinksList().stream()
                 .filter(link -> link.getRegionsList().containsAll(two))
                 .findFirst()
                 .map(link -> request.getAction() == DemoAction.DEMO_ACTION_CUT_LINK
                         ? require(!link.getCut(), is + "cut already")
                         : require(link.getCut(), is + "not cut"))
-                .orElseGet(() -> Status.NOT_FOUND.withDescription("the demo has no such link; its regions are " + names));
+                .orElseGet(
+                        () -> Status.NOT_FOUND.withDescription("the demo has no such link; its regions are " + names));
     }
 
     private static Status checkOnNode(ControlDemoRequest request, DemoStatus demo) {
@@ -119,7 +123,8 @@ final class DemoRules {
             case DEMO_ACTION_ADD_NODE,
                     DEMO_ACTION_START_LOAD,
                     DEMO_ACTION_STOP_LOAD,
-DEMO_ACTION_CUT_LINK, DEMO_ACTION_HEAL_LINK,
+                    DEMO_ACTION_CUT_LINK,
+                    DEMO_ACTION_HEAL_LINK,
                     DEMO_ACTION_UNSPECIFIED,
                     UNRECOGNIZED -> throw new IllegalArgumentException(action + " is no action on a node");
         };

@@ -62,7 +62,8 @@ final class Examples {
 
     /** How to cut the link between two regions, and see that both go on and lose nothing. */
     static List<String> cut(String program, DemoNode here, DemoNode there) {
-        String control = "curl -H 'Content-Type: application/json' -d '{\"action\": \"DEMO_ACTION_%s_LINK\", \"regions\": [\"%s\", \"%s\"]}' %s/v1/demo";
+        String control =
+                "curl -H 'Content-Type: application/json' -d '{\"action\": \"DEMO_ACTION_%s_LINK\", \"regions\": [\"%s\", \"%s\"]}' %s/v1/demo";
         return List.of(
                 control.formatted("CUT", here.region(), there.region(), here.localhost()),
                 program + " update likes counter add 1" + at(here),

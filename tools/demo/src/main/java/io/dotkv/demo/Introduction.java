@@ -1,12 +1,12 @@
 package io.dotkv.demo;
 
-import java.util.stream.Stream;
 import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.process.Program;
 import io.dotkv.cli.context.ContextStore;
 import io.dotkv.client.call.Endpoint;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Says what runs where, and what to try. */
 final class Introduction {
@@ -35,7 +35,10 @@ final class Introduction {
         }
         // Last, so that it is on the screen of a small terminal.
         out.println();
-        out.println(hasRegions ? "Open the console, to see the regions and their lag, and to cut and heal a link:" : "Open the console, to see the cluster and to kill, pause or cut off its nodes:");
+        out.println(
+                hasRegions
+                        ? "Open the console, to see the regions and their lag, and to cut and heal a link:"
+                        : "Open the console, to see the cluster and to kill, pause or cut off its nodes:");
         out.println();
         out.println("  ==>  " + plans.getFirst().consoleUrl());
         out.println();
@@ -45,7 +48,9 @@ final class Introduction {
 
     private void tellRegions(String dotkv, DemoNode here, DemoNode there) {
         section("Try it, in another terminal:", Examples.regions(dotkv, here, there));
-        List<Integer> redis = Stream.of(here, there).flatMap(node -> node.redisPort().stream()).toList();
+        List<Integer> redis = Stream.of(here, there)
+                .flatMap(node -> node.redisPort().stream())
+                .toList();
         if (!redis.isEmpty()) {
             section("With a Redis client:", Examples.redis(redis));
         }

@@ -63,7 +63,8 @@ final class SupervisedNode {
 
     /** Where it serves, for people. */
     String summary() {
-        return plan.name() + " serves on " + plan.localhost() + (plan.region().isEmpty() ? "" : " in " + plan.region()) + "  (process " + pid() + ", log " + plan.log() + ")";
+        return plan.name() + " serves on " + plan.localhost() + (plan.region().isEmpty() ? "" : " in " + plan.region())
+                + "  (process " + pid() + ", log " + plan.log() + ")";
     }
 
     synchronized Child launch() throws IOException {

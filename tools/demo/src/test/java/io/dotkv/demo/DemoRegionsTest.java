@@ -40,7 +40,8 @@ final class DemoRegionsTest {
         assertThat(link.severs(3003, 3002)).isTrue();
         assertThat(link.severs(3001, 3002)).isFalse();
         assertThat(link.severs(3003, 3004)).isFalse();
-        assertThat(regions.withCut(Set.of("eu", "us"), false).severs(3001, 3003)).isFalse();
+        assertThat(regions.withCut(Set.of("eu", "us"), false).severs(3001, 3003))
+                .isFalse();
     }
 
     @Test

@@ -48,8 +48,7 @@ import java.util.stream.Stream;
  *
  * @param requestId of all writes; empty for a new one each
  */
-record CollectionCalls(
-        Caller caller, ByteString key, Consistency consistency, String requestId) {
+record CollectionCalls(Caller caller, ByteString key, Consistency consistency, String requestId) {
 
     /** For writes. */
     io.dotkv.proto.replication.v1.Consistency level() {

@@ -23,11 +23,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -229,7 +229,11 @@ final class Discovery implements Nodes {
 
     /** Empty if no node is farther away than another. */
     private String home() {
-        return contacts.values().stream().map(contact -> contact.region).filter(region -> !region.isEmpty()).findFirst().orElse("");
+        return contacts.values().stream()
+                .map(contact -> contact.region)
+                .filter(region -> !region.isEmpty())
+                .findFirst()
+                .orElse("");
     }
 
     private static Map<Endpoint, String> published(GetClusterResponse cluster, String home) {
@@ -237,7 +241,7 @@ final class Discovery implements Nodes {
         for (Member member : cluster.getMembersList()) {
             try {
                 if (home.isEmpty() || member.getRegion().equals(home)) {
-                published.put(Endpoint.parse(member.getAddresses().getReplication()), member.getNode());
+                    published.put(Endpoint.parse(member.getAddresses().getReplication()), member.getNode());
                 }
             } catch (IllegalArgumentException noAddress) {
                 // The member takes no calls of clients.
@@ -296,7 +300,8 @@ final class Discovery implements Nodes {
         Predicate<Contact> isFar = contact -> !contact.region.isEmpty() && !contact.region.equals(home);
         List<Contact> usable = contacts.values().stream()
                 .filter(contact -> contact.isUsable)
-                .sorted(Comparator.comparing((Contact contact) -> !contact.isAnswering).thenComparing(isFar::test))
+                .sorted(Comparator.comparing((Contact contact) -> !contact.isAnswering)
+                        .thenComparing(isFar::test))
                 .toList();
         Map<String, Endpoint> answering = new HashMap<>();
         usable.stream()

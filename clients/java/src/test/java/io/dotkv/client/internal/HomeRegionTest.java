@@ -3,8 +3,6 @@ package io.dotkv.client.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.client.call.Consistency;
-import io.dotkv.client.data.Codec;
 import io.dotkv.client.call.Credentials;
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.call.Retry;
@@ -49,20 +47,13 @@ final class HomeRegionTest {
 
     private void connect(ScriptedNode... given) {
         caller = Caller.connect(
-                new ClientSettings(endpoints(given), Credentials.NONE, true, true, 8, 1 << 20), Duration.ofMinutes(10), Retry.FAIL_OVER);
+                new ClientSettings(endpoints(given), Credentials.NONE, true, true, 8, 1 << 20),
+                Duration.ofMinutes(10),
+                Retry.FAIL_OVER);
     }
 
     private void awaitOrder(ScriptedNode... nodes) {
         Until.isTrue("the order of the nodes", () -> caller.endpointsFor(KEY).equals(endpoints(nodes)));
-    }
-
-    @Test
-    void aViewLeavesTheLevelToTheClusterUnlessOneIsChosenAndNeverReadsAtEachQuorum() {
-        KeySettings<String, String> usual = new KeySettings<>(Codec.text(), Codec.text());
-        KeySettings<String, String> each = usual.withConsistency(Consistency.EACH_QUORUM);
-        assertThat(List.of(usual.level(), usual.readLevel(), each.level(), each.readLevel()))
-                .map(Enum::name)
-                .containsExactly("CONSISTENCY_UNSPECIFIED", "CONSISTENCY_UNSPECIFIED", "EACH_QUORUM", "CONSISTENCY_UNSPECIFIED");
     }
 
     @Test

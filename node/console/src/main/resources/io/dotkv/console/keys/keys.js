@@ -34,7 +34,10 @@ export function Keys({ params }) {
   const database = databaseIn(params);
   const session = useSession();
   const access = accessOf(session.access, database);
-  const usual = /** @type {const} */ ([UNSET, `Default (${session.cluster.regions.length ? "LOCAL_QUORUM" : "QUORUM"})`]);
+  const usual = /** @type {const} */ ([
+    UNSET,
+    `Default (${session.cluster.regions.length ? "LOCAL_QUORUM" : "QUORUM"})`,
+  ]);
   const [levels, setLevels] = useState(chosen);
   const choose = (/** @type {Partial<Levels>} */ next) => setLevels((chosen = { ...levels, ...next }));
   const space = params.in ?? "";
@@ -50,7 +53,9 @@ export function Keys({ params }) {
       !space &&
         choice("Database", String(database), (next) => (location.hash = link("keys", { database: next })), DATABASES),
       !space && reader && choice("Read at", levels.reads, (reads) => choose({ reads }), [usual, ...LEVELS]),
-      !space && access.writable.length > 0 && choice("Write at", levels.writes, (writes) => choose({ writes }), [usual, ...LEVELS, "EACH_QUORUM"]),
+      !space &&
+        access.writable.length > 0 &&
+        choice("Write at", levels.writes, (writes) => choose({ writes }), [usual, ...LEVELS, "EACH_QUORUM"]),
     ),
     reader && tabs("Kinds of keys", links),
     space === "feed" && reader ? h(Feed, { params }) : h(Browser, { key: database, params, levels, choose }),

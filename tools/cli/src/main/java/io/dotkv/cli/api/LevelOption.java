@@ -25,8 +25,9 @@ public final class LevelOption {
     @Option(
             names = {"-c", "--consistency"},
             paramLabel = "LEVEL",
-            description = "Consistency level, the number of replicas that must take part: "
-                    + "${COMPLETION-CANDIDATES}. each_quorum is for writes. Default: quorum, or local_quorum in a cluster with regions.")
+            description =
+                    "Consistency level, the number of replicas that must take part: "
+                            + "${COMPLETION-CANDIDATES}. each_quorum is for writes. Default: quorum, or local_quorum in a cluster with regions.")
     private @Nullable Level level;
 
     /** {@link Consistency#DEFAULT} unless the user has chosen a level. */

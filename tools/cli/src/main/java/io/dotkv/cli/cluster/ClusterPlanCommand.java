@@ -38,7 +38,10 @@ import picocli.CommandLine.Option;
             ExitCode.LINE_INTERNAL
         })
 final class ClusterPlanCommand extends ConsoleCommand {
-    @Option(names = "--join", paramLabel = "NODE", description = "Plan for a new node, with --zone, --capacity and --region.")
+    @Option(
+            names = "--join",
+            paramLabel = "NODE",
+            description = "Plan for a new node, with --zone, --capacity and --region.")
     private @Nullable String join;
 
     @Option(names = "--region", paramLabel = "NAME", description = "The region of the node of --join.")
@@ -71,7 +74,8 @@ final class ClusterPlanCommand extends ConsoleCommand {
     @Option(
             names = "--replicas",
             paramLabel = "COUNT",
-            description = "Plan for another number of replicas of each partition, 1 to 9; or for other numbers in some regions, such as eu=3,us=3.")
+            description =
+                    "Plan for another number of replicas of each partition, 1 to 9; or for other numbers in some regions, such as eu=3,us=3.")
     private @Nullable String replicas;
 
     @Mixin
@@ -115,7 +119,8 @@ final class ClusterPlanCommand extends ConsoleCommand {
 
     private Optional<PlannedChange> change() {
         return Optional.ofNullable(join)
-                .map(node -> PlannedChange.join(node, region == null ? role.get() : role.get().withRegion(region)))
+                .map(node -> PlannedChange.join(
+                        node, region == null ? role.get() : role.get().withRegion(region)))
                 .or(() -> Optional.ofNullable(set).map(node -> PlannedChange.update(node, role.get())))
                 .or(() -> Optional.ofNullable(replace)
                         .map(both -> both.split("=", -1))
@@ -123,7 +128,9 @@ final class ClusterPlanCommand extends ConsoleCommand {
                 .or(() -> Optional.ofNullable(removeZone).map(PlannedChange::removeZone))
                 .or(() -> Optional.ofNullable(leave).map(PlannedChange::leave))
                 .or(() -> Optional.ofNullable(remove).map(PlannedChange::remove))
-                .or(() -> Optional.ofNullable(replicas).map(ReplicasArgument::parse).map(ReplicasArgument::planned));
+                .or(() -> Optional.ofNullable(replicas)
+                        .map(ReplicasArgument::parse)
+                        .map(ReplicasArgument::planned));
     }
 
     private static Fields json(MovePlan plan) {

@@ -18,7 +18,11 @@ import picocli.CommandLine.Parameters;
                     + "fewer nodes. \"dotkv cluster plan --replicas COUNT\" shows the effect before."
         })
 final class ClusterReplicasCommand extends WriteCommand {
-    @Parameters(index = "0", paramLabel = "COUNT", description = "The number of replicas, 1 to 9; or numbers for regions, such as eu=3,us=3, up to 15 in all. Regions that are not named keep their numbers, and 0 drains a region.")
+    @Parameters(
+            index = "0",
+            paramLabel = "COUNT",
+            description =
+                    "The number of replicas, 1 to 9; or numbers for regions, such as eu=3,us=3, up to 15 in all. Regions that are not named keep their numbers, and 0 drains a region.")
     private String count = "";
 
     @Mixin

@@ -22,7 +22,9 @@ sealed interface ReplicasArgument {
             refuse(number < 1 || number > MOST, "a partition has 1 to " + MOST + " replicas, not " + number);
             return new PlainNumber(number);
         }
-        refuse(!text.contains("="), "the replicas are a number such as 3, or numbers for regions such as eu=3,us=3; not '" + text + "'");
+        refuse(
+                !text.contains("="),
+                "the replicas are a number such as 3, or numbers for regions such as eu=3,us=3; not '" + text + "'");
         try {
             return new ForRegions(ReplicasByRegion.parse(text));
         } catch (IllegalArgumentException invalid) {

@@ -30,6 +30,8 @@ final class ReplicasArgumentTest {
             eu=8,us=8 | at most 15 replicas in all regions together, not 16
             """)
     void anythingElseIsAUsageError(String text, String why) {
-        assertThatThrownBy(() -> ReplicasArgument.parse(text)).isInstanceOf(UsageException.class).hasMessageContaining(why);
+        assertThatThrownBy(() -> ReplicasArgument.parse(text))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining(why);
     }
 }

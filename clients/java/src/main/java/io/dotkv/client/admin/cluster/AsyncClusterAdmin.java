@@ -78,7 +78,10 @@ public final class AsyncClusterAdmin {
                 caller,
                 PAUSE,
                 before -> StreamReader.follow(
-                        caller, call, seen -> listener.changed(MemberMessages.decode(seen.getCluster()), RegionInfo.decode(seen.getCluster()))),
+                        caller,
+                        call,
+                        seen -> listener.changed(
+                                MemberMessages.decode(seen.getCluster()), RegionInfo.decode(seen.getCluster()))),
                 broken -> {
                     broken.ifPresent(listener::interrupted);
                     return broken.isEmpty();
@@ -144,7 +147,9 @@ public final class AsyncClusterAdmin {
     public CompletionStage<Integer> setReplicas(ReplicasByRegion replicas) {
         return change(
                 ClusterServiceGrpc.getSetReplicasMethod(),
-                SetReplicasRequest.newBuilder().addAllRegions(replicas.messages()).build(),
+                SetReplicasRequest.newBuilder()
+                        .addAllRegions(replicas.messages())
+                        .build(),
                 SetReplicasResponse::getPartitions);
     }
 

@@ -33,7 +33,10 @@ public final class ClusterAdmin {
         return Blocking.await(async.info());
     }
 
-    /** The regions with their numbers of replicas, and the region of each member, as the first node that answers sees them. */
+    /**
+     * The regions with their numbers of replicas, and the region of each member, as the first node that answers sees
+     * them.
+     */
     public RegionInfo regions() {
         return Blocking.await(async.regions());
     }

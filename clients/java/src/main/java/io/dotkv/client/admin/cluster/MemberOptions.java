@@ -23,7 +23,9 @@ public final class MemberOptions {
         return new MemberOptions(settings.toBuilder().setCapacity(capacity));
     }
 
-    /** In this region. Only for {@link PlannedChange#join}: a member gets its region from its option {@code --region}. */
+    /**
+     * In this region. Only for {@link PlannedChange#join}: a member gets its region from its option {@code --region}.
+     */
     public MemberOptions withRegion(String region) {
         return new MemberOptions(settings.toBuilder().setRegion(region));
     }

@@ -53,7 +53,8 @@ public final class PlannedChange {
 
     /** These regions are to have so many replicas of each partition. The other regions keep their numbers. */
     public static PlannedChange setReplicas(ReplicasByRegion replicas) {
-        return new PlannedChange(PlanLayoutRequest.newBuilder().setRegions(RegionCounts.newBuilder().addAllRegions(replicas.messages())));
+        return new PlannedChange(PlanLayoutRequest.newBuilder()
+                .setRegions(RegionCounts.newBuilder().addAllRegions(replicas.messages())));
     }
 
     PlanLayoutRequest request() {

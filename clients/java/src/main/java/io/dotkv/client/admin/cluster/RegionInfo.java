@@ -19,7 +19,10 @@ public record RegionInfo(String answeredBy, ReplicasByRegion replicas, SortedMap
     static RegionInfo decode(GetClusterResponse cluster) {
         SortedMap<String, String> members = new TreeMap<>();
         cluster.getMembersList().forEach(member -> members.put(member.getNode(), member.getRegion()));
-        return new RegionInfo(cluster.getAnsweredBy(), ReplicasByRegion.decode(cluster.getRegionsList()), Collections.unmodifiableSortedMap(members));
+        return new RegionInfo(
+                cluster.getAnsweredBy(),
+                ReplicasByRegion.decode(cluster.getRegionsList()),
+                Collections.unmodifiableSortedMap(members));
     }
 
     /** Whether the cluster places its replicas by region. Its default level is then {@code LOCAL_QUORUM}. */
@@ -29,7 +32,9 @@ public record RegionInfo(String answeredBy, ReplicasByRegion replicas, SortedMap
 
     /** The regions that have replicas, in their order, and then those that only have members, in order of name. */
     public List<String> names() {
-        return Stream.concat(replicas.byRegion().keySet().stream(), members.values().stream().sorted())
+        return Stream.concat(
+                        replicas.byRegion().keySet().stream(),
+                        members.values().stream().sorted())
                 .filter(region -> !region.isEmpty())
                 .distinct()
                 .toList();
@@ -42,6 +47,8 @@ public record RegionInfo(String answeredBy, ReplicasByRegion replicas, SortedMap
 
     /** The members of a region, in order of name. The empty name gives those without a region. */
     public List<String> membersOf(String region) {
-        return members.keySet().stream().filter(node -> regionOf(node).equals(region)).toList();
+        return members.keySet().stream()
+                .filter(node -> regionOf(node).equals(region))
+                .toList();
     }
 }

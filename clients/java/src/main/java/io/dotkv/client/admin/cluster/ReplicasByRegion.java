@@ -37,11 +37,15 @@ public record ReplicasByRegion(Map<String, Integer> byRegion) {
             Matcher count = COUNT.matcher(part);
             require(count.matches(), "the replicas of regions are written as eu=3,us=3, not as \"" + text + "\"");
             int replicas = Integer.parseInt(count.group(2));
-            require(replicas <= MOST_IN_ONE, "a region has 0 to " + MOST_IN_ONE + " replicas of a partition, not " + replicas);
+            require(
+                    replicas <= MOST_IN_ONE,
+                    "a region has 0 to " + MOST_IN_ONE + " replicas of a partition, not " + replicas);
             require(counts.put(count.group(1), replicas) == null, "the region " + count.group(1) + " is named twice");
         }
         int total = counts.values().stream().mapToInt(Integer::intValue).sum();
-        require(total <= MOST_IN_ALL, "a partition has at most " + MOST_IN_ALL + " replicas in all regions together, not " + total);
+        require(
+                total <= MOST_IN_ALL,
+                "a partition has at most " + MOST_IN_ALL + " replicas in all regions together, not " + total);
         return new ReplicasByRegion(counts);
     }
 
@@ -64,7 +68,10 @@ public record ReplicasByRegion(Map<String, Integer> byRegion) {
 
     List<RegionReplicas> messages() {
         return byRegion.entrySet().stream()
-                .map(count -> RegionReplicas.newBuilder().setRegion(count.getKey()).setReplicas(count.getValue()).build())
+                .map(count -> RegionReplicas.newBuilder()
+                        .setRegion(count.getKey())
+                        .setReplicas(count.getValue())
+                        .build())
                 .toList();
     }
 
