@@ -39,7 +39,7 @@ final class InvariantMonitor {
     private final Map<String, Violation> violations = new LinkedHashMap<>();
 
     InvariantMonitor(History history, RunProfile shape, Trace trace) {
-        int replicas = Math.min(shape.replicas(), shape.nodes());
+        int replicas = shape.regions().isNone() ? Math.min(shape.replicas(), shape.nodes()) : 3;
         this.trace = trace;
         this.invariants = List.of(
                 new DotsAreIssuedOnce(history),
@@ -54,7 +54,8 @@ final class InvariantMonitor {
                 new QuorumReadsSeeAcknowledgedWrites(history, replicas),
                 new QuorumsIntersect(history, replicas),
                 new SessionsGoForward(history),
-                new MonotonicReadsGoForward(history, replicas, shape.losses()),
+                new MonotonicReadsGoForward(
+                        history, replicas, shape.losses(), !shape.regions().isNone()),
                 new RequestsEnd(),
                 new OneCluster(),
                 new MembersAgree(),

@@ -53,7 +53,8 @@ public record RunProfile(
         ReplicationSettings replication,
         MemberChanges members,
         int typedRequests,
-        LayoutChanges layout) {
+        LayoutChanges layout,
+        RegionProfile regions) {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000_000_000;
 
@@ -104,7 +105,8 @@ public record RunProfile(
                 replication,
                 members,
                 typedRequests,
-                layout);
+                layout,
+                RegionProfile.NONE);
     }
 
     /** How many replicas may lose what they have, or go with it, before the others have it. */

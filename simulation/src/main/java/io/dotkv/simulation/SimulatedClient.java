@@ -16,6 +16,7 @@ import io.dotkv.simulation.history.ClientRead;
 import io.dotkv.simulation.history.TraceText;
 import io.dotkv.simulation.machine.NodeNetwork;
 import io.dotkv.simulation.machine.NodeProcess;
+import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.storage.api.Mutation;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ final class SimulatedClient {
     private boolean over;
     private boolean busy;
     private final Map<Key, Session> sessions = new TreeMap<>();
+    private String region = "";
     private int requests;
     private int reads;
     private long acknowledged;
@@ -149,11 +151,7 @@ final class SimulatedClient {
 
     /** How many replicas must answer. */
     int required(Consistency level) {
-        if (world.shape().layout().kinds().contains(LayoutChanges.Kind.REPLICAS)) {
-            // Only majorities overlap across numbers of replicas. They count like two of the first three.
-            return level == Consistency.QUORUM || level == Consistency.ALL ? 2 : 1;
-        }
-        return level.required(Math.min(world.shape().replicas(), world.shape().nodes()));
+        return world.promises().required(level);
     }
 
     long timeoutNanos() {
@@ -165,8 +163,15 @@ final class SimulatedClient {
             String what, long timeoutNanos, BiFunction<Replication, Long, CompletionStage<T>> request) {
         NodeNetwork.Handler<T> handler =
                 there -> request.apply(there.replication(), there.clock().monotonicNanos() + timeoutNanos);
-        String address = world.anyNode(random).host().address();
-        return world.network().call(endpoint, address, what, timeoutNanos + timeoutNanos / 4, false, handler);
+        SimulatedNode node = world.anyNode(random);
+        region = node.region();
+        return world.network()
+                .call(endpoint, node.host().address(), what, timeoutNanos + timeoutNanos / 4, false, handler);
+    }
+
+    /** The region of the node that it called last. */
+    String region() {
+        return region;
     }
 
     /** A write was acknowledged. */
@@ -221,7 +226,15 @@ final class SimulatedClient {
         sessions.put(key, new Session(context, values.stream().map(Leaf::dot).toList()));
         world.trace().event(name, "got " + TraceText.of(key) + " at " + level + ": " + TraceText.of(values));
         world.read(new ClientRead(
-                name, key, required(level), beganNanos, world.time().monotonicNanos(), session, monotonic, values));
+                name,
+                key,
+                required(level),
+                world.promises().readIn(level, region),
+                beganNanos,
+                world.time().monotonicNanos(),
+                session,
+                monotonic,
+                values));
     }
 
     private void scan() {
@@ -251,7 +264,15 @@ final class SimulatedClient {
             for (Key key : world.history().keys()) {
                 if (!entries.containsKey(key)) {
                     world.read(new ClientRead(
-                            name, key, required(level), beganNanos, nowNanos, List.of(), false, List.of()));
+                            name,
+                            key,
+                            required(level),
+                            world.promises().readIn(level, region),
+                            beganNanos,
+                            nowNanos,
+                            List.of(),
+                            false,
+                            List.of()));
                 }
             }
         }

@@ -10,6 +10,7 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.history.ClientWrite;
 import io.dotkv.simulation.history.TraceText;
 import io.dotkv.storage.api.Mutation;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +56,7 @@ final class SimulatedWrite {
                 client.wrote(key, applied.context(), applied.dot());
                 // What others keep for a replica counts for the level, and is no promise for reads.
                 int required = client.required(level) - applied.fallbacks().size();
-                finish(ClientWrite.Ending.APPLIED, applied.dot(), Math.max(1, required));
+                finish(ClientWrite.Ending.APPLIED, Optional.of(applied), Math.max(1, required));
             }
             case Result.NotApplied<AppliedWrite> notApplied -> again();
             case Result.Unknown<AppliedWrite> unknown -> {
@@ -92,15 +93,26 @@ final class SimulatedWrite {
         return Math.floorMod(id.hashCode(), 3) == 0;
     }
 
-    private void finish(ClientWrite.Ending ending, Optional<Dot> dot, int required) {
+    private void finish(ClientWrite.Ending ending, Optional<AppliedWrite> applied, int required) {
         World world = client.world();
+        LevelPromises promises = world.promises();
+        Optional<Dot> dot = applied.flatMap(AppliedWrite::dot);
         world.trace()
                 .event(
                         client.name(),
                         "write " + id + " ends " + ending + " "
                                 + dot.map(Dot::toString).orElse(""));
         world.wrote(new ClientWrite(
-                id, key, body, required, client.required(level), world.time().monotonicNanos(), ending, dot));
+                id,
+                key,
+                body,
+                required,
+                applied.map(write -> promises.copies(level, write)).orElse(required),
+                applied.map(write -> promises.seenIn(level, client.region(), write))
+                        .orElse(List.of()),
+                world.time().monotonicNanos(),
+                ending,
+                dot));
         client.think();
     }
 }

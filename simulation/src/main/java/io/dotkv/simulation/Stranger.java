@@ -1,6 +1,7 @@
 package io.dotkv.simulation;
 
 import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
@@ -104,7 +105,7 @@ final class Stranger implements SimulationContext {
     @Override
     public ClusterProfile profile() {
         ClusterProfile usual = world.profile();
-        return new ClusterProfile(1, usual.partitions(), 1, usual.storage(), usual.replication());
+        return new ClusterProfile(1, usual.partitions(), 1, RegionReplicas.NONE, usual.storage(), usual.replication());
     }
 
     @Override

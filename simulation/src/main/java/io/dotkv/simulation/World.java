@@ -74,18 +74,30 @@ public final class World implements SimulationContext {
         this.network = new NodeNetwork(time, random.fork(), trace, shape.weather());
         this.history = new History(shape.partitions(), shape.losses());
         this.invariants = new InvariantMonitor(history, shape, trace);
-        for (int number = 1; number <= shape.nodes() + shape.members().lateNodes(); number++) {
-            addNode("n" + number, options.engine());
-        }
+        addNodes(options.engine());
         lateNodes().forEach(SimulatedNode::withhold);
         this.operator = shape.members().isNone() ? Optional.empty() : Optional.of(new Operator(this));
     }
 
-    private void addNode(String name, SimulatedEngine engine) {
+    private void addNodes(SimulatedEngine engine) {
+        for (RegionProfile.Site site : shape.regions().sites()) {
+            for (int number = 1; number <= site.nodes(); number++) {
+                addNode(site.name() + number, site.name(), engine);
+                network.links().place(nodes.getLast().host(), site.name());
+            }
+        }
+        shape.regions().applyTo(network.links());
+        while (nodes.size() < shape.nodes() + shape.members().lateNodes()) {
+            addNode("n" + (nodes.size() + 1), "", engine);
+        }
+    }
+
+    private void addNode(String name, String region, SimulatedEngine engine) {
         SimulatedDisk disk = newDisk(new NodeId(name), engine, random.fork());
         int driftPpm = shape.maxDriftPpm() == 0 ? 0 : random.nextInt(2 * shape.maxDriftPpm()) - shape.maxDriftPpm();
         SimulatedClock clock = new SimulatedClock(time, random.nextInt(1_000_000) * MILLI, driftPpm);
         SimulatedNode node = new SimulatedNode(new NodeId(name), this, disk, clock, random.fork());
+        node.placeIn(region);
         nodes.add(node);
         byId.put(node.id(), node);
     }
@@ -126,7 +138,12 @@ public final class World implements SimulationContext {
     @Override
     public ClusterProfile profile() {
         return new ClusterProfile(
-                shape.nodes(), shape.partitions(), shape.replicas(), shape.storage(), shape.replication());
+                shape.nodes(),
+                shape.partitions(),
+                shape.replicas(),
+                shape.regions().counts(),
+                shape.storage(),
+                shape.replication());
     }
 
     /** Late nodes can hold more than the others, so that some partitions move to them even when there are few. */
@@ -157,6 +174,15 @@ public final class World implements SimulationContext {
 
     List<SimulatedNode> nodes() {
         return nodes;
+    }
+
+    List<SimulatedNode> nodesIn(String region) {
+        return nodes.stream().filter(node -> node.region().equals(region)).toList();
+    }
+
+    /** What the levels of requests promise. */
+    LevelPromises promises() {
+        return new LevelPromises(shape, Optional.ofNullable(newest));
     }
 
     SimulatedNode anyNode(RandomSource chooser) {

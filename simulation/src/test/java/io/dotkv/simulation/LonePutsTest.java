@@ -74,6 +74,7 @@ class LonePutsTest {
                 drawn.replication(),
                 new MemberChanges(0, false, Map.of()),
                 0,
-                LayoutChanges.NONE);
+                LayoutChanges.NONE,
+                RegionProfile.NONE);
     }
 }

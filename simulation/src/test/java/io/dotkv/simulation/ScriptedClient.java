@@ -118,14 +118,14 @@ public record ScriptedClient(
 
     public CompletableFuture<Result<AppliedWrite>> write(String key, Mutation<ContextToken> body) {
         String id = requestId.orElseGet(cluster::nextRequestId);
-        ScriptedWrite write = cluster.writes()
-                .computeIfAbsent(id, first -> new ScriptedWrite(id, Key.of(key), body, level.required(3)));
+        ScriptedWrite write =
+                cluster.writes().computeIfAbsent(id, first -> new ScriptedWrite(id, Key.of(key), body, level));
         write.begin();
         CompletableFuture<Result<AppliedWrite>> result = offered()
                 .write(new Operation.Write(Key.of(key), body, level, id, deadlineNanos(), sloppy))
                 .toCompletableFuture();
         var _ = result.thenAccept(ending -> {
-            write.ended(ending, cluster.world());
+            write.ended(ending, node.region(), cluster.world());
             if (ending instanceof Result.Done<AppliedWrite>(AppliedWrite applied)) {
                 cluster.sessions().put(applied.context(), applied.dot().stream().toList());
             }
@@ -155,7 +155,8 @@ public record ScriptedClient(
                 .read(new ClientRead(
                         "test",
                         key,
-                        level.required(3),
+                        ScriptedWrite.required(cluster.world(), level),
+                        cluster.world().promises().readIn(level, node.region()),
                         beganNanos,
                         cluster.nowNanos(),
                         session,

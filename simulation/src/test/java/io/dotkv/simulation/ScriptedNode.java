@@ -38,6 +38,11 @@ public final class ScriptedNode {
         return machine.id().name();
     }
 
+    /** Empty in a cluster without regions. */
+    public String region() {
+        return machine.region();
+    }
+
     public NodeId id() {
         return machine.id();
     }
@@ -64,6 +69,11 @@ public final class ScriptedNode {
     /** Requests through this node at a level. */
     public ScriptedClient at(Consistency level) {
         return ScriptedClient.of(cluster, this, level);
+    }
+
+    /** Requests through this node at {@code LOCAL_QUORUM}. */
+    public ScriptedClient locally() {
+        return at(Consistency.LOCAL_QUORUM);
     }
 
     public AppliedWrite put(String key, String value) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.layout.Layout;
+import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
@@ -39,6 +40,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #close} ends all faults, lets the cluster come to rest and checks all invariants of {@link Run}, so a
  * scenario asserts only what is special about it.
+ *
+ * <p>With {@linkplain Setup#ofRegions regions}, the nodes are named after them, and a round trip between the first two
+ * takes 80 ms. The invariants know what each level promises there. {@link ScriptedRegion} has the faults of a region.
+ *
+ * <pre>{@code
+ * try (SimulatedCluster c = SimulatedCluster.of(Setup.ofRegions("eu=3,us=3").withLateRegion("ap", 1))) {
+ *     c.region("us").cutOff();
+ *     c.node("us1").locally().put("k", "v");
+ *     c.heal();
+ *     c.region("ap").start();
+ *     c.setCounts("eu=3,us=3,ap=1");
+ *     c.awaitMoves();
+ *     c.node("ap1").at(Consistency.EACH_QUORUM).put("l", "w");
+ * }
+ * }</pre>
  */
 public final class SimulatedCluster implements AutoCloseable {
     public static final long MILLI = World.MILLI;
@@ -71,7 +87,8 @@ public final class SimulatedCluster implements AutoCloseable {
             ReplicationSettings replication,
             FaultHooks hooks,
             boolean losesData,
-            SimulatedEngine engine) {
+            SimulatedEngine engine,
+            RegionProfile regions) {
         public static Setup of(int nodes) {
             return new Setup(
                     nodes,
@@ -80,32 +97,53 @@ public final class SimulatedCluster implements AutoCloseable {
                     ReplicationSettings.DEFAULTS,
                     FaultHooks.NONE,
                     false,
-                    SimulatedEngine.MODEL);
+                    SimulatedEngine.MODEL,
+                    RegionProfile.NONE);
+        }
+
+        /** Regions with as many nodes as replicas, 40 ms apart, from counts such as {@code eu=3,us=3}. */
+        public static Setup ofRegions(String counts) {
+            return of(0).with(RegionProfile.of(counts, 40 * MILLI));
+        }
+
+        /** With so many nodes in a region from the start. One that the counts do not name holds nothing. */
+        public Setup withNodesIn(String region, int count) {
+            return with(regions.withNodes(region, count));
+        }
+
+        /** With a further region, whose nodes a test starts. */
+        public Setup withLateRegion(String region, int count) {
+            return with(regions.with(new RegionProfile.Site(region, count, 0, true)));
+        }
+
+        private Setup with(RegionProfile other) {
+            return new Setup(
+                    other.nodes(false), other.nodes(true), storage, replication, hooks, losesData, engine, other);
         }
 
         public Setup with(StorageSettings other) {
-            return new Setup(nodes, lateNodes, other, replication, hooks, losesData, engine);
+            return new Setup(nodes, lateNodes, other, replication, hooks, losesData, engine, regions);
         }
 
         public Setup with(ReplicationSettings other) {
-            return new Setup(nodes, lateNodes, storage, other, hooks, losesData, engine);
+            return new Setup(nodes, lateNodes, storage, other, hooks, losesData, engine, regions);
         }
 
         public Setup with(FaultHooks other) {
-            return new Setup(nodes, lateNodes, storage, replication, other, losesData, engine);
+            return new Setup(nodes, lateNodes, storage, replication, other, losesData, engine, regions);
         }
 
         /** With more nodes, which hold much data once they have joined. */
         public Setup withLateNodes(int count) {
-            return new Setup(nodes, count, storage, replication, hooks, losesData, engine);
+            return new Setup(nodes, count, storage, replication, hooks, losesData, engine, regions);
         }
 
         public Setup with(SimulatedEngine other) {
-            return new Setup(nodes, lateNodes, storage, replication, hooks, losesData, other);
+            return new Setup(nodes, lateNodes, storage, replication, hooks, losesData, other, regions);
         }
 
         public Setup withDataLoss() {
-            return new Setup(nodes, lateNodes, storage, replication, hooks, true, engine);
+            return new Setup(nodes, lateNodes, storage, replication, hooks, true, engine, regions);
         }
 
         RunProfile profile(int partitions) {
@@ -126,7 +164,8 @@ public final class SimulatedCluster implements AutoCloseable {
                     replication,
                     new MemberChanges(lateNodes, false, Map.of()),
                     0,
-                    LayoutChanges.NONE);
+                    LayoutChanges.NONE,
+                    regions);
         }
     }
 
@@ -156,6 +195,29 @@ public final class SimulatedCluster implements AutoCloseable {
 
     public static SimulatedCluster of(Setup setup) {
         return new SimulatedCluster(setup);
+    }
+
+    public static SimulatedCluster ofRegions(String counts) {
+        return new SimulatedCluster(Setup.ofRegions(counts));
+    }
+
+    public ScriptedRegion region(String name) {
+        List<ScriptedNode> there =
+                nodes.stream().filter(node -> node.region().equals(name)).toList();
+        assertThat(there).as("the nodes of %s", name).isNotEmpty();
+        return new ScriptedRegion(this, name, there);
+    }
+
+    /** Agrees on other counts, such as {@code eu=3,us=0}, through the first node that runs. The moves then begin. */
+    public void setCounts(String counts) {
+        ScriptedNode asked =
+                nodes.stream().filter(node -> node.machine().isUp()).findFirst().orElseThrow();
+        RegionReplicas change = RegionReplicas.parse(counts);
+        await(asked.admin().setReplicas(change));
+        passUntil(() -> {
+            RegionReplicas shown = world.agreed().orElseThrow().regions().replicas();
+            return shown.with(change).equals(shown);
+        });
     }
 
     /** The nodes, n1 first. */

@@ -4,11 +4,13 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A client's read of one key with its answer.
  *
  * @param required how many replicas the level asked for
+ * @param region the region of a local read, which sees what a majority there has
  * @param beganNanos true time at which the client asked
  * @param endedNanos true time at which it had the answer
  * @param session the events that the answer whose context was passed showed or made; none when no context was passed
@@ -18,6 +20,7 @@ public record ClientRead(
         String client,
         Key key,
         int required,
+        Optional<String> region,
         long beganNanos,
         long endedNanos,
         List<Dot> session,

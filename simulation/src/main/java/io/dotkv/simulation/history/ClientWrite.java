@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param body what was to be written
  * @param required how many replicas have it, as far as was promised
  * @param copies on how many disks it is: those of the replicas, and of members that keep it for others
+ * @param regions those whose local reads must see it once it is acknowledged
  * @param endedNanos true time at which the client knew, or gave up
  * @param dot the event that was acknowledged, when one was
  */
@@ -25,6 +26,7 @@ public record ClientWrite(
         Mutation<ContextToken> body,
         int required,
         int copies,
+        List<String> regions,
         long endedNanos,
         Ending ending,
         Optional<Dot> dot) {

@@ -157,8 +157,10 @@ final class NodeLife {
         Addresses addresses = new Addresses(address, address, address, address);
         SimulationContext.ClusterProfile profile = context.profile();
         ClusterSettings defaults = ClusterSettings.defaults(node.id(), addresses, context.seeds(), profile.nodes());
-        return defaults.with(defaults.own().with(context.roleOf(node.id())))
-                .with(defaults.forming().withLayout(profile.partitions(), profile.replicas()));
+        return defaults.with(defaults.own().with(context.roleOf(node.id())).in(node.region()))
+                .with(defaults.forming()
+                        .withLayout(profile.partitions(), profile.replicas())
+                        .with(profile.counts()));
     }
 
     private static byte[] bytes(RandomSource random, int count) {

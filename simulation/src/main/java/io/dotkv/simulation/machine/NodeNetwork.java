@@ -19,6 +19,7 @@ public final class NodeNetwork extends SimulatedNetwork<NodeProcess> {
     private final RandomSource random;
     private final Trace trace;
     private final List<SimulatedConnection> connections = new ArrayList<>();
+    private final SimulatedLinks links = new SimulatedLinks();
     private NetworkProfile weather;
 
     public NodeNetwork(SimulatedTime time, RandomSource random, Trace trace, NetworkProfile weather) {
@@ -43,6 +44,32 @@ public final class NodeNetwork extends SimulatedNetwork<NodeProcess> {
         weather = weather.calm();
         use(weather);
         mendAll();
+    }
+
+    /** The links between its regions, if it has any. */
+    public SimulatedLinks links() {
+        return links;
+    }
+
+    @Override
+    public boolean isOpen(Host from, Host to) {
+        return super.isOpen(from, to) && links.isOpen(from, to);
+    }
+
+    @Override
+    public long distanceNanos(Host from, Host to) {
+        return links.delayNanos(from, to);
+    }
+
+    @Override
+    public void mendAll() {
+        super.mendAll();
+        links.mendAll();
+    }
+
+    /** How long a message takes this time. */
+    long delayNanos(Host from, Host to) {
+        return weather.delayNanos(random) + distanceNanos(from, to);
     }
 
     NetworkProfile weather() {

@@ -40,7 +40,7 @@ final class ReconnectingLine {
             connectLater();
             return;
         }
-        long handshakeNanos = 3 * network.weather().delayNanos(network.random());
+        long handshakeNanos = 3 * network.delayNanos(client.host(), there.host());
         client.in(handshakeNanos, () -> {
             if (!closed
                     && there.isAlive()

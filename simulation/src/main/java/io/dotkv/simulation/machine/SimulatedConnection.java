@@ -89,7 +89,7 @@ final class SimulatedConnection {
         }
         NodeProcess other = process == client ? server : client;
         boolean told = network.isOpen(process.host(), other.host());
-        long afterNanos = told ? network.weather().delayNanos(network.random()) : NodeNetwork.KEEP_ALIVE_NANOS;
+        long afterNanos = told ? network.delayNanos(process.host(), other.host()) : NodeNetwork.KEEP_ALIVE_NANOS;
         other.in(afterNanos, () -> breakOff("the other process has ended"));
     }
 
@@ -134,7 +134,9 @@ final class SimulatedConnection {
                 return;
             }
             long nowNanos = network.nowNanos();
-            long dueNanos = nowNanos + network.weather().streamDelayNanos(network.random());
+            long dueNanos = nowNanos
+                    + network.weather().streamDelayNanos(network.random())
+                    + network.distanceNanos(from.host(), to.host());
             lastDueNanos = Math.max(lastDueNanos, dueNanos);
             underWay.add(new Message(what, lastDueNanos, arrival));
             to.in(lastDueNanos - nowNanos, this::deliver);

@@ -50,6 +50,7 @@ public final class SimulatedNode {
     private boolean withheld;
     private String instance = "";
     private boolean hadNoCluster = true;
+    private String region = "";
 
     public SimulatedNode(
             NodeId id, SimulationContext context, SimulatedDisk disk, SimulatedClock clock, RandomSource random) {
@@ -63,6 +64,15 @@ public final class SimulatedNode {
 
     public NodeId id() {
         return id;
+    }
+
+    /** The region that its processes are told at their start; empty for none. */
+    public String region() {
+        return region;
+    }
+
+    public void placeIn(String other) {
+        region = other;
     }
 
     public Host host() {

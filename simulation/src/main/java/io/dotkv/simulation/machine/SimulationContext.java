@@ -1,6 +1,7 @@
 package io.dotkv.simulation.machine;
 
 import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.NodeId;
@@ -19,9 +20,18 @@ public interface SimulationContext {
     long MILLI = 1_000_000;
     long SECOND = 1_000_000_000;
 
-    /** Of how many nodes the cluster is formed, and how each is configured. */
+    /**
+     * Of how many nodes the cluster is formed, and how each is configured.
+     *
+     * @param counts the replicas in each region; empty without regions
+     */
     record ClusterProfile(
-            int nodes, int partitions, int replicas, StorageSettings storage, ReplicationSettings replication) {}
+            int nodes,
+            int partitions,
+            int replicas,
+            RegionReplicas counts,
+            StorageSettings storage,
+            ReplicationSettings replication) {}
 
     SimulatedTime time();
 

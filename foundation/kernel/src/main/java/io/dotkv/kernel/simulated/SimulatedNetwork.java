@@ -109,6 +109,11 @@ public class SimulatedNetwork<P extends SimulatedNetwork.Endpoint> {
         return !from.cutTo.get(to.number);
     }
 
+    /** How long each message between two hosts takes beyond the usual delay. */
+    public long distanceNanos(Host from, Host to) {
+        return 0;
+    }
+
     /**
      * Why a call has no answer. So many are made that they have no trace of the stack, which would always be the same.
      */
@@ -144,7 +149,8 @@ public class SimulatedNetwork<P extends SimulatedNetwork.Endpoint> {
         if (there != null) {
             send(from, there, what, mayDouble, () -> answer(from, there, what, handler.apply(there), answer));
         } else if (to != null && isOpen(from.host(), to) && isOpen(to, from.host())) {
-            long roundTripNanos = links.delayNanos(random) + links.delayNanos(random);
+            long roundTripNanos =
+                    links.delayNanos(random) + links.delayNanos(random) + 2 * distanceNanos(from.host(), to);
             from.in(roundTripNanos, () -> answer.completeExceptionally(new NoAnswer("connection refused")));
         }
         return answer;
@@ -175,7 +181,7 @@ public class SimulatedNetwork<P extends SimulatedNetwork.Endpoint> {
             trace.accept(from.host().name(), what + " is lost on the way to " + to.host());
             return;
         }
-        to.in(links.delayNanos(random), () -> {
+        to.in(links.delayNanos(random) + distanceNanos(from.host(), to.host()), () -> {
             if (isOpen(from.host(), to.host())) {
                 trace.accept(to.host().name(), what + " from " + from.host());
                 arrival.run();

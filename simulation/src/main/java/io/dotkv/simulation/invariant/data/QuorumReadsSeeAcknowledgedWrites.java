@@ -12,7 +12,8 @@ import java.util.Optional;
 
 /**
  * With R + W &gt; N, a read returns every write that was acknowledged before it began, or something that replaced it,
- * and nothing that it replaced.
+ * and nothing that it replaced. So does a local read for the local writes of its region, and for those that have waited
+ * for each region.
  */
 public record QuorumReadsSeeAcknowledgedWrites(History history, int replicas) implements Invariant {
 
@@ -25,10 +26,11 @@ public record QuorumReadsSeeAcknowledgedWrites(History history, int replicas) im
     public void read(ClientRead read, Verdict verdict) {
         for (ClientWrite write : history.promised(read.key())) {
             // A sloppy write can lose its only replica. It then waits at a fallback, which reads do not ask.
-            if (write.required() > history.losses()
-                    && write.endedNanos() <= read.beganNanos()
+            boolean overlaps = write.required() > history.losses()
                     && write.required() + read.required() > replicas
-                    && !mayAwaitHandoff(write)) {
+                    && !mayAwaitHandoff(write);
+            boolean isInRegion = read.region().filter(write.regions()::contains).isPresent();
+            if (write.endedNanos() <= read.beganNanos() && (overlaps || isInRegion)) {
                 check(read, write, write.dot().orElseThrow(), verdict);
             }
         }

@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.simulation.history.ClientWrite;
@@ -11,12 +12,15 @@ import io.dotkv.simulation.history.History;
 import io.dotkv.simulation.invariant.Invariant;
 import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.storage.api.PartitionClock;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -25,17 +29,25 @@ import java.util.stream.Stream;
  * replica with every majority that would accept a write now. Requests can be made under any recent placement, until
  * the replicas refuse it. No client has to make such a request for a violation to show.
  *
+ * <p>The same holds for each region, with the majorities that serve its local requests.
+ *
  * <p>It is checked at each event that adds a quorum or an acknowledged write. All others only take quorums away, or
  * add to clocks.
  */
 public final class QuorumsIntersect implements Invariant {
     private static final int RECENT = 6;
+    private static final String ALL = "";
 
     private final History history;
     private final int majority;
     private final Map<Integer, SimulatedNode> members = new TreeMap<>();
     private final Map<PartitionId, TreeMap<Long, Placement>> placements = new TreeMap<>();
-    private final Map<PartitionId, DotSet> acknowledged = new TreeMap<>();
+
+    /** What majorities have acknowledged, by region, with {@link #ALL} for majorities of all replicas. */
+    private final Map<PartitionId, Map<String, DotSet>> acknowledged = new TreeMap<>();
+
+    private final Set<String> scopes = new TreeSet<>(List.of(ALL));
+    private Regions regions = Regions.NONE;
     private long layoutVersion;
 
     public QuorumsIntersect(History history, int replicas) {
@@ -52,7 +64,9 @@ public final class QuorumsIntersect implements Invariant {
     public void viewed(SimulatedNode node, ClusterView view, Verdict verdict) {
         view.agreement().ifPresent(agreement -> {
             agreement.numberOf(node.id()).ifPresent(number -> members.put(number, node));
+            scopes.add(node.region());
             if (agreement.layout().version() > layoutVersion) {
+                regions = agreement.state().regions();
                 learn(agreement.layout(), verdict);
             }
         });
@@ -75,10 +89,15 @@ public final class QuorumsIntersect implements Invariant {
 
     @Override
     public void wrote(ClientWrite write, Verdict verdict) {
-        if (write.dot().isPresent() && write.required() >= majority && write.copies() > history.losses()) {
-            acknowledged.merge(
-                    history.partitionOf(write.key()), DotSet.of(write.dot().get()), DotSet::union);
-            check(history.partitionOf(write.key()), verdict);
+        List<String> reached = new ArrayList<>(write.regions());
+        if (write.required() >= majority) {
+            reached.add(ALL);
+        }
+        if (write.dot().isPresent() && !reached.isEmpty() && write.copies() > history.losses()) {
+            PartitionId partition = history.partitionOf(write.key());
+            Map<String, DotSet> dots = acknowledged.computeIfAbsent(partition, first -> new TreeMap<>());
+            reached.forEach(scope -> dots.merge(scope, DotSet.of(write.dot().get()), DotSet::union));
+            check(partition, reached, verdict);
         }
     }
 
@@ -90,6 +109,10 @@ public final class QuorumsIntersect implements Invariant {
     }
 
     private void check(PartitionId partition, Verdict verdict) {
+        check(partition, regions.isOn() ? scopes : List.of(ALL), verdict);
+    }
+
+    private void check(PartitionId partition, Collection<String> checked, Verdict verdict) {
         Collection<Placement> recent =
                 placements.getOrDefault(partition, new TreeMap<>()).values();
         Map<Integer, PartitionClock> replicas = new TreeMap<>();
@@ -100,26 +123,44 @@ public final class QuorumsIntersect implements Invariant {
                         .filter(SimulatedNode::isMember)
                         .flatMap(node -> node.clockOf(partition))
                         .ifPresent(clock -> replicas.put(number, clock)));
+        checked.forEach(scope -> check(partition, scope, recent, replicas, verdict));
+    }
+
+    private void check(
+            PartitionId partition,
+            String scope,
+            Collection<Placement> recent,
+            Map<Integer, PartitionClock> replicas,
+            Verdict verdict) {
+        DotSet written = acknowledged.getOrDefault(partition, Map.of()).getOrDefault(scope, DotSet.EMPTY);
         for (Placement read : recent) {
-            Map<Integer, PartitionClock> voters = serving(read, read.readers(), replicas);
+            int[] asked = within(scope, read.readers());
+            Map<Integer, PartitionClock> voters = serving(read, asked, replicas);
             voters.values().removeIf(clock -> !clock.voting());
-            int quorum = read.readers().length / 2 + 1;
-            if (voters.size() >= quorum) {
+            int quorum = asked.length / 2 + 1;
+            if (voters.size() >= quorum && (scope.equals(ALL) || quorum > history.losses())) {
                 for (Set<Integer> readers : Sets.combinations(voters.keySet(), quorum)) {
-                    missedBy(readers, partition, recent, replicas)
-                            .ifPresent(what -> verdict.violated("a read of partition " + partition + " at " + readers
-                                    + " under " + read + " would miss " + what));
+                    missedBy(readers, scope, written, recent, replicas)
+                            .ifPresent(what -> verdict.violated("a read of partition " + partition
+                                    + (scope.equals(ALL) ? "" : " in " + scope) + " at " + readers + " under " + read
+                                    + " would miss " + what));
                 }
             }
         }
     }
 
+    /** The replicas of a set of which a request needs a majority. */
+    private int[] within(String scope, int[] set) {
+        return scope.equals(ALL) || set.length == 0 ? set : regions.home(set, scope);
+    }
+
     private Optional<String> missedBy(
             Set<Integer> readers,
-            PartitionId partition,
+            String scope,
+            DotSet written,
             Collection<Placement> recent,
             Map<Integer, PartitionClock> replicas) {
-        DotSet missed = acknowledged.getOrDefault(partition, DotSet.EMPTY);
+        DotSet missed = written;
         Map<Integer, PartitionClock> others = new TreeMap<>(replicas);
         for (int reader : readers) {
             missed = missed.minus(Objects.requireNonNull(others.remove(reader)).clock());
@@ -129,6 +170,7 @@ public final class QuorumsIntersect implements Invariant {
         }
         return recent.stream()
                 .filter(write -> Stream.of(write.current(), write.next())
+                        .map(set -> within(scope, set))
                         .allMatch(set -> serving(write, set, others).size() > set.length / 2))
                 .findFirst()
                 .map(write -> "a write under " + write);
