@@ -141,7 +141,7 @@ final class SampleOperations {
         return List.of(
                 new AdminOperation.Scrub(new ScrubJob(Set.of(), 0), _ -> {}),
                 new AdminOperation.Converge(Optional.empty()),
-                new AdminOperation.PullNow(),
+                new AdminOperation.PullNow(false),
                 new AdminOperation.GetPulls(),
                 new BackupOperation.DescribeSource(0),
                 new BackupOperation.ReadSnapshot("", 0, 0, _ -> new CompletableFuture<>()),

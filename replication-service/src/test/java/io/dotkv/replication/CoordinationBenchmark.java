@@ -63,7 +63,7 @@ final class CoordinationBenchmark {
                         new FixedCluster(256, NODES),
                         Optional.of(new InstantStorage()),
                         (_, member) -> Optional.of(INSTANT.get(NODES.indexOf(member.node()))),
-                        member -> {},
+                        (member, isFar) -> {},
                         new ReplicationPorts(
                                 new SystemClock(),
                                 scheduler,

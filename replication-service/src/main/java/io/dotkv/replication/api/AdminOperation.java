@@ -34,7 +34,7 @@ public sealed interface AdminOperation<R> extends Operation<R> {
     record Converge(Optional<ConvergenceGoal> goal) implements AdminOperation<ConvergenceReport> {}
 
     /** Lets the own replicas pull from all of their peers, and does not wait for that. The value is always true. */
-    record PullNow() implements AdminOperation<Boolean> {}
+    record PullNow(boolean isFar) implements AdminOperation<Boolean> {}
 
     /** Tells what the own replicas have pulled from each peer, and why nothing comes from some. */
     record GetPulls() implements AdminOperation<List<ReplicationStatus.PeerStatus>> {}

@@ -12,8 +12,12 @@ import java.util.concurrent.CompletionStage;
  * <p>Calls never block and may be made from any thread; a stage never completes exceptionally.
  */
 public interface ReplicationAdmin {
-    /** Lets the own replicas pull at once from all of their peers. The stage is complete before they have. */
-    CompletionStage<Void> pullNow();
+    /**
+     * Lets the own replicas pull at once from all of their peers. The stage is complete before they have.
+     *
+     * @param isFar whether a node of another region asks. Local requests then go on trusting the own replicas
+     */
+    CompletionStage<Void> pullNow(boolean isFar);
 
     /** What the own replicas have pulled from each peer, and why nothing comes from some. */
     List<ReplicationStatus.PeerStatus> pulls();

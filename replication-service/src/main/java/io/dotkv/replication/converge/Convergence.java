@@ -3,8 +3,10 @@ package io.dotkv.replication.converge;
 import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ReplicationPorts;
+import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.api.ReplicationStatus.PeerStatus;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
@@ -16,17 +18,20 @@ import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageDescription;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the node's replicas converge with those of its peers. It pulls from each peer when {@link PullSchedule}
  * decides. The only mechanism by which writes reach a replica that did not take them at once.
+ *
+ * <p>The peers of the own region and those of other regions have a {@link PullLane} each. What happens to a far peer
+ * causes pulls, but no doubt that the own replicas have the writes of their own region.
  *
  * <p>On the scheduler of the layer only, but for {@link #status}, which any thread may call.
  */
@@ -40,37 +45,28 @@ public final class Convergence {
     /** For so long a replica that has come back may lack writes, as far as others can tell. */
     private static final long RETURN_NANOS = 30_000_000_000L;
 
-    /** After a pull with so many events, more are likely to come: a sweep goes on when its peers have reported. */
-    private static final long MANY_EVENTS = 8_192;
-
     private final Storage own;
     private final ReplicationPorts surroundings;
     private final Runnable onOwnForgot;
     private final Consumer<ReplicaClient> onLate;
     private final UnackedWrites lateDeltas = new UnackedWrites();
-    private final PullSchedule schedule;
-    private final PullRounds rounds = new PullRounds();
-    private final Map<NodeId, Running> running = new TreeMap<>();
     private final CopyLimit throttle;
     private final PullReports reports = new PullReports();
+    private final FarPulls farRules;
+    private final PullLane near;
+    private final PullLane far;
+
+    /**
+     * The near peers that were not pulled from since a far one was lost or has come back. One of them may be the only
+     * reachable holder of a write that the far peer had acknowledged at a majority of all.
+     */
+    private final Set<NodeId> owed = new TreeSet<>();
+
+    private long owedFromRound;
+    private volatile boolean isOwed;
     private volatile long lookedNanos;
     private @Nullable Topology topology;
     private SortedMap<NodeId, Set<PartitionId>> shared = new TreeMap<>();
-    private long placement;
-    private long hurriesUntilNanos = Long.MIN_VALUE;
-
-    private static final class Running {
-        private final Pull pull;
-        private final PullRounds.Part part;
-        private long progress;
-        private long progressedNanos;
-
-        private Running(Pull pull, PullRounds.Part part, long nowNanos) {
-            this.pull = pull;
-            this.part = part;
-            this.progressedNanos = nowNanos;
-        }
-    }
 
     /**
      * Pulls into the own storage.
@@ -85,8 +81,11 @@ public final class Convergence {
         this.onOwnForgot = onOwnForgot;
         this.onLate = onLate;
         this.throttle = new CopyLimit(surroundings.clock(), surroundings.scheduler());
-        this.schedule = new PullSchedule(
-                surroundings.settings().pulls(), surroundings.random().fork());
+        ReplicationSettings.Pulls settings = surroundings.settings().pulls();
+        RandomSource random = surroundings.random().fork();
+        this.farRules = new FarPulls(own, surroundings, this::pulledFar);
+        this.near = new PullLane(own, surroundings, new PullSchedule(settings, random), reports, new NearPulls());
+        this.far = new PullLane(own, surroundings, new PullSchedule(settings, random), reports, farRules);
     }
 
     /** The cluster is this now. */
@@ -94,17 +93,22 @@ public final class Convergence {
         if (newer.equals(topology)) {
             return;
         }
-        topology = newer;
-        SortedMap<NodeId, Set<PartitionId>> before = shared;
-        shared = shared(newer, self);
-        giveUpPaused();
-        throttle.limit(newer.agreement().state().moves().bytesPerSecond());
-        reports.peers(shared.keySet());
-        schedule.peers(shared.keySet(), nowNanos());
-        if (newer.placement() > placement || !shared.equals(before)) {
-            placement = newer.placement();
-            rounds.restart();
+        if (topology == null || newer.placement() > topology.placement()) {
+            farRules.beginAnew();
         }
+        topology = newer;
+        shared = shared(newer, self);
+        Set<PartitionId> wanted = new LinkedHashSet<>();
+        shared.values().forEach(wanted::addAll);
+        SortedMap<NodeId, Set<PartitionId>> nearPeers = new TreeMap<>();
+        SortedMap<NodeId, Set<PartitionId>> farPeers = new TreeMap<>();
+        shared.forEach((node, common) -> (newer.replica(node).isFar() ? farPeers : nearPeers).put(node, common));
+        near.topology(newer, nearPeers, wanted);
+        far.topology(newer, farPeers, wanted);
+        long bytesPerSecond = newer.agreement().state().moves().bytesPerSecond();
+        throttle.limit(bytesPerSecond);
+        farRules.peers(far.peers(), bytesPerSecond);
+        reports.peers(shared.keySet());
     }
 
     /**
@@ -118,16 +122,23 @@ public final class Convergence {
         if (!coordinator.isOwn()) {
             return coordinator.unchangedForNanos(nowNanos) < RETURN_NANOS;
         }
-        return nowNanos - lookedNanos > AWAY_NANOS || current.isAnyAhead(partition, level);
+        return nowNanos - lookedNanos > AWAY_NANOS
+                || current.isAnyAhead(partition, level)
+                || (isOwed && !current.isLocal(level));
     }
 
     /** The own storage may have missed something: it has it again when it has pulled from all peers anew. */
     private void doubt() {
+        doubt(_ -> true);
+        near.restart();
+    }
+
+    private void doubt(Predicate<ReplicaClient> peers) {
         Topology current = topology;
         if (current != null) {
-            current.all().forEach(replica -> replica.pulledUnder(0));
+            current.all().stream().filter(peers).forEach(replica -> replica.pulledUnder(0));
         }
-        rounds.restart();
+        far.restart();
     }
 
     /** Notices that a peer was lost or has come back, and that this process was away. */
@@ -135,17 +146,42 @@ public final class Convergence {
         long nowNanos = nowNanos();
         boolean wasAway = nowNanos - lookedNanos > AWAY_NANOS;
         lookedNanos = nowNanos;
-        boolean changed = false;
+        boolean changedNear = false;
+        boolean changedFar = false;
         for (ReplicaClient replica : current.all()) {
-            changed |= replica.look(nowNanos) && (replica.isOwn() || shared.containsKey(replica.node()));
+            if (replica.isFar() && !replica.isAsNoted() && shared.containsKey(replica.node())) {
+                // Before the change is noted, so that other threads see one of the two.
+                isOwed = true;
+            }
+            if (replica.look(nowNanos) && (replica.isOwn() || shared.containsKey(replica.node()))) {
+                changedFar |= replica.isFar();
+                changedNear |= !replica.isFar();
+                farRules.changed(replica.node());
+                wasAway |= replica.isOwn();
+            }
         }
-        if (wasAway || changed) {
+        if (wasAway) {
+            farRules.beginAnew();
+        }
+        if (wasAway || changedNear) {
             doubt();
-            schedule.demand(nowNanos);
+        } else if (changedFar) {
+            doubt(ReplicaClient::isFar);
         }
+        if (changedFar) {
+            owed.addAll(near.peers());
+            owedFromRound = near.roundsBegun();
+        }
+        if (wasAway || changedNear || changedFar) {
+            near.demand();
+            far.demand();
+        }
+        owed.removeIf(
+                node -> !near.peers().contains(node) || !current.replica(node).isReachable());
+        isOwed = !owed.isEmpty();
         shared.keySet().stream()
                 .filter(node ->
-                        !running.containsKey(node) && !current.replica(node).isReachable())
+                        !laneOf(node).isPulling(node) && !current.replica(node).isReachable())
                 .forEach(node -> reports.waits(node, "its storage cannot be reached", nowNanos));
         if (shared.keySet().stream().anyMatch(node -> isUnheard(current.replica(node)))) {
             listen(current);
@@ -173,10 +209,13 @@ public final class Convergence {
             ReplicaClient peer = current.replica(node);
             if (shared.containsKey(node) && peer.heard(lag.reportedAgoNanos(), nowNanos)) {
                 peer.pulledUnder(0);
-                rounds.restart(node);
-                schedule.demand(node, nowNanos);
+                laneOf(node).restart(node);
             }
         }
+    }
+
+    private PullLane laneOf(NodeId node) {
+        return far.peers().contains(node) ? far : near;
     }
 
     /** Begins the pulls that are due and gives up those that have stalled. Called every {@link #TICK_NANOS}. */
@@ -186,31 +225,34 @@ public final class Convergence {
             return;
         }
         look(current);
-        giveUpStalled();
+        near.giveUpStalled();
+        far.giveUpStalled();
+        farRules.tick(current, far.running());
         lateDeltas.late(current.all(), nowNanos()).forEach(onLate);
-        beginDue(current);
-    }
-
-    private void beginDue(Topology current) {
-        if (!own.isReachable()) {
-            return;
-        }
-        for (NodeId node :
-                schedule.begin(nowNanos(), node -> current.replica(node).isReachable())) {
-            begin(current, node);
-        }
+        near.beginDue();
+        far.beginDue();
     }
 
     /** The own replica has missed a write. */
     public void hint() {
         doubt();
-        schedule.hint(nowNanos());
+        near.hint();
+        far.hint();
     }
 
-    /** Pulls from every peer now. */
-    public void demand() {
-        doubt();
-        schedule.demand(nowNanos());
+    /**
+     * Pulls from every peer now.
+     *
+     * @param isFar whether a node of another region wants that. It knows nothing of the writes of this region
+     */
+    public void demand(boolean isFar) {
+        if (isFar) {
+            doubt(ReplicaClient::isFar);
+        } else {
+            doubt();
+        }
+        near.demand();
+        far.demand();
         tick();
     }
 
@@ -219,100 +261,46 @@ public final class Convergence {
         return reports.all();
     }
 
-    private void begin(Topology current, NodeId node) {
-        if (running.containsKey(node)) {
-            // It was no peer for a while. The end of that pull makes it due again.
-            return;
+    private void pulledFar(Pull.Ended ended) {
+        if (!ended.deferred().isEmpty()) {
+            near.hint();
         }
-        NodeId self = current.all().getFirst().node();
-        OptionalInt number = current.agreement().numberOf(self);
-        if (number.isEmpty()) {
-            // This node is a member no more, and about to stop.
-            return;
-        }
-        Set<PartitionId> common = shared.getOrDefault(node, Set.of());
-        PullRounds.Part part = rounds.next(node, common, busy(), schedule.atOnce());
-        if (part.partitions().isEmpty() && !common.isEmpty()) {
-            schedule.goOn(node, nowNanos());
-            return;
-        }
-        Pull pull = new Pull(
-                own,
-                current.replica(node).storage(),
-                throttle::after,
-                ended -> surroundings.scheduler().execute(() -> ended(node, part, ended)));
-        running.put(node, new Running(pull, part, nowNanos()));
-        pull.start(
-                current.placement(),
-                number.getAsInt(),
-                part.partitions(),
-                surroundings.clock().wallMillis());
-    }
-
-    /**
-     * The partitions that something comes for; those of a pull from which nothing has come lately are not waited for.
-     */
-    private Set<PartitionId> busy() {
-        Set<PartitionId> busy = new LinkedHashSet<>();
-        for (Running one : running.values()) {
-            if (nowNanos() - one.progressedNanos <= PATIENCE_NANOS || one.pull.isJoiningRange()) {
-                busy.addAll(one.part.partitions());
-            }
-        }
-        return busy;
-    }
-
-    private void ended(NodeId node, PullRounds.Part part, Pull.Ended ended) {
-        running.remove(node);
-        boolean failed = !ended.trouble().isEmpty();
-        if (ended.events() >= MANY_EVENTS) {
-            hurriesUntilNanos = nowNanos() + surroundings.settings().pulls().intervalNanos();
-        }
-        boolean isOver = rounds.ended(node, part, failed, !ended.allVote() || nowNanos() < hurriesUntilNanos);
-        Topology current = topology;
-        if (current != null && part.round().isCurrent()) {
-            current.find(node).ifPresent(replica -> replica.pulledUnder(placement));
-        }
-        if (isOver) {
-            schedule.ended(node, part.round().isSoonAgain(), nowNanos());
-        } else {
-            schedule.goOn(node, nowNanos());
-        }
-        reports.ended(node, ended, part.round().isComplete(), nowNanos());
         if (ended.ownForgot()) {
             onOwnForgot.run();
         }
-        if (current != null && !failed) {
-            beginDue(current);
+    }
+
+    /** The rules of pulls within the own region, and of all pulls without regions. */
+    private final class NearPulls implements PullLane.Rules {
+        @Override
+        public long patienceNanos() {
+            return PATIENCE_NANOS;
         }
-    }
 
-    /** Ends the copies that run when moves are paused or aborted. A donor that lets go still has its snapshot. */
-    private void giveUpPaused() {
-        Set<PartitionId> wanted = new LinkedHashSet<>();
-        shared.values().forEach(wanted::addAll);
-        running.forEach((node, one) -> {
-            if (!wanted.containsAll(one.part.partitions())) {
-                one.pull.giveUp("moves are paused, or partitions have moved");
-            }
-        });
-    }
+        /* A new replica tells only a part of its clock during a copy, and would get back what it has passed on. */
+        @Override
+        public Pull pull(Topology current, NodeId node, Set<PartitionId> partitions, Consumer<Pull.Ended> onEnd) {
+            return new Pull(own, current.replica(node).storage(), throttle::after, onEnd)
+                    .skipping(far.copying(PATIENCE_NANOS));
+        }
 
-    private void giveUpStalled() {
-        long nowNanos = nowNanos();
-        for (Map.Entry<NodeId, Running> entry : running.entrySet()) {
-            Running one = entry.getValue();
-            long progress = one.pull.progress();
-            if (progress != one.progress) {
-                one.progress = progress;
-                one.progressedNanos = nowNanos;
-                reports.progressed(entry.getKey());
-            } else if (nowNanos - one.progressedNanos
-                    > surroundings.settings().pulls().stallNanos()) {
-                one.pull.giveUp("no message for a long time");
-            } else if (nowNanos - one.progressedNanos > PATIENCE_NANOS && !one.pull.isJoiningRange()) {
-                reports.waits(entry.getKey(), "it sends nothing", one.progressedNanos);
+        @Override
+        public void ended(NodeId node, PullRounds.Part part, Pull.Ended ended) {
+            PullRounds.Round round = part.round();
+            farRules.pulledNear(node, round, ended);
+            if (round.isComplete() && round.number() >= owedFromRound) {
+                owed.remove(node);
+            } else if (round.isComplete() && owed.contains(node)) {
+                near.demand(node);
             }
+            if (ended.ownForgot()) {
+                onOwnForgot.run();
+            }
+        }
+
+        @Override
+        public boolean hurriesDeferred() {
+            return false;
         }
     }
 

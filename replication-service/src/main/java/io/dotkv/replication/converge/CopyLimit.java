@@ -6,9 +6,11 @@ import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.storage.api.PullMessage;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongUnaryOperator;
 
 /**
- * Limits how many bytes this node copies in a second for replicas that do not vote yet, over all pulls. Any thread.
+ * Limits how many bytes some pulls bring in a second: those for replicas that do not vote yet, or those from other
+ * regions. Any thread.
  */
 final class CopyLimit {
     private static final long NANOS = 1_000_000_000;
@@ -30,10 +32,16 @@ final class CopyLimit {
 
     /** Completes when the next message may come after this one. */
     CompletionStage<?> after(PullMessage message) {
-        long delayNanos = message instanceof PullMessage.Rows rows
-                ? delayNanos(
-                        rows.deltas().stream().mapToLong(Delta::weightBytes).sum())
-                : 0;
+        return after(message, _ -> 0);
+    }
+
+    /** @param restNanos gives the least time to wait after so many bytes */
+    CompletionStage<?> after(PullMessage message, LongUnaryOperator restNanos) {
+        long delayNanos = 0;
+        if (message instanceof PullMessage.Rows rows) {
+            long bytes = rows.deltas().stream().mapToLong(Delta::weightBytes).sum();
+            delayNanos = Math.max(delayNanos(bytes), restNanos.applyAsLong(bytes));
+        }
         CompletableFuture<Boolean> free = new CompletableFuture<>();
         if (delayNanos > 0) {
             var _ = scheduler.schedule(() -> free.complete(true), delayNanos);

@@ -9,10 +9,13 @@ import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -39,7 +42,11 @@ public final class Pull {
     private final AtomicBoolean ended = new AtomicBoolean();
     private final AtomicLong events = new AtomicLong();
     private final AtomicLong messages = new AtomicLong();
+    private final Set<PartitionId> deferred = new ConcurrentSkipListSet<>();
     private volatile Set<PartitionId> copied = Set.of();
+    private volatile Optional<PartitionId> copying = Optional.empty();
+    private volatile Optional<Requests.FarPull> far = Optional.empty();
+    private volatile Set<PartitionId> skipped = Set.of();
     private volatile boolean ownForgot;
     private volatile boolean isJoiningRange;
     private volatile String trouble = "";
@@ -51,8 +58,9 @@ public final class Pull {
      * @param trouble what went wrong, in words; empty when nothing did
      * @param allVote whether all own partitions that it was about vote
      * @param ownForgot whether the own storage said that it does not know who it is
+     * @param deferred the partitions of which too much was missing for a brief answer
      */
-    public record Ended(long events, String trouble, boolean allVote, boolean ownForgot) {}
+    public record Ended(long events, String trouble, boolean allVote, boolean ownForgot, Set<PartitionId> deferred) {}
 
     /** @param rest completes when the next message may follow one of a replica that does not vote yet */
     public Pull(Storage own, Storage peer, Function<PullMessage, CompletionStage<?>> rest, Consumer<Ended> onEnd) {
@@ -60,6 +68,18 @@ public final class Pull {
         this.peer = peer;
         this.rest = rest;
         this.onEnd = onEnd;
+    }
+
+    /** Makes it a pull from another region, which rests after the messages of all replicas. */
+    Pull fromAfar(Requests.FarPull request) {
+        far = Optional.of(request);
+        return this;
+    }
+
+    /** Does not ask for these partitions, unless their replicas vote. */
+    Pull skipping(Set<PartitionId> partitions) {
+        skipped = partitions;
+        return this;
     }
 
     public void start(long placement, int ownNumber, Set<PartitionId> shared, long wallMillis) {
@@ -73,13 +93,29 @@ public final class Pull {
                     trouble = (shared.size() - clocks.size()) + " partitions are not held there";
                 }
                 ReplicaClient.onEnd(
-                        peer.pull(new Requests.Pull(placement, ownNumber, clocks, wallMillis), this::take), this::end);
+                        peer.pull(request(placement, ownNumber, clocks, wallMillis), this::take), this::end);
             } else {
                 ownForgot = outcome instanceof Outcome.Refused<List<PartitionClock>>(Refusal refusal)
                         && refusal.reason() == Refusal.Reason.NO_ACTOR;
                 giveUp("the local storage does not report its clocks: " + outcome.trouble());
             }
         });
+    }
+
+    private Requests.Pull request(long placement, int ownNumber, List<PartitionClock> clocks, long wallMillis) {
+        List<PartitionClock> asked = clocks.stream()
+                .filter(clock -> clock.voting() || !skipped.contains(clock.partition()))
+                .toList();
+        Set<PartitionId> brief = asked.stream()
+                .map(PartitionClock::partition)
+                .filter(partition -> far.isPresent() && far.get().brief().contains(partition))
+                .collect(Collectors.toCollection(TreeSet::new));
+        return new Requests.Pull(placement, ownNumber, asked, wallMillis, far.map(_ -> new Requests.FarPull(brief)));
+    }
+
+    /** The partition of which a full answer is coming. */
+    Optional<PartitionId> copying() {
+        return copying;
     }
 
     /** Grows with each message: a pull for which it does not has stalled. */
@@ -102,6 +138,10 @@ public final class Pull {
         if (ended.get()) {
             return CompletableFuture.failedFuture(new CancellationException("the pull was given up"));
         }
+        if (message instanceof PullMessage.Unavailable unavailable && far.isPresent() && unavailable.isDeferred()) {
+            deferred.add(unavailable.partition());
+            return CompletableFuture.completedFuture(null);
+        }
         if (message instanceof PullMessage.Unavailable unavailable) {
             trouble = "partition " + unavailable.partition() + ": "
                     + unavailable.refusal().detail();
@@ -112,8 +152,9 @@ public final class Pull {
         }
         isJoiningRange =
                 message instanceof PullMessage.Rows rows && rows.whole().isPresent();
+        copying = isJoiningRange ? Optional.of(message.partition()) : Optional.empty();
         return absorb(message, MOST_CALLS)
-                .thenCompose(taken -> copied.contains(message.partition())
+                .thenCompose(taken -> far.isPresent() || copied.contains(message.partition())
                         ? rest.apply(message)
                         : CompletableFuture.completedStage(null));
     }
@@ -147,7 +188,7 @@ public final class Pull {
     private void end(Outcome<Integer> outcome) {
         if (ended.compareAndSet(false, true)) {
             String how = outcome instanceof Outcome.Done<Integer> ? trouble : outcome.trouble();
-            onEnd.accept(new Ended(events.get(), how, copied.isEmpty(), ownForgot));
+            onEnd.accept(new Ended(events.get(), how, copied.isEmpty(), ownForgot, new TreeSet<>(deferred)));
         }
     }
 }

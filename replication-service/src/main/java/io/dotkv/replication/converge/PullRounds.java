@@ -21,21 +21,44 @@ import java.util.TreeSet;
 final class PullRounds {
     private final Map<NodeId, Round> rounds = new TreeMap<>();
     private final Map<NodeId, PartitionId> last = new TreeMap<>();
+    private long begun;
 
     /** The partitions of a round that are still to come, and how it went. */
     static final class Round {
         private final NavigableSet<PartitionId> left;
+        private final long number;
         private boolean failed;
+        private boolean deferred;
         private boolean catchesUp;
         private boolean outdated;
 
-        private Round(Set<PartitionId> shared) {
-            left = new TreeSet<>(shared);
+        private Round(Set<PartitionId> shared, long number) {
+            this.left = new TreeSet<>(shared);
+            this.number = number;
+        }
+
+        /** How many rounds had begun before this one, with any peer. */
+        long number() {
+            return number;
+        }
+
+        /** The peer has left a partition to the own region. That is no failure, but the round is not complete. */
+        void defer() {
+            deferred = true;
+        }
+
+        boolean isDeferred() {
+            return deferred;
+        }
+
+        /** The peer was asked for all partitions. */
+        boolean isOver() {
+            return left.isEmpty();
         }
 
         /** All partitions were pulled, and nothing went wrong. */
         boolean isComplete() {
-            return left.isEmpty() && !failed;
+            return left.isEmpty() && !failed && !deferred;
         }
 
         /** All partitions were pulled since the rounds began anew. */
@@ -65,7 +88,7 @@ final class PullRounds {
      * @param parts how many there are in a round
      */
     Part next(NodeId peer, Set<PartitionId> shared, Set<PartitionId> busy, int parts) {
-        Round round = rounds.computeIfAbsent(peer, unknown -> new Round(shared));
+        Round round = rounds.computeIfAbsent(peer, unknown -> new Round(shared, begun++));
         int most = Math.ceilDiv(shared.size(), Math.max(1, parts));
         List<PartitionId> inTurn = new ArrayList<>(round.left);
         PartitionId before = last.get(peer);
@@ -99,6 +122,11 @@ final class PullRounds {
             rounds.remove(peer, round);
         }
         return failed || round.left.isEmpty();
+    }
+
+    /** How many rounds have begun so far. */
+    long begun() {
+        return begun;
     }
 
     /** All rounds begin anew; what is being pulled now counts for none. */

@@ -22,16 +22,16 @@ public final class GrpcPullPrompt implements PullPrompt {
     }
 
     @Override
-    public void prompt(Member member) {
-        member.addresses().replication().ifPresent(address -> prompt(channels.apply(member.node(), address)));
+    public void prompt(Member member, boolean isFar) {
+        member.addresses().replication().ifPresent(address -> prompt(channels.apply(member.node(), address), isFar));
     }
 
-    private void prompt(Channel channel) {
+    private void prompt(Channel channel, boolean isFar) {
         // Outside of any call: what a handler calls would be cancelled when the handler has answered.
         Context.ROOT.run(() -> {
             var _ = ReplicationServiceGrpc.newFutureStub(channel)
                     .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                    .pullNow(PullNowRequest.getDefaultInstance());
+                    .pullNow(PullNowRequest.newBuilder().setFar(isFar).build());
         });
     }
 }

@@ -122,7 +122,7 @@ public final class ReplicationGrpcService implements BindableService {
     }
 
     private Decoded<?, PullNowResponse> pullNow(PullNowRequest request, long deadlineNanos) {
-        return Decoded.read(new AdminOperation.PullNow(), _ -> PullNowResponse.getDefaultInstance());
+        return Decoded.read(new AdminOperation.PullNow(request.getFar()), _ -> PullNowResponse.getDefaultInstance());
     }
 
     private Decoded<?, GetPullsResponse> getPulls(GetPullsRequest request, long deadlineNanos) {

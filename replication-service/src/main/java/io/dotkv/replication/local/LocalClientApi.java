@@ -108,7 +108,8 @@ public final class LocalClientApi implements ClientApi {
         return switch (operation) {
             case AdminOperation.Scrub scrub -> scrub(scrub);
             case AdminOperation.Converge(var goal) -> layer.admin().converge(goal);
-            case AdminOperation.PullNow _ -> layer.admin().pullNow().thenApply(_ -> new Result.Done<>(true));
+            case AdminOperation.PullNow(boolean isFar) ->
+                layer.admin().pullNow(isFar).thenApply(_ -> new Result.Done<>(true));
             case AdminOperation.GetPulls _ -> Result.done(layer.admin().pulls());
         };
     }

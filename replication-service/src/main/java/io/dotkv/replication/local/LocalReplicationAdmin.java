@@ -59,9 +59,9 @@ final class LocalReplicationAdmin implements ReplicationAdmin {
     }
 
     @Override
-    public CompletionStage<Void> pullNow() {
+    public CompletionStage<Void> pullNow(boolean isFar) {
         if (own != null) {
-            ports.scheduler().execute(own::pullNow);
+            ports.scheduler().execute(() -> own.pullNow(isFar));
         }
         return CompletableFuture.completedFuture(null);
     }
@@ -80,8 +80,8 @@ final class LocalReplicationAdmin implements ReplicationAdmin {
 
     private Result<ConvergenceReport> pullEverywhereUnlessReached(ConvergenceReport report) {
         if (!report.isReached()) {
-            var _ = pullNow();
-            others.forEach(prompt::prompt);
+            var _ = pullNow(false);
+            others.forEach(this::prompt);
         }
         return new Result.Done<>(report);
     }
@@ -108,6 +108,16 @@ final class LocalReplicationAdmin implements ReplicationAdmin {
         admission.done();
     }
 
+    private void prompt(Member member) {
+        Topology current = topology;
+        prompt.prompt(
+                member,
+                current != null
+                        && current.find(member.node())
+                                .filter(ReplicaClient::isFar)
+                                .isPresent());
+    }
+
     /** The replica has not confirmed a write, and is to fetch it soon. */
     void unconfirmed(ReplicaClient replica) {
         if (replica.isOwn()) {
@@ -118,7 +128,7 @@ final class LocalReplicationAdmin implements ReplicationAdmin {
             // Who cannot be reached pulls when it returns.
             others.stream()
                     .filter(member -> member.node().equals(replica.node()))
-                    .forEach(prompt::prompt);
+                    .forEach(this::prompt);
         }
     }
 }

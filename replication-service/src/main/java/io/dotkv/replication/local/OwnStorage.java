@@ -157,10 +157,14 @@ final class OwnStorage implements RowCheck.Mender {
         });
     }
 
-    /** Somebody wants the own replicas to have all that there is. */
-    void pullNow() {
+    /**
+     * Somebody wants the own replicas to have all that there is.
+     *
+     * @param isFar whether that is a node of another region
+     */
+    void pullNow(boolean isFar) {
         if (!stopped && bootstrap.isAssigned()) {
-            convergence.demand();
+            convergence.demand(isFar);
         }
     }
 
@@ -211,7 +215,7 @@ final class OwnStorage implements RowCheck.Mender {
                     carryOut(bootstrap.assigned(outcome, nowNanos()));
                     if (assigned && !wasReady && !votes) {
                         // Pulls from before the boot do not count for a vote.
-                        pullNow();
+                        pullNow(false);
                     }
                 }));
     }

@@ -41,7 +41,7 @@ public final class SingleNode implements AutoCloseable {
             new FixedCluster(16, List.of(new NodeId("only"))),
             Optional.of(storage),
             (_, member) -> Optional.empty(),
-            member -> {},
+            (member, isFar) -> {},
             new ReplicationPorts(
                     CLOCK,
                     scheduler,

@@ -54,7 +54,7 @@ final class PeerTransports implements GossipTransport, ClusterTransport, PullPro
     }
 
     @Override
-    public void prompt(Member member) {
+    public void prompt(Member member, boolean isFar) {
         NodeIdentity meant = hooks.meant(from.services()
                 .identities()
                 .cluster()
@@ -70,7 +70,7 @@ final class PeerTransports implements GossipTransport, ClusterTransport, PullPro
                         true,
                         there -> there.identities().cluster().get().contradicts(meant)
                                 ? refused(meant)
-                                : there.oversight().pullNow()));
+                                : there.oversight().pullNow(isFar)));
     }
 
     @Override

@@ -33,6 +33,7 @@ public sealed interface PullMessage {
      * @param names by which the missing events were asked for. Those of events that have left the log
      *     come behind all rows, with the keys of the writes
      * @param unreadable a sentence for each row that was sent and could not be decoded. Such a message has no range
+     * @param bare the dots of the leaves that come without path, time and payload, since the puller's clock had them
      */
     record Rows(
             PartitionId partition,
@@ -41,7 +42,8 @@ public sealed interface PullMessage {
             Optional<KeyRange> whole,
             DotSet base,
             List<IdentifiedWrite> names,
-            List<String> unreadable)
+            List<String> unreadable,
+            DotSet bare)
             implements PullMessage {
         public Rows {
             deltas = List.copyOf(deltas);
@@ -49,7 +51,7 @@ public sealed interface PullMessage {
             unreadable = List.copyOf(unreadable);
         }
 
-        /** Rows as their sender makes them. */
+        /** Rows whose leaves are whole, and all readable. */
         public Rows(
                 PartitionId partition,
                 long answer,
@@ -57,12 +59,12 @@ public sealed interface PullMessage {
                 Optional<KeyRange> whole,
                 DotSet base,
                 List<IdentifiedWrite> names) {
-            this(partition, answer, deltas, whole, base, names, List.of());
+            this(partition, answer, deltas, whole, base, names, List.of(), DotSet.EMPTY);
         }
 
         /** A part of this message, which its sender could have sent as well. */
         public Rows with(List<Delta> some, Optional<KeyRange> range) {
-            return new Rows(partition, answer, some, range, base, names);
+            return new Rows(partition, answer, some, range, base, names, List.of(), bare);
         }
     }
 
@@ -91,7 +93,17 @@ public sealed interface PullMessage {
             implements PullMessage {}
 
     /** The partition cannot be pulled from there. */
-    record Unavailable(PartitionId partition, Refusal refusal) implements PullMessage {}
+    record Unavailable(PartitionId partition, Refusal refusal) implements PullMessage {
+        /** The puller wanted a {@linkplain Requests.FarPull#brief brief} answer, and lacks too much for one. */
+        public static Unavailable deferred(PartitionId partition) {
+            return new Unavailable(
+                    partition, new Refusal(Refusal.Reason.OVERLOADED, 0, "too much is missing for a brief answer"));
+        }
+
+        public boolean isDeferred() {
+            return refusal.reason() == Refusal.Reason.OVERLOADED;
+        }
+    }
 
     /**
      * A range of keys of which a sender has sent every row.

@@ -115,10 +115,16 @@ public final class Requests {
      * @param node the number of the node that asks
      * @param clocks its clocks, of the partitions to compare
      * @param wallMillis its wall time, or 0. Values are removed when they have expired for a majority
+     * @param far present if the node that asks is in another region
      */
-    public record Pull(long placement, int node, List<PartitionClock> clocks, long wallMillis) {
+    public record Pull(long placement, int node, List<PartitionClock> clocks, long wallMillis, Optional<FarPull> far) {
         /** No node has this number, so the pull is not recorded as the progress of a peer. */
         private static final int BACKUP = Integer.MAX_VALUE;
+
+        /** A pull within a region. */
+        public Pull(long placement, int node, List<PartitionClock> clocks, long wallMillis) {
+            this(placement, node, clocks, wallMillis, Optional.empty());
+        }
 
         /** A pull that does not tell the time. */
         public Pull(long placement, int node, List<PartitionClock> clocks) {
@@ -136,7 +142,20 @@ public final class Requests {
         public boolean isOfBackup() {
             return node == BACKUP;
         }
+
+        public boolean isBrief(PartitionId partition) {
+            return far.isPresent() && far.get().brief().contains(partition);
+        }
     }
+
+    /**
+     * What a pull from another region asks besides. Its messages are compressed, and its full answers leave out the
+     * payloads that the asker has.
+     *
+     * @param brief the partitions that the asker gets from its own region if it lacks more than the latest events. It
+     *     is then {@linkplain PullMessage.Unavailable#deferred deferred}; its clock counts as reported all the same
+     */
+    public record FarPull(Set<PartitionId> brief) {}
 
     /** Asks for the changes behind these positions, of as many partitions as fit into an answer and vote here. */
     public record Changes(FeedFilter filter, SortedMap<PartitionId, FeedPosition> positions)

@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
  * ends the pull when the receiver accepts nothing any more.
  */
 final class PullHandler {
+    /** Pulls between regions are compressed in both directions. */
+    static final String FAR_ENCODING = "gzip";
+
     private static final Logger LOG = LoggerFactory.getLogger(PullHandler.class);
     private static final CompletionStage<?> READY = CompletableFuture.completedFuture(true);
 
@@ -51,6 +54,9 @@ final class PullHandler {
     }
 
     void begin(Storage storage, Requests.Pull pull) {
+        if (pull.far().isPresent()) {
+            responses.setCompression(FAR_ENCODING);
+        }
         responses.setOnReadyHandler(this::ready);
         responses.setOnCancelHandler(() -> stop(null));
         try {

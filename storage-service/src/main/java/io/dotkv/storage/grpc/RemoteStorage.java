@@ -180,7 +180,8 @@ public final class RemoteStorage implements Storage {
     public CompletionStage<Outcome<Integer>> pull(
             Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
         RemotePull pull = new RemotePull(peer, taker, ports, settings.timeouts().idle());
-        Context.ROOT.run(() -> stub.pull(PullCodec.encode(request), pull));
+        var chosen = request.far().isPresent() ? stub.withCompression(PullHandler.FAR_ENCODING) : stub;
+        Context.ROOT.run(() -> chosen.pull(PullCodec.encode(request), pull));
         return pull.outcome();
     }
 

@@ -146,8 +146,7 @@ final class RoomCheck {
         List<Delta> taken = rows.deltas().stream()
                 .filter(delta -> takes(level, state, delta))
                 .toList();
-        return new PullMessage.Rows(
-                rows.partition(), rows.answer(), taken, Optional.empty(), rows.base(), rows.names());
+        return rows.with(taken, Optional.empty());
     }
 
     private static boolean takes(Level level, StorageState state, StorageCall<?> call) {

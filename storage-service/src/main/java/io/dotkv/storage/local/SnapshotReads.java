@@ -45,8 +45,11 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class SnapshotReads {
-    /** So many pulls, scans and digests each. */
+    /** So many pulls, pulls from other regions, scans and digests each. */
     private static final int AT_ONCE = 16;
+
+    /** A brief answer may have so many events of any age. */
+    private static final int FEW_EVENTS = 8;
 
     private static final long TAKER_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -57,6 +60,7 @@ final class SnapshotReads {
     private final Scheduler timer;
     private final Set<PullSession> sessions = Collections.synchronizedSet(new LinkedHashSet<>());
     private final AtomicInteger pulls = new AtomicInteger();
+    private final AtomicInteger farPulls = new AtomicInteger();
     private final AtomicInteger scans = new AtomicInteger();
     private final AtomicInteger digests = new AtomicInteger();
     private final ScanBookmarks bookmarks = new ScanBookmarks();
@@ -222,27 +226,34 @@ final class SnapshotReads {
                 // The asker may have confirmed a proposal and lost it. That one is in this answer, or is never
                 // confirmed here.
                 replica.proposer().promise().raise(PartitionBallot.floor(theirs.fence()));
-                if (state.isSource(replica)) {
-                    clocks.put(replica, theirs);
-                } else {
+                if (!state.isSource(replica)) {
                     unavailable.add(new PullMessage.Unavailable(theirs.partition(), state.withoutBoot()));
+                } else if (request.isBrief(theirs.partition()) && lacksMuch(theirs, replica)) {
+                    unavailable.add(PullMessage.Unavailable.deferred(theirs.partition()));
+                } else {
+                    clocks.put(replica, theirs);
                 }
             }
         }
         return limited(
                 state,
-                pulls,
+                request.far().isPresent() ? farPulls : pulls,
                 "too many replicas pull from this node at once",
                 () -> withSnapshots(state, List.copyOf(clocks.keySet()), frozen -> {
                     PullSession session = new PullSession(
                             unavailable,
-                            answers(state, frozen, clocks, request.isOfBackup()),
+                            answers(state, frozen, clocks, request),
                             taker,
                             readers,
                             new PullSession.Patience(timer, TAKER_NANOS));
                     sessions.add(session);
                     return session.run().whenComplete((done, failure) -> sessions.remove(session));
                 }));
+    }
+
+    private boolean lacksMuch(PartitionClock theirs, Replica replica) {
+        return replica.reading().clock().minus(theirs.clock()).size() > FEW_EVENTS
+                && !replica.maintenance().peers().lacksOnlyLatest(theirs.clock(), clock.monotonicNanos());
     }
 
     /** The replica of a partition that others pull from, also when the storage has released it. */
@@ -258,7 +269,10 @@ final class SnapshotReads {
      * all.
      */
     private List<Supplier<PullAnswer>> answers(
-            StorageState state, List<ShardSnapshot> frozen, Map<Replica, PartitionClock> clocks, boolean isOfBackup) {
+            StorageState state,
+            List<ShardSnapshot> frozen,
+            Map<Replica, PartitionClock> clocks,
+            Requests.Pull request) {
         List<Supplier<PullAnswer>> answers = new ArrayList<>();
         for (ShardSnapshot each : frozen) {
             each.readings().forEach((replica, reading) -> {
@@ -269,7 +283,9 @@ final class SnapshotReads {
                     answers.add(() -> {
                         PullAnswer answer = new PullAnswer(each.snapshot(), sender, theirs, newId(), quarantine::note)
                                 .inBatchesOf(replica.settings().pullBytes());
-                        return isOfBackup ? answer.asSnapshot(clock.wallMillis()) : answer;
+                        answer = request.far().isPresent() ? answer.omittingKnown() : answer;
+                        answer = request.isBrief(theirs.partition()) ? answer.neverFull() : answer;
+                        return request.isOfBackup() ? answer.asSnapshot(clock.wallMillis()) : answer;
                     });
                 }
             });

@@ -176,6 +176,14 @@ public final class PeerProgress implements CollectionPorts.Peers {
         return times.length < needed ? 0 : Math.min(ownMillis, times[times.length - needed]);
     }
 
+    /** Whether a clock lacks no events but those that came here so lately that they may be on their way to it. */
+    public synchronized boolean lacksOnlyLatest(DotSet theirs, long nowNanos) {
+        return newestFirst.stream()
+                .filter(ours -> nowNanos - ours.nanos() >= ON_ITS_WAY_NANOS)
+                .limit(1)
+                .anyMatch(ours -> theirs.containsAll(ours.clock()));
+    }
+
     /** The own clock of about twenty seconds ago. */
     synchronized Optional<DotSet> oldestSample() {
         return Optional.ofNullable(newestFirst.peekLast()).map(Sample::clock);

@@ -21,6 +21,7 @@ import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.View;
 import io.dotkv.storage.replica.pull.BackupRows;
+import io.dotkv.storage.replica.pull.BareLeaves;
 import io.dotkv.storage.replica.retry.WriteIdCursor;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EngineKeys;
@@ -46,6 +47,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A full answer skips the keys up to the asker's resume point if the log has all events that were missed since. The
  * rows of these events then go first.
  *
+ * <p>A full answer to another region has {@link BareLeaves} in place of those that the asker has.
+ *
  * <p>A damaged row is left out and nothing is said about its key; then the answer ends without its
  * {@link PullMessage.End}, so that nobody takes it for whole.
  *
@@ -61,7 +64,7 @@ public final class PullAnswer {
     private final View view;
     private final PartitionStore store;
     private final Sender sender;
-    private final String asker;
+    private final PartitionClock asker;
     private final long answer;
     private int batchBytes = ReplicaSettings.PULL_BYTES;
     private final TreeMap<Key, List<Dot>> missing = new TreeMap<>();
@@ -69,6 +72,8 @@ public final class PullAnswer {
     private WriteIdCursor unloggedNames;
     private DotSet need;
     private boolean full;
+    private boolean omitsKnown;
+    private boolean refusesFull;
     private Bytes sentUpTo = Bytes.EMPTY;
     private boolean rowsDone;
     private boolean ended;
@@ -102,7 +107,7 @@ public final class PullAnswer {
         this.view = view;
         this.store = new PartitionStore(partition);
         this.sender = sender;
-        this.asker = asker.replica();
+        this.asker = asker;
         this.answer = answer;
         DotSet all = withoutRetired(sender.clock().minus(asker.complete()), asker.clock());
         DotSet unlogged = all.intersect(store.pruned(view));
@@ -134,6 +139,19 @@ public final class PullAnswer {
         return this;
     }
 
+    /** Sends no payload in a range whose dot the asker has. */
+    public PullAnswer omittingKnown() {
+        omitsKnown = true;
+        return this;
+    }
+
+    /** Defers the asker instead of sending all rows. */
+    public PullAnswer neverFull() {
+        refusesFull = true;
+        need = full ? DotSet.EMPTY : need;
+        return this;
+    }
+
     /** Ends each message after so many bytes of rows. */
     public PullAnswer inBatchesOf(int bytes) {
         batchBytes = bytes;
@@ -159,6 +177,10 @@ public final class PullAnswer {
         PullMessage rows = null;
         try {
             rows = nextEvents();
+            if (rows == null && full && refusesFull) {
+                ended = true;
+                return PullMessage.Unavailable.deferred(partition);
+            }
             while (rows == null && full && !rowsDone) {
                 rows = nextRange();
             }
@@ -180,7 +202,7 @@ public final class PullAnswer {
                         sender.clock(),
                         sender.voting(),
                         sender.node(),
-                        asker,
+                        asker.replica(),
                         sender.placement())
                 : new PullMessage.Unavailable(partition, new Refusal(Refusal.Reason.DAMAGED, 0, damage));
     }
@@ -323,7 +345,13 @@ public final class PullAnswer {
     private PullMessage range(List<Delta> deltas, Bytes after, Optional<Bytes> upTo) {
         PullMessage.KeyRange range =
                 new PullMessage.KeyRange(after, upTo, sender.clock().base());
-        return rows(deltas, Optional.of(range), List.of());
+        if (!omitsKnown) {
+            return rows(deltas, Optional.of(range), List.of());
+        }
+        List<Dot> bare = new ArrayList<>();
+        deltas.replaceAll(delta -> BareLeaves.strip(delta, asker.clock(), bare));
+        return new PullMessage.Rows(
+                partition, answer, deltas, Optional.of(range), range.covered(), List.of(), List.of(), DotSet.of(bare));
     }
 
     /* Each row is exported under the base of the clock at least. */

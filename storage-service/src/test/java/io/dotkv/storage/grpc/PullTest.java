@@ -3,18 +3,25 @@ package io.dotkv.storage.grpc;
 import static io.dotkv.storage.grpc.ExchangeTest.outcomeOf;
 import static io.dotkv.storage.grpc.InProcess.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.proto.storage.v1.PullRequest;
 import io.dotkv.proto.storage.v1.PullResponse;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.grpc.codec.PullCodec;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
@@ -45,6 +52,20 @@ class PullTest {
         assertThat(pull).isCompletedWithValue(Outcome.done(50));
         assertThat(taken).isEqualTo(both.storage.toPull);
         assertThat(both.storage.others.remove()).isEqualTo(request);
+    }
+
+    @Test
+    void aFarPullTellsWhichAnswersAreToBeBrief() {
+        PartitionClock clock = new PartitionClock(new PartitionId(3), DotSet.EMPTY, "replica/1", true, List.of());
+        Requests.Pull far = new Requests.Pull(
+                1, 2, List.of(clock), 0, Optional.of(new Requests.FarPull(Set.of(clock.partition()))));
+        script(both, 3);
+
+        assertThat(both.remote.pull(far, message -> TAKEN)).isCompletedWithValue(Outcome.done(3));
+        assertThat(both.storage.others.remove()).isEqualTo(far);
+        assertThatThrownBy(() -> PullCodec.decode(
+                        PullCodec.encode(far).toBuilder().addBrief(4).build()))
+                .hasMessageContaining("only about its partitions");
     }
 
     @Test

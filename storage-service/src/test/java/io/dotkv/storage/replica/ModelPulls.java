@@ -17,6 +17,7 @@ final class ModelPulls {
     private final RandomSource random;
     private final Fault fault;
     private final List<Session> sessions = new ArrayList<>();
+    private int answers;
 
     /** One pull: asked, or answered by these messages. */
     private static final class Session {
@@ -113,6 +114,8 @@ final class ModelPulls {
 
     private List<PullMessage> answer(Host asked, PartitionClock theirs) {
         asked.peer.batching(random.nextInt(2) == 0 ? 1 : 300);
+        asked.peer.omittingKnown(
+                fault == Fault.BARE_LEAVES_ARE_TAKEN_AS_WHOLE || (fault == Fault.NONE && answers++ % 3 > 0));
         DotSet pruned =
                 fault == Fault.PRUNED_MEANS_NOTHING_TO_SEND ? Host.STORE.pruned(asked.peer.engine) : DotSet.EMPTY;
         PartitionClock taken = new PartitionClock(
@@ -131,6 +134,7 @@ final class ModelPulls {
             case PRUNED_MEANS_NOTHING_TO_SEND -> messages.addAll(clockAlone(end));
             case CLOCK_TAKEN_BEFORE_THE_ROWS -> messages.addAll(0, end.full() ? clockAlone(end) : List.of());
             case FULL_ANSWER_SKIPS_ABSENT_KEYS -> messages.replaceAll(ModelPulls::withoutAbsence);
+            case BARE_LEAVES_ARE_TAKEN_AS_WHOLE -> messages.replaceAll(ModelPulls::withoutMarks);
             default -> {}
         }
         return messages;
@@ -150,6 +154,13 @@ final class ModelPulls {
                         end.node(),
                         end.asker(),
                         end.placement()));
+    }
+
+    private static PullMessage withoutMarks(PullMessage message) {
+        return message instanceof PullMessage.Rows rows
+                ? new PullMessage.Rows(
+                        rows.partition(), rows.answer(), rows.deltas(), rows.whole(), rows.base(), rows.names())
+                : message;
     }
 
     private static PullMessage withoutAbsence(PullMessage message) {

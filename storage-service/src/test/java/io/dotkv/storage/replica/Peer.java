@@ -55,6 +55,8 @@ public final class Peer {
     private @Nullable CrashPoint crashPoint;
     private final Supplier<CrashableEngine> newEngine;
 
+    private boolean omitsKnown;
+
     public CrashableEngine engine;
     public Replica replica;
 
@@ -318,6 +320,12 @@ public final class Peer {
         return this;
     }
 
+    /** Whether it answers as to another region. */
+    Peer omittingKnown(boolean omits) {
+        omitsKnown = omits;
+        return this;
+    }
+
     /** What it answers to a replica that has this clock. */
     public List<PullMessage> answer(PartitionClock theirs) {
         try (Engine.Snapshot snapshot = engine.snapshot()) {
@@ -337,6 +345,7 @@ public final class Peer {
                 replica.reading().placement());
         PullAnswer answer =
                 new PullAnswer(rows, sender, theirs, node * 1_000_000L + ++answers, key -> {}).inBatchesOf(batchBytes);
+        answer = omitsKnown ? answer.omittingKnown() : answer;
         for (PullMessage message = answer.next(); message != null; message = answer.next()) {
             messages.add(message);
         }

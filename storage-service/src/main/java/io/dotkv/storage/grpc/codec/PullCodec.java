@@ -65,6 +65,7 @@ public final class PullCodec {
         for (PartitionClock clock : request.clocks()) {
             message.addClocks(encode(clock));
         }
+        request.far().ifPresent(far -> message.setFar(true).addAllBrief(StorageRequestCodec.numbers(far.brief())));
         return message.build();
     }
 
@@ -78,11 +79,19 @@ public final class PullCodec {
                 throw new MalformedException("a pull names partition " + clock.partition() + " twice");
             }
         }
+        Set<PartitionId> brief = new LinkedHashSet<>();
+        for (int number : request.getBriefList()) {
+            brief.add(StorageRequestCodec.partition(number));
+        }
+        if (!seen.containsAll(brief) || !(request.getFar() || brief.isEmpty())) {
+            throw new MalformedException("only a far pull asks for brief answers, and only about its partitions");
+        }
         return new Requests.Pull(
                 StorageRequestCodec.placement(request.getPlacement()),
                 StorageRequestCodec.positive("node_number", request.getNodeNumber()),
                 clocks,
-                AlgebraCodec.millis(request.getWallMillis()));
+                AlgebraCodec.millis(request.getWallMillis()),
+                request.getFar() ? Optional.of(new Requests.FarPull(brief)) : Optional.empty());
     }
 
     public static io.dotkv.proto.storage.v1.PartitionClock encode(PartitionClock clock) {
@@ -184,13 +193,26 @@ public final class PullCodec {
                 PulledRows.newBuilder().setPartition(rows.partition().number()).setAnswer(rows.answer());
         boolean isShared = sharesBase && !rows.base().isEmpty();
         for (Delta delta : rows.deltas()) {
-            message.addDeltas(isShared ? AlgebraCodec.encode(delta, rows.base()) : AlgebraCodec.encode(delta));
+            var encoded = isShared ? AlgebraCodec.encode(delta, rows.base()) : AlgebraCodec.encode(delta);
+            message.addDeltas(rows.bare().isEmpty() ? encoded : marked(encoded, delta, rows.bare()));
         }
         if (isShared) {
             message.setBase(AlgebraCodec.encode(rows.base()));
         }
         rows.whole().ifPresent(range -> message.setWhole(encode(range)));
         rows.names().forEach(write -> message.addNames(encode(write)));
+        return message.build();
+    }
+
+    /** The message of a delta, with a mark on each of its bare leaves. */
+    private static io.dotkv.proto.storage.v1.Delta marked(
+            io.dotkv.proto.storage.v1.Delta encoded, Delta delta, DotSet bare) {
+        var message = encoded.toBuilder();
+        for (int index = 0; index < delta.leaves().size(); index++) {
+            if (bare.contains(delta.leaves().get(index).dot())) {
+                message.getLeavesBuilder(index).setBare(true);
+            }
+        }
         return message.build();
     }
 
@@ -250,6 +272,7 @@ public final class PullCodec {
         List<Delta> deltas = new ArrayList<>(rows.getDeltasCount());
         DotSet base = rows.hasBase() ? AlgebraCodec.decode(rows.getBase()) : DotSet.EMPTY;
         List<String> unreadable = new ArrayList<>(0);
+        Set<Dot> bare = new LinkedHashSet<>();
         for (var message : rows.getDeltasList()) {
             Delta delta;
             try {
@@ -262,6 +285,11 @@ public final class PullCodec {
                 throw new MalformedException("the keys of pulled rows do not ascend");
             }
             deltas.add(delta);
+            for (int index = 0; index < message.getLeavesCount(); index++) {
+                if (message.getLeaves(index).getBare()) {
+                    bare.add(delta.leaves().get(index).dot());
+                }
+            }
         }
         // With its range, a row that is left out would count as deleted, and its events as seen.
         Optional<PullMessage.KeyRange> whole =
@@ -277,7 +305,8 @@ public final class PullCodec {
                 whole,
                 base,
                 names,
-                unreadable);
+                unreadable,
+                DotSet.of(bare));
     }
 
     /** The beginning of a key, escaped for one line of a log. */

@@ -3,6 +3,7 @@ package io.dotkv.storage.replica.pull;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EventLog;
@@ -30,6 +31,9 @@ public final class PullTaker {
     public interface Applier {
         /** The number of events that were new, or -1 when one of them is of a retired actor and not taken. */
         int apply(Delta delta) throws DamagedRowException;
+
+        /** The row as of the last staged change. */
+        Row row(Key key) throws DamagedRowException;
 
         /** Runs work that applies at most one delta for each key of a range, in which only these keys have a row. */
         void inRange(Set<Key> present, Runnable work);
@@ -59,7 +63,7 @@ public final class PullTaker {
      * @throws DamagedRowException when an own row is damaged; the others are staged
      */
     public int takeRange(PullMessage.Rows rows, Set<Key> present) throws DamagedRowException {
-        Joining joining = new Joining();
+        Joining joining = new Joining(rows.bare());
         DotSet before = log.clock();
         PullMessage.KeyRange range = rows.whole().orElseThrow();
         applier.inRange(present, () -> {
@@ -81,7 +85,7 @@ public final class PullTaker {
      * @throws DamagedRowException when an own row is damaged; the others are staged
      */
     public int takeRows(PullMessage.Rows rows, Consumer<PullMessage.Rows> later) throws DamagedRowException {
-        Joining joining = new Joining();
+        Joining joining = new Joining(rows.bare());
         List<Delta> deltas = rows.deltas();
         long mostBytes = applier.stagedBytes() + STAGED_BYTES;
         int taken = 0;
@@ -107,9 +111,14 @@ public final class PullTaker {
     /** The joining of one message: a damaged own row does not keep the others from being joined. */
     private final class Joining {
         private final Set<Key> joined = new HashSet<>();
+        private final DotSet bare;
         private @Nullable DamagedRowException damage;
         private int news;
         private boolean refused;
+
+        Joining(DotSet bare) {
+            this.bare = bare;
+        }
 
         boolean isRefused() {
             return refused;
@@ -118,12 +127,22 @@ public final class PullTaker {
         void join(Delta delta) {
             joined.add(delta.key());
             try {
-                int newHere = applier.apply(delta);
+                int newHere = apply(delta);
                 refused |= newHere < 0;
                 news += Math.max(0, newHere);
             } catch (DamagedRowException e) {
                 damage = e;
             }
+        }
+
+        private int apply(Delta delta) throws DamagedRowException {
+            if (bare.isEmpty() || delta.leaves().stream().noneMatch(leaf -> bare.contains(leaf.dot()))) {
+                return applier.apply(delta);
+            }
+            // The answer can be to an earlier life of the replica, which had more.
+            return BareLeaves.areKnown(delta, bare, log.clock())
+                    ? applier.apply(BareLeaves.restore(delta, bare, applier.row(delta.key())))
+                    : -1;
         }
 
         void joinAbsence(Collection<Key> keys, DotSet covered) {

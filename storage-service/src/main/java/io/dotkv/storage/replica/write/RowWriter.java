@@ -121,6 +121,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     }
 
     /** The row as of the last staged change, with its residual context. */
+    @Override
     public Row row(Key key) throws DamagedRowException {
         Row staged = staging.row(key);
         return staged != null ? staged : store.row(engine, key);
