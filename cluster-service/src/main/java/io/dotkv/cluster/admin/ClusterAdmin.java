@@ -127,6 +127,25 @@ public final class ClusterAdmin {
     }
 
     /**
+     * Gives up a region for ever, or only tells what that would mean.
+     *
+     * @param isConfirmed whether to do it
+     */
+    public CompletionStage<GiveUpPlan> giveUp(String region, boolean isConfirmed) {
+        RegionChange change = new RegionChange.GiveUp(region);
+        return cluster.view()
+                .thenComposeAsync(
+                        view -> {
+                            GiveUpPlan plan = GiveUpPlan.of(view, region);
+                            return isConfirmed && !plan.isGivenUp()
+                                    ? cluster.agreeOn(agreementOf(view).clusterId(), change)
+                                            .thenApply(done -> plan.done())
+                                    : CompletableFuture.completedStage(plan);
+                        },
+                        planner);
+    }
+
+    /**
      * Starts the moves that fit the layout to the members; they have started when the stage is complete.
      *
      * @param planId the {@linkplain PlannedMoves#id id} of the moves to start; empty for those that fit now
@@ -215,6 +234,7 @@ public final class ClusterAdmin {
             List<PartitionId> aborted = moving(
                     view,
                     placement -> placement.canAbort()
+                            && !placement.isLeaving(agreement.state().regions()::isGivenUp)
                             && (!placement.isReadAtNext() || Placement.hasMajority(placement.current(), living::get)));
             if (aborted.isEmpty()) {
                 return CompletableFuture.completedStage(0);
@@ -269,7 +289,7 @@ public final class ClusterAdmin {
                                 + node + "\""));
     }
 
-    private static NotAgreedException refused(Refusal reason, String sentence) {
+    static NotAgreedException refused(Refusal reason, String sentence) {
         return new NotAgreedException(new ProposalOutcome.Refused(reason, sentence), sentence);
     }
 }

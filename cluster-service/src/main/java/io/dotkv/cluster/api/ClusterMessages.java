@@ -1,5 +1,6 @@
 package io.dotkv.cluster.api;
 
+import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.DepartedMember;
 
 /** Creates the texts that the cluster layer logs and returns. */
@@ -22,6 +23,12 @@ public final class ClusterMessages {
         return "node " + gone.node() + " (number " + gone.number() + ") " + how
                 + ", and its data folder can no longer rejoin. To join as a new node, move the folder "
                 + "away and choose another name";
+    }
+
+    /** That the region of a node was given up. */
+    public static String givenUp(DepartedMember gone, ClusterState state) {
+        return "the region " + state.regions().named(gone.number()) + " was given up, so node " + gone.node()
+                + " is refused for ever. Its data folder is kept. To save the writes that never arrived, start it where it cannot reach the other regions, and run \"dotkv dump --local --missing-from FILE\"";
     }
 
     /** Why something could not be agreed on. */

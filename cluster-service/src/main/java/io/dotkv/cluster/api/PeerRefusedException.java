@@ -14,6 +14,8 @@ public final class PeerRefusedException extends RuntimeException {
         NOT_THIS_NODE,
         /** This life of the node has left the cluster for good, or was removed. */
         DEPARTED,
+        /** The region of this node was given up. */
+        GIVEN_UP,
         /** The cluster has not formed yet, so it has not what was asked for. */
         NO_CLUSTER_YET
     }

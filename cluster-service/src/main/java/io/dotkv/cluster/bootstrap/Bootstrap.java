@@ -197,7 +197,7 @@ public final class Bootstrap {
                     return List.of(new BootstrapEffect.Stop("Node " + settings.self() + " was refused at " + where
                             + ": " + refused.getMessage() + "."));
                 }
-                case WRONG_CLUSTER, NAME_IN_DOUBT, NOT_THIS_NODE, NO_CLUSTER_YET -> {}
+                case GIVEN_UP, WRONG_CLUSTER, NAME_IN_DOUBT, NOT_THIS_NODE, NO_CLUSTER_YET -> {}
             }
         }
         return List.of();

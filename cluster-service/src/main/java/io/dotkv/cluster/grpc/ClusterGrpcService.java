@@ -28,6 +28,8 @@ import io.dotkv.proto.cluster.v1.GetClusterRequest;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
 import io.dotkv.proto.cluster.v1.GetLayoutRequest;
 import io.dotkv.proto.cluster.v1.GetLayoutResponse;
+import io.dotkv.proto.cluster.v1.GiveUpRegionRequest;
+import io.dotkv.proto.cluster.v1.GiveUpRegionResponse;
 import io.dotkv.proto.cluster.v1.LeaveForGoodRequest;
 import io.dotkv.proto.cluster.v1.LeaveForGoodResponse;
 import io.dotkv.proto.cluster.v1.PlanLayoutRequest;
@@ -174,6 +176,11 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
                         .addAllRemoved(
                                 removed.stream().map(AgreementCodec::encode).toList())
                         .build());
+    }
+
+    @Override
+    public void giveUpRegion(GiveUpRegionRequest request, StreamObserver<GiveUpRegionResponse> out) {
+        calls.unary(out, () -> admin.giveUp(request.getRegion(), request.getConfirm()), RegionCodec::encode);
     }
 
     @Override

@@ -1,9 +1,12 @@
 package io.dotkv.cluster.grpc;
 
+import io.dotkv.cluster.admin.GiveUpPlan;
 import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.cluster.api.state.AcceptorId;
 import io.dotkv.cluster.api.state.RegionChange;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.proto.cluster.v1.GiveUpRegionResponse;
 import io.dotkv.proto.cluster.v1.ProposeRequest;
 import java.util.List;
 
@@ -48,11 +51,23 @@ final class RegionCodec {
                 request.getSetRegionBuilder()
                         .setNode(RegisterCodec.encode(new AcceptorId(set.node(), set.instance())))
                         .setRegion(set.region());
+            case RegionChange.GiveUp(String region) -> request.setGiveUpRegion(region);
             case RegionChange.SetCounts set ->
                 request.getSetRegionCountsBuilder()
                         .addAllBefore(encode(set.before()))
                         .addAllChange(encode(set.change()));
         }
+    }
+
+    static GiveUpRegionResponse encode(GiveUpPlan plan) {
+        return GiveUpRegionResponse.newBuilder()
+                .addAllNodes(plan.nodes().stream().map(NodeId::name).toList())
+                .setGivenUp(plan.isGivenUp())
+                .setWithoutMajority(plan.isWithoutMajority())
+                .setPartitions(plan.partitions())
+                .setPartitionsAtRisk(plan.partitionsAtRisk())
+                .addAllDownNodes(plan.down().stream().map(NodeId::name).toList())
+                .build();
     }
 
     static RegionChange decode(ProposeRequest.SetRegion set) {

@@ -189,6 +189,7 @@ final class StateChangeCodec {
                         request.getSetSettings().getRevision(),
                         SettingsFormat.decode(Bytes.wrap(
                                 request.getSetSettings().getSettings().toByteArray()))));
+            case GIVE_UP_REGION -> new RegionChange.GiveUp(request.getGiveUpRegion());
             case SET_REGION -> RegionCodec.decode(request.getSetRegion());
             case SET_REGION_COUNTS -> RegionCodec.decode(request.getSetRegionCounts());
             case NOTHING -> new StateChange.Nothing();

@@ -171,7 +171,10 @@ final class EffectExecutor {
         loop.report(
                 at(target, probe.timeoutNanos()).probe(probe.probe()),
                 (answer, now) -> node.onProbeAnswer(target, answer, sentNanos, now),
-                (failure, now) -> node.ofMembership(node.probing().onFailure(target, failure, sentNanos, now), now));
+                (failure, now) -> {
+                    node.ofMembership(node.probing().onFailure(target, failure, sentNanos, now), now);
+                    node.ofRegister(node.register().onFailure(target.clusterAddress(), failure), now);
+                });
     }
 
     private void send(MembershipEffect.AskHelper ask) {
@@ -183,7 +186,7 @@ final class EffectExecutor {
     }
 
     private void contact(String address, ClusterPeer peer) {
-        exchange(address, peer, node.knowledge())
+        exchange(address, address, peer, node.knowledge())
                 .whenComplete(
                         (done, failure) -> loop.later(now -> node.bootstrap().onContactOver(address)));
     }
@@ -195,8 +198,8 @@ final class EffectExecutor {
                 .resolve(seed)
                 .thenCompose(addresses -> CompletableFuture.allOf(addresses.stream()
                         .limit(ADDRESSES_PER_SEED)
-                        .map(address ->
-                                exchange(seed, seedAt(address), knowledge).toCompletableFuture())
+                        .map(address -> exchange(seed, address, seedAt(address), knowledge)
+                                .toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new)))
                 .whenComplete((done, failure) -> loop.later(now -> {
                     node.bootstrap().onContactOver(seed);
@@ -207,12 +210,13 @@ final class EffectExecutor {
     }
 
     /** Done, in every case, when the peer has answered or has not. */
-    private CompletionStage<Void> exchange(String where, ClusterPeer peer, ClusterPeer.Knowledge knowledge) {
+    private CompletionStage<Void> exchange(
+            String where, String address, ClusterPeer peer, ClusterPeer.Knowledge knowledge) {
         CompletionStage<ClusterPeer.Knowledge> sent = peer.exchange(knowledge);
-        loop.report(
-                sent,
-                (answer, now) -> node.onExchangeAnswer(where, answer, now),
-                (failure, now) -> node.ofBootstrap(node.bootstrap().onContactFailure(where, failure), now));
+        loop.report(sent, (answer, now) -> node.onExchangeAnswer(where, answer, now), (failure, now) -> {
+            node.ofBootstrap(node.bootstrap().onContactFailure(where, failure), now);
+            node.ofRegister(node.register().onFailure(address, failure), now);
+        });
         return sent.handle((answer, failure) -> Optional.empty()).thenAccept(done -> {});
     }
 

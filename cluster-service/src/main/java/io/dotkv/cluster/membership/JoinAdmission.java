@@ -6,6 +6,7 @@ import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.PeerRefusedException;
 import io.dotkv.cluster.api.PeerRefusedException.Reason;
+import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import java.util.HashMap;
@@ -50,7 +51,10 @@ public final class JoinAdmission {
     /** Refuses those that are members no more. */
     void checkDeparted(Member sender) {
         table.departure(sender).ifPresent(gone -> {
-            throw new PeerRefusedException(Reason.DEPARTED, ClusterMessages.of(gone));
+            ClusterState state = table.state().orElseThrow();
+            throw state.regions().isGivenUp(gone.number())
+                    ? new PeerRefusedException(Reason.GIVEN_UP, ClusterMessages.givenUp(gone, state))
+                    : new PeerRefusedException(Reason.DEPARTED, ClusterMessages.of(gone));
         });
     }
 

@@ -5,6 +5,7 @@ import io.dotkv.cluster.api.ClusterPeer;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.layout.Regions;
+import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.DepartedMember;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.kernel.NodeId;
@@ -141,6 +142,10 @@ public final class MemberTable {
     /** That this life of a node is a member no more, if it is so. */
     public Optional<DepartedMember> departure(Member member) {
         return agreement == null ? Optional.empty() : agreement.state().departure(member.node(), member.instance());
+    }
+
+    Optional<ClusterState> state() {
+        return Optional.ofNullable(agreement).map(Agreement::state);
     }
 
     boolean isKept(NodeId node) {

@@ -9,8 +9,10 @@ import io.dotkv.cluster.api.paxos.AcceptorRecord;
 import io.dotkv.cluster.api.paxos.Ballot;
 import io.dotkv.cluster.api.state.AcceptorId;
 import io.dotkv.cluster.api.state.ClusterState;
+import io.dotkv.cluster.api.state.RegionChange;
 import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.cluster.api.state.StateChange.Outcome;
+import io.dotkv.cluster.api.state.Survivors;
 import io.dotkv.cluster.membership.Now;
 import io.dotkv.cluster.register.paxos.Acceptor;
 import io.dotkv.cluster.register.paxos.Proposer;
@@ -31,6 +33,7 @@ final class LocalRegister {
     private static final long FETCH_PAUSE_NANOS = 300_000_000;
 
     private final Acceptor acceptor;
+    private final RegionSplit split;
     private final long life;
     private final RandomSource random;
     private Optional<Accepted> chosen;
@@ -47,6 +50,7 @@ final class LocalRegister {
         this.chosen = chosen;
         this.agreement = chosen.map(value -> Agreement.of(value.state()));
         this.acceptor = new Acceptor(record);
+        this.split = new RegionSplit(record.self());
         this.life = life;
         this.random = random;
         chosen.ifPresent(this::begin);
@@ -93,6 +97,10 @@ final class LocalRegister {
         boolean isOfOther = state().filter(
                         known -> !known.clusterId().equals(value.state().clusterId()))
                 .isPresent();
+        if (!isOfOther && chosen.filter(known -> split.isForeign(value, known)).isPresent()) {
+            split.chosenElsewhere(value.state(), now);
+            return List.of();
+        }
         if (isOfOther
                 || chosen.filter(known -> value.ballot().compareTo(known.ballot()) <= 0)
                         .isPresent()) {
@@ -121,6 +129,12 @@ final class LocalRegister {
         return List.of(new RegisterEffect.Fetch(address, state().orElseThrow().clusterId(), version()));
     }
 
+    /** A node says that the region of this one was given up. Its state tells whether that is so for this side too. */
+    List<RegisterEffect> refusedAsGivenUp(String address) {
+        return state().<RegisterEffect>map(known -> new RegisterEffect.Fetch(address, known.clusterId(), 0)).stream()
+                .toList();
+    }
+
     /** Whether this acceptor has accepted something newer than what it knows to be chosen. */
     boolean isAhead() {
         Ballot known = chosen.map(Accepted::ballot).orElse(Ballot.ZERO);
@@ -140,6 +154,8 @@ final class LocalRegister {
         if (proposer != null && now.nanos() >= proposer.dueNanos()) {
             effects.addAll(follow(proposer.tick(now.nanos()), now));
         }
+        state().flatMap(known -> split.stop(known, acceptor.record(), now))
+                .ifPresent(why -> effects.add(new RegisterEffect.Stop(why)));
         return effects;
     }
 
@@ -151,11 +167,20 @@ final class LocalRegister {
 
     /** Answers a question of another node, when the acceptor's record has been saved. */
     AcceptorAnswer answer(AcceptorQuestion question) {
+        if (question instanceof AcceptorQuestion.Accept accept
+                && chosen.filter(known -> accept.ballot().compareTo(known.ballot()) > 0
+                                && !RegionSplit.canFollow(accept.state(), known.state()))
+                        .isPresent()) {
+            return new AcceptorAnswer.Declined(self(), "that value has a region that was given up");
+        }
         return acceptor.answer(question);
     }
 
     /** An acceptor has answered a question of this node. */
     List<RegisterEffect> answered(AcceptorAnswer answer, Now now) {
+        if (chosen.filter(known -> split.isForeign(answer, known)).isPresent()) {
+            return List.of();
+        }
         return switch (answer) {
             case AcceptorAnswer.Reminded _, AcceptorAnswer.Overtaken _ ->
                 acceptor.take(answer) ? remind(now) : List.of();
@@ -169,9 +194,16 @@ final class LocalRegister {
      * @param id names it; used once
      */
     List<RegisterEffect> submit(long id, StateChange change, long deadlineNanos, Now now) {
-        return proposer == null
+        return proposer == null || givesUpOwnRegion(change)
                 ? List.of(new RegisterEffect.Decided(id, outcome(new Result.NotDone())))
                 : follow(proposer.submit(id, change, deadlineNanos, now.nanos()), now);
+    }
+
+    private boolean givesUpOwnRegion(StateChange change) {
+        return change instanceof RegionChange.GiveUp(String region)
+                && state().stream()
+                        .flatMap(known -> new Survivors(known, region).lost().stream())
+                        .anyMatch(member -> member.node().equals(self().node()));
     }
 
     private List<RegisterEffect> follow(List<ProposerEffect> proposed, Now now) {

@@ -6,6 +6,7 @@ import io.dotkv.cluster.api.Cluster.BootRequest;
 import io.dotkv.cluster.api.ClusterPeer;
 import io.dotkv.cluster.api.ClusterSettings;
 import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.PeerRefusedException;
 import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.cluster.api.paxos.Accepted;
 import io.dotkv.cluster.api.paxos.AcceptorAnswer;
@@ -141,6 +142,14 @@ public final class RegisterNode {
     /** Somebody knows that version; it is fetched there if it is newer. */
     public List<RegisterEffect> onVersion(long version, String address, Now now) {
         return register.heardOf(version, address, now);
+    }
+
+    /** The node at this address has refused a call. */
+    public List<RegisterEffect> onFailure(String address, Throwable failure) {
+        return failure instanceof PeerRefusedException refused
+                        && refused.reason() == PeerRefusedException.Reason.GIVEN_UP
+                ? register.refusedAsGivenUp(address)
+                : List.of();
     }
 
     /** The proposer that a change was handed to has answered; nothing was heard if it is empty. */

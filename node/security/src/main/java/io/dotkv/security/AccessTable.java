@@ -187,6 +187,7 @@ final class AccessTable {
                 ClusterServiceGrpc.getControlMovesMethod(),
                 ClusterServiceGrpc.getRemoveMemberMethod(),
                 ClusterServiceGrpc.getRemoveZoneMethod(),
+                ClusterServiceGrpc.getGiveUpRegionMethod(),
                 ClusterServiceGrpc.getLeaveForGoodMethod(),
                 ClusterServiceGrpc.getDecommissionMethod());
         allow(

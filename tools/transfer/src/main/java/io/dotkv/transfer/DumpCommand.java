@@ -26,6 +26,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.transfer.csv.BadCsv;
 import io.dotkv.transfer.csv.CsvWriter;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -88,6 +89,7 @@ public final class DumpCommand extends ConsoleCommand {
     private long unwritable;
     private long expiring;
     private boolean hasBegun;
+    private Optional<MissingWrites> missing = Optional.empty();
     private final List<Integer> otherDatabases = new ArrayList<>();
     private final List<Integer> deniedDatabases = new ArrayList<>();
 
@@ -126,6 +128,13 @@ public final class DumpCommand extends ConsoleCommand {
     private boolean local;
 
     @Option(
+            names = "--missing-from",
+            paramLabel = "FILE",
+            description =
+                    "With --local: only the keys with a value that never reached the other regions. FILE is the one that \"cluster give-up\" has written.")
+    private @Nullable Path missingFrom;
+
+    @Option(
             names = "--page-size",
             paramLabel = "COUNT",
             description = "Number of keys per page, 1 to 10000. Default: ${DEFAULT-VALUE}.")
@@ -146,12 +155,21 @@ public final class DumpCommand extends ConsoleCommand {
         refuse(
                 csv.isGiven() && format != FileFormat.CSV,
                 "--delimiter, --no-header, --bom and --verbatim need --format csv");
+        refuse(
+                missingFrom != null && (!local || strict.isGiven()),
+                "--missing-from needs --local, and does not read strict keys");
+        missing = Optional.ofNullable(missingFrom).map(MissingWrites::read);
         if (!console.bytes().lockFile()) {
             console.say(
                     "another process loads, or dumps into, the file that is the standard output. Nothing was written.");
             return ExitCode.REFUSED;
         }
         try (DotKv db = options.open()) {
+            missing.ifPresent(writes -> refuse(
+                    !writes.clocks()
+                            .clusterId()
+                            .equals(db.admin().cluster().info().clusterId()),
+                    "--missing-from: " + missingFrom + " is of another cluster than this node"));
             dump(db, Objects.requireNonNullElse(database, 0));
             if (database == null && !strict.isGiven()) {
                 dumpOthers(db);
@@ -220,7 +238,8 @@ public final class DumpCommand extends ConsoleCommand {
             return PageCursor.of(scan, StrictScan::after, db.strict(Codec.binary())::page)
                     .map(DumpEntry::of);
         } else if (local) {
-            return new PageCursor<>(localScan(db, number)::page);
+            LocalScan scan = localScan(db, number);
+            return new PageCursor<>(after -> scan.page(after, missing));
         }
         Keys<Bytes, Bytes> keys = db.keys(Codec.binary(), Codec.binary()).withConsistency(level.level());
         return PageCursor.of(

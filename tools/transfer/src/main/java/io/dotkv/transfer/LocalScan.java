@@ -33,10 +33,14 @@ import java.util.stream.Collectors;
 
 /** Reads the entries of one node's storage without other nodes, and so decodes its rows as a node would. */
 record LocalScan(DotKv db, Endpoint node, Bytes prefix, int pageSize) {
-    Page<DumpEntry> page(Optional<String> after) {
+    /** @param missing if present, only the keys that it finds */
+    Page<DumpEntry> page(Optional<String> after, Optional<MissingWrites> missing) {
         Page<StoredRow> rows = db.admin().storage(node).page(prefix, pageSize, after);
         return new Page<>(
                 rows.items().stream()
+                        .filter(row -> missing.isEmpty()
+                                || missing.get()
+                                        .isIn(row, !entry(row).content().large().isEmpty(), this))
                         .map(this::entry)
                         .filter(entry -> !entry.content().isEmpty())
                         .toList(),

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The order in which nodes are tried for each partition: its replicas as the layout prefers them, the other nodes that
  * answer, and last those that do not. Immutable.
  */
-final class Routes {
+public final class Routes {
     private final List<Endpoint> all;
     private final Map<String, Endpoint> answering;
     private final List<List<String>> layout;
@@ -33,7 +33,7 @@ final class Routes {
     }
 
     /** The top bits of the first half of the MurmurHash3 of the key. The number of partitions is a power of two. */
-    static int partitionOf(ByteString key, int partitions) {
+    public static int partitionOf(ByteString key, int partitions) {
         long hash = Hashing.murmur3_128().hashBytes(key.asReadOnlyByteBuffer()).asLong();
         return (int) (((hash >>> Integer.SIZE) * partitions) >>> Integer.SIZE);
     }

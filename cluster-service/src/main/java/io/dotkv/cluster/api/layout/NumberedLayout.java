@@ -194,6 +194,12 @@ public final class NumberedLayout {
      * @param able the members that can hold partitions of which all replicas are lost, at least one
      */
     public NumberedLayout afterLoss(IntPredicate isMember, IntUnaryOperator bootOf, int[] able) {
+        return afterLoss(isMember, bootOf, able, member -> false);
+    }
+
+    /** The same where regions may have been given up. A move to their survivors goes on with those that are left. */
+    public NumberedLayout afterLoss(
+            IntPredicate isMember, IntUnaryOperator bootOf, int[] able, IntPredicate isGivenUp) {
         Placement[] changed = new Placement[placements.length];
         boolean isSame = true;
         for (int partition = 0; partition < placements.length; partition++) {
@@ -201,10 +207,27 @@ public final class NumberedLayout {
             for (int copy = 0; copy < others.length; copy++) {
                 others[copy] = able[(partition + copy) % able.length];
             }
-            changed[partition] = placements[partition].afterLoss(version + 1, isMember, bootOf, others);
+            Placement before = placements[partition];
+            if (!before.isLeaving(isGivenUp) || !before.hasDataAt(isMember)) {
+                changed[partition] = before.afterLoss(version + 1, isMember, bootOf, others);
+            } else {
+                changed[partition] = Arrays.stream(before.next()).allMatch(isMember)
+                        ? before
+                        : before.toSurvivors(version + 1, isMember, bootOf);
+            }
             isSame &= changed[partition].equals(placements[partition]);
         }
         return isSame ? this : new NumberedLayout(version + 1, replicas, changed);
+    }
+
+    /** The next version after a region was given up; see {@link Placement#toSurvivors}. */
+    public NumberedLayout toSurvivors(IntPredicate isMember, IntUnaryOperator bootOf) {
+        return new NumberedLayout(
+                version + 1,
+                replicas,
+                Arrays.stream(placements)
+                        .map(placement -> placement.toSurvivors(version + 1, isMember, bootOf))
+                        .toArray(Placement[]::new));
     }
 
     /** The same with another number of replicas as the aim. */

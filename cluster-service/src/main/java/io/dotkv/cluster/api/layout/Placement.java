@@ -252,6 +252,47 @@ public final class Placement {
         return settled(newVersion, left.length == 0 ? others : left, holders(), bootOf);
     }
 
+    /** Whether some of these members has each write that a majority has acknowledged. */
+    public boolean isCoveredBy(IntPredicate isLeft) {
+        return !hasMajority(source(isLeft), isLeft.negate());
+    }
+
+    /** Whether any of these members has a replica that is not new and still being filled. */
+    public boolean hasDataAt(IntPredicate isLeft) {
+        return Arrays.stream(source(isLeft)).anyMatch(isLeft);
+    }
+
+    /** The set that the members that are left continue from: the readers, unless the current ones are better off. */
+    private int[] source(IntPredicate isLeft) {
+        boolean isNextAsGood = !hasMajority(next, isLeft.negate())
+                || (hasMajority(current, isLeft.negate()) && Arrays.stream(next).anyMatch(isLeft));
+        return isReadAtNext() && isNextAsGood ? next : current;
+    }
+
+    /**
+     * A region was given up: the partition moves to its replicas that are left, in place of any other move. They do not
+     * hold it alone at once, because a write that a majority has acknowledged may be at only one of them.
+     *
+     * @param isMember whether a number is that of a member; the partition {@linkplain #hasDataAt has data} at one
+     */
+    Placement toSurvivors(long newVersion, IntPredicate isMember, IntUnaryOperator bootOf) {
+        if (Arrays.stream(holders()).allMatch(isMember)) {
+            return this;
+        }
+        if (isReadAtNext() && Arrays.stream(next).allMatch(isMember)) {
+            return new Placement(newVersion, phase, current, next, former);
+        }
+        int[] source = source(isMember);
+        int[] left = Arrays.stream(source).filter(isMember).toArray();
+        Placement settled = settled(newVersion, source, holders(), bootOf);
+        return left.length == source.length ? settled : settled.moved(newVersion, left);
+    }
+
+    /** Whether the partition is on its way {@linkplain #toSurvivors to the survivors} of a region that was given up. */
+    public boolean isLeaving(IntPredicate isGivenUp) {
+        return Arrays.stream(current).anyMatch(isGivenUp);
+    }
+
     /** Without the former holders whose actors are retired. */
     Placement without(SortedMap<Integer, Integer> floors) {
         if (former.isEmpty()) {

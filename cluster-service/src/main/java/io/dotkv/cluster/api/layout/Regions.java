@@ -3,9 +3,12 @@ package io.dotkv.cluster.api.layout;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -15,8 +18,9 @@ import java.util.stream.Stream;
  *
  * @param byNode by node number, also of members that have departed; a member without a region has no entry
  * @param replicas none of them is 0
+ * @param givenUp the regions that were given up; their names stay used
  */
-public record Regions(SortedMap<Integer, String> byNode, RegionReplicas replicas) {
+public record Regions(SortedMap<Integer, String> byNode, RegionReplicas replicas, SortedSet<String> givenUp) {
     public static final Regions NONE = new Regions(new TreeMap<>(), RegionReplicas.NONE);
 
     /** The most characters of the name of a region. */
@@ -28,6 +32,12 @@ public record Regions(SortedMap<Integer, String> byNode, RegionReplicas replicas
         byNode = Collections.unmodifiableSortedMap(new TreeMap<>(byNode));
         byNode.values().forEach(Regions::checkName);
         replicas = RegionReplicas.NONE.with(replicas);
+        givenUp = Collections.unmodifiableSortedSet(new TreeSet<>(givenUp));
+    }
+
+    /** None of them is given up. */
+    public Regions(SortedMap<Integer, String> byNode, RegionReplicas replicas) {
+        this(byNode, replicas, Collections.emptySortedSet());
     }
 
     /** @throws IllegalArgumentException with a sentence, if a region cannot have this name */
@@ -78,10 +88,23 @@ public record Regions(SortedMap<Integer, String> byNode, RegionReplicas replicas
     public Regions with(int member, String region) {
         SortedMap<Integer, String> changed = new TreeMap<>(byNode);
         changed.put(member, region);
-        return new Regions(changed, replicas);
+        return new Regions(changed, replicas, givenUp);
     }
 
     public Regions with(RegionReplicas counts) {
-        return new Regions(byNode, counts);
+        return new Regions(byNode, counts, givenUp);
+    }
+
+    /** Whether a node was in a region that is given up. */
+    public boolean isGivenUp(int member) {
+        return !givenUp.isEmpty() && givenUp.contains(named(member));
+    }
+
+    /** These regions after one was given up, which takes its count away. */
+    public Regions givingUp(String region) {
+        SortedSet<String> more = new TreeSet<>(givenUp);
+        more.add(region);
+        return new Regions(
+                byNode, replicas.with(new RegionReplicas(List.of(new RegionReplicas.Count(region, 0)))), more);
     }
 }

@@ -8,6 +8,9 @@ import java.util.function.Predicate;
  * The acceptors of the register and, during a change, also the previous ones. A quorum is a majority of each. Both
  * lists are in order and without repetition.
  *
+ * <p>Two equal lists mean that a quorum is all of them. The acceptors that are left after the loss of a region begin
+ * so.
+ *
  * @param present 1 to {@value #MOST}
  * @param former those before the last change, empty once that is over
  */
@@ -43,6 +46,23 @@ public record Acceptors(List<AcceptorId> present, List<AcceptorId> former) {
         return new Acceptors(List.copyOf(ordered), List.of());
     }
 
+    /** Acceptors that must all answer, until the change is over. */
+    static Acceptors unanimous(List<AcceptorId> acceptors) {
+        return new Acceptors(acceptors, acceptors);
+    }
+
+    private boolean isUnanimous() {
+        return present.equals(former);
+    }
+
+    /** Whether every majority of the present and of the former acceptors has one of these. */
+    boolean isMetBy(Predicate<AcceptorId> isAmong) {
+        // Unanimous acceptors do not tell who came before them.
+        return !isUnanimous()
+                && !isMajority(present, isAmong.negate())
+                && (former.isEmpty() || !isMajority(former, isAmong.negate()));
+    }
+
     /** Whether a change of the acceptors is not over yet. */
     public boolean isChanging() {
         return !former.isEmpty();
@@ -64,6 +84,9 @@ public record Acceptors(List<AcceptorId> present, List<AcceptorId> former) {
 
     /** Whether those that have answered are a majority of the present and of the former acceptors. */
     public boolean isQuorum(Predicate<AcceptorId> hasAnswered) {
+        if (isUnanimous()) {
+            return present.stream().allMatch(hasAnswered);
+        }
         return isMajority(present, hasAnswered) && (former.isEmpty() || isMajority(former, hasAnswered));
     }
 

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -112,12 +113,15 @@ public record ClusterState(
     public static ClusterState first(Formation formation) {
         List<RegisteredMember> members = new ArrayList<>();
         List<AcceptorId> acceptors = new ArrayList<>();
+        Map<String, Integer> wanted = AcceptorShares.of(
+                formation.regions(),
+                IntStream.rangeClosed(1, formation.members().size()).toArray());
         for (NodeId founder : formation.members()) {
             int number = members.size() + 1;
             RegisteredMember member = RegisteredMember.joined(
                     founder, number, formation.instances().get(number - 1));
             members.add(member);
-            if (number <= Acceptors.MOST) {
+            if (wanted.merge(formation.regions().of(number), -1, Integer::sum) >= 0) {
                 acceptors.add(member.asAcceptor());
             }
         }
@@ -191,7 +195,8 @@ public record ClusterState(
         int index = Collections.binarySearch(gone, departure, Comparator.comparingInt(DepartedMember::number));
         gone.add(-(index + 1), departure);
         ClusterState without = with(nextNumber, rest, gone);
-        NumberedLayout left = layout.afterLoss(without.numbers()::get, without.boots(), without.ableToHold());
+        NumberedLayout left =
+                layout.afterLoss(without.numbers()::get, without.boots(), without.ableToHold(), regions::isGivenUp);
         return left.equals(layout) ? without : without.copy(version + 1, left, acceptors, committed(), moves, access);
     }
 
@@ -249,7 +254,7 @@ public record ClusterState(
         return number -> boots.getOrDefault(number, Retirement.EVERY_BOOT - 1);
     }
 
-    private ClusterState with(int nextNumber, List<RegisteredMember> members, List<DepartedMember> departures) {
+    ClusterState with(int nextNumber, List<RegisteredMember> members, List<DepartedMember> departures) {
         return new ClusterState(
                 version + 1,
                 clusterId,

@@ -71,7 +71,8 @@ public sealed interface LayoutChange extends StateChange {
     }
 
     /**
-     * The moves of these partitions are given up: the members that held them before hold them on.
+     * The moves of these partitions are given up: the members that held them before hold them on. A move away from a
+     * region that was given up cannot be aborted.
      */
     record Abort(long after, List<PartitionId> partitions) implements LayoutChange {
         public Abort {
@@ -84,7 +85,7 @@ public sealed interface LayoutChange extends StateChange {
                     state,
                     after,
                     partitions,
-                    Placement::canAbort,
+                    placement -> placement.canAbort() && !placement.isLeaving(state.regions()::isGivenUp),
                     layout -> new Outcome.Changed(state.with(layout.withAborted(partitions, state.boots())), 0));
         }
     }

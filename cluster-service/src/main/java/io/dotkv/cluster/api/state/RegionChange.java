@@ -14,7 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A change of the regions. None moves a partition by itself. */
+/** A change of the regions. Only {@link GiveUp} moves partitions by itself. */
 public sealed interface RegionChange extends StateChange {
     /** The option of a member names its region. Once it has one, that changes only while the member holds nothing. */
     record SetRegion(NodeId node, String instance, String region) implements RegionChange {
@@ -28,6 +28,12 @@ public sealed interface RegionChange extends StateChange {
                     state.member(node).filter(found -> found.instance().equals(instance));
             if (member.isEmpty()) {
                 return new Outcome.Refused(Refusal.NOT_A_MEMBER, node + " is no member of the cluster; it joins first");
+            }
+            if (state.regions().givenUp().contains(region)) {
+                return new Outcome.Refused(
+                        Refusal.UNFIT,
+                        "the region " + region
+                                + " was given up, and its name cannot be used again. Choose another name for --region");
             }
             int number = member.get().number();
             String present = state.regions().named(number);
@@ -97,6 +103,9 @@ public sealed interface RegionChange extends StateChange {
             state.members().forEach(member -> known.add(state.regions().named(member.number())));
             known.remove("");
             for (String region : change.regions()) {
+                if (state.regions().givenUp().contains(region)) {
+                    return Optional.of("the region " + region + " was given up, and its name cannot be used again");
+                }
                 if (!known.contains(region)) {
                     return Optional.of("no member is in the region " + region
                             + (known.isEmpty() ? "" : "; the regions are " + String.join(", ", known))
@@ -113,6 +122,25 @@ public sealed interface RegionChange extends StateChange {
             return unnamedHolder(state, state.regions())
                     .map(node ->
                             "node " + node + " holds partitions and has no region; restart it with --region first");
+        }
+    }
+
+    /** A region is given up for ever, see {@link Survivors}. */
+    record GiveUp(String region) implements RegionChange {
+        public GiveUp {
+            Regions.checkName(region);
+        }
+
+        @Override
+        public Outcome apply(ClusterState state) {
+            if (state.regions().givenUp().contains(region)) {
+                return new Outcome.Changed(state, 0);
+            }
+            Survivors survivors = new Survivors(state, region);
+            return survivors
+                    .objection()
+                    .<Outcome>map(why -> new Outcome.Refused(Refusal.UNFIT, why))
+                    .orElseGet(() -> new Outcome.Changed(survivors.alone(), 0));
         }
     }
 

@@ -6,13 +6,15 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
+import java.util.TreeSet;
 
 /**
  * The encoding of the regions.
  *
  * <pre>
  * regions  varint members, per member: varint number, text region;
- *          varint counts, per count: text region, varint replicas
+ *          varint counts, per count: text region, varint replicas;
+ *          varint regions that were given up, per region: text name
  * </pre>
  */
 public final class RegionsFormat {
@@ -24,6 +26,7 @@ public final class RegionsFormat {
             RegisterFields.writeText(to, count.region());
             to.writeVarint(count.replicas());
         });
+        RegisterFields.writeList(writer, regions.givenUp(), RegisterFields::writeText);
     }
 
     public static Regions read(ByteReader reader) throws MalformedException {
@@ -32,7 +35,8 @@ public final class RegionsFormat {
                 new RegionReplicas(RegisterFields.readList(
                         reader,
                         PartitionId.MAX_REPLICAS,
-                        from -> new RegionReplicas.Count(readName(from), RegisterFields.readNumber(from)))));
+                        from -> new RegionReplicas.Count(readName(from), RegisterFields.readNumber(from)))),
+                new TreeSet<>(RegisterFields.readList(reader, reader.remaining(), RegionsFormat::readName)));
     }
 
     private static String readName(ByteReader reader) throws MalformedException {

@@ -6,7 +6,9 @@ import io.dotkv.cluster.api.paxos.Ballot;
 import io.dotkv.cluster.api.state.AcceptorId;
 import io.dotkv.cluster.api.state.Acceptors;
 import io.dotkv.cluster.api.state.ClusterState;
+import io.dotkv.cluster.api.state.RegionChange;
 import io.dotkv.cluster.api.state.StateChange;
+import io.dotkv.cluster.api.state.Survivors;
 import io.dotkv.kernel.ports.RandomSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -101,6 +103,12 @@ public class Proposer {
             return List.of(new ProposerEffect.Finished(id, new ProposerEffect.Result.NotDone()));
         }
         waiting.put(id, new Waiting(change, deadlineNanos));
+        if (change instanceof RegionChange.GiveUp) {
+            // The ballots before may have waited in vain for the very region that is given up.
+            attempt = attempt != null && attempt.proposal() != null ? attempt : null;
+            failures = 0;
+            nextBallotNanos = nowNanos;
+        }
         return begin(nowNanos);
     }
 
@@ -193,7 +201,9 @@ public class Proposer {
         ProposalRound.Proposal proposal = current.proposal();
         ClusterState asked =
                 proposal == null ? goOnFrom(known, current.newest(known)).state() : proposal.state();
-        if (!isQuorum(asked.acceptors(), current.notOutbid())) {
+        boolean isSurvivor = waiting.values().stream()
+                .anyMatch(each -> survivors(each.change, asked).contains(refusal.from()));
+        if (isSurvivor || !isQuorum(asked.acceptors(), current.notOutbid())) {
             fail(nowNanos);
         }
     }
@@ -212,8 +222,36 @@ public class Proposer {
         List<ProposerEffect> effects = new ArrayList<>(current.prepareAt(acceptors));
         if (isQuorum(acceptors, current::hasPromised)) {
             effects.addAll(propose(current, newest, nowNanos));
+        } else {
+            effects.addAll(force(current, newest));
         }
         return effects;
+    }
+
+    /**
+     * Proposes to give up a region if all acceptors outside it have promised. They are no majority, but each majority
+     * has one of them, so the newest value is among their answers. No other change is proposed with it.
+     */
+    private List<ProposerEffect> force(ProposalRound current, Accepted newest) {
+        for (Map.Entry<Long, Waiting> entry : waiting.entrySet()) {
+            StateChange change = entry.getValue().change;
+            List<AcceptorId> survivors = survivors(change, newest.state());
+            if (!survivors.isEmpty()
+                    && survivors.stream().allMatch(current::hasPromised)
+                    && change.apply(newest.state()) instanceof StateChange.Outcome.Changed changed) {
+                entry.getValue().ballots++;
+                return current.propose(new ProposalRound.Proposal(
+                        newest, changed.state(), new TreeMap<>(Map.of(entry.getKey(), changed))));
+            }
+        }
+        return List.of();
+    }
+
+    /** The acceptors that can make this change without a majority, if all of them agree; usually none. */
+    private static List<AcceptorId> survivors(StateChange change, ClusterState state) {
+        return change instanceof RegionChange.GiveUp(String region) && new Survivors(state, region).mustAllAgree()
+                ? new Survivors(state, region).acceptors()
+                : List.of();
     }
 
     private List<ProposerEffect> propose(ProposalRound current, Accepted newest, long nowNanos) {

@@ -1,6 +1,7 @@
 package io.dotkv.cluster.api.state;
 
 import io.dotkv.cluster.api.layout.Formation;
+import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
@@ -39,6 +40,30 @@ public final class States {
                 Arrays.stream(names).map(name -> name + "-1").toList(),
                 4,
                 3));
+    }
+
+    /** The same with counts such as {@code eu=3,us=3}. The first two letters of a founder's name are its region. */
+    private static ClusterState formedIn(String counts, String... names) {
+        Formation plain = new Formation(
+                "ab".repeat(16),
+                Bytes.wrap(new byte[32]),
+                Arrays.stream(names).map(NodeId::new).toList(),
+                Arrays.stream(names).map(name -> name + "-1").toList(),
+                4,
+                3);
+        return ClusterState.first(plain.in(
+                Arrays.stream(names).map(name -> name.substring(0, 2)).toList(), RegionReplicas.parse(counts)));
+    }
+
+    /** The first state of a cluster with so many nodes in its regions, named eu1, eu2 and so on. */
+    public static ClusterState withRegions(String counts, String nodes) {
+        return formedIn(
+                counts,
+                RegionReplicas.parse(nodes).counts().stream()
+                        .flatMap(count ->
+                                IntStream.rangeClosed(1, count.replicas()).mapToObj(index -> count.region() + index))
+                        .sorted()
+                        .toArray(String[]::new));
     }
 
     public static MemberChange.Join join(String name) {

@@ -105,6 +105,7 @@ final class JsonRoutes {
                 post("/v1/cluster/leave", ClusterServiceGrpc.getDecommissionMethod()),
                 post("/v1/cluster/remove", ClusterServiceGrpc.getRemoveMemberMethod()),
                 post("/v1/cluster/remove-zone", ClusterServiceGrpc.getRemoveZoneMethod()),
+                post("/v1/cluster/give-up", ClusterServiceGrpc.getGiveUpRegionMethod()),
                 ask("/v1/cluster/converge", ReplicationServiceGrpc.getConvergeMethod()),
                 get("/v1/demo", DemoServiceGrpc.getGetDemoMethod()),
                 post("/v1/demo", DemoServiceGrpc.getControlDemoMethod()));

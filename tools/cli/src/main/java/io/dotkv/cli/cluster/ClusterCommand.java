@@ -20,12 +20,13 @@ import picocli.CommandLine.Command;
             ClusterSetCommand.class,
             JoinTokenCommand.class,
             ClusterRemoveCommand.class,
+            ClusterGiveUpCommand.class,
             ClusterLeaveCommand.class
         })
 public final class ClusterCommand implements Runnable {
     @Override
     public void run() {
         throw new UsageException(
-                "missing subcommand: nodes, layout, status, converge, plan, moves, rebalance, replicas, set, remove, leave or recover");
+                "missing subcommand: nodes, layout, status, converge, plan, moves, rebalance, replicas, set, remove, give-up, leave or recover");
     }
 }

@@ -43,6 +43,7 @@ public final class ContextOption {
             "node-config set",
             "cluster leave",
             "cluster remove",
+            "cluster give-up",
             "cluster replicas",
             "cluster rebalance",
             "cluster set",

@@ -15,6 +15,7 @@ import io.dotkv.client.internal.Stages;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.GetClusterRequest;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
+import io.dotkv.proto.cluster.v1.GiveUpRegionRequest;
 import io.dotkv.proto.cluster.v1.LeaveForGoodRequest;
 import io.dotkv.proto.cluster.v1.Phase;
 import io.dotkv.proto.cluster.v1.RebalanceRequest;
@@ -194,6 +195,29 @@ public final class AsyncClusterAdmin {
     /** See {@link ClusterAdmin#forceRemoveZone(String)}. */
     public CompletionStage<List<DepartedNode>> forceRemoveZone(String zone) {
         return removeZone(zone, true);
+    }
+
+    /** See {@link ClusterAdmin#planGiveUp(String)}. */
+    public CompletionStage<RegionLoss> planGiveUp(String region) {
+        GiveUpRegionRequest request =
+                GiveUpRegionRequest.newBuilder().setRegion(region).build();
+        return Stages.map(caller.call(Call.read(ClusterServiceGrpc.getGiveUpRegionMethod(), request)), RegionLoss::of);
+    }
+
+    /** See {@link ClusterAdmin#giveUp(String)}. */
+    public CompletionStage<RegionLoss> giveUp(String region) {
+        return change(
+                ClusterServiceGrpc.getGiveUpRegionMethod(),
+                GiveUpRegionRequest.newBuilder()
+                        .setRegion(region)
+                        .setConfirm(true)
+                        .build(),
+                RegionLoss::of);
+    }
+
+    /** See {@link ClusterAdmin#clocks()}. */
+    public CompletionStage<ReplicaClocks> clocks() {
+        return Stages.then(ClusterSurvey.of(caller), ReplicaClocks::of);
     }
 
     /** See {@link ClusterAdmin#converge(Duration)}. */

@@ -166,6 +166,28 @@ public final class ClusterAdmin {
         return Blocking.await(async.forceRemoveZone(zone));
     }
 
+    /** What {@link #giveUp} would do. It changes nothing, and is refused for the same reasons. */
+    public RegionLoss planGiveUp(String region) {
+        return Blocking.await(async.planGiveUp(region));
+    }
+
+    /**
+     * Gives up a region for ever. Its members are removed, and writes that only they have are lost. Strict keys and
+     * {@code QUORUM} work again when all partitions have moved to the replicas that are left. It is refused for the
+     * region of the node that is asked, and for a region with a live node. It can be repeated.
+     */
+    public RegionLoss giveUp(String region) {
+        return Blocking.await(async.giveUp(region));
+    }
+
+    /**
+     * Which writes the members have that can be reached. Ask before {@link #giveUp}: soon after, clocks cover all
+     * writes of the lost nodes, also those that never arrived.
+     */
+    public ReplicaClocks clocks() {
+        return Blocking.await(async.clocks());
+    }
+
     /**
      * Makes all replicas pull what they lack, and waits until everything that was written before this call is on all of
      * its replicas.
