@@ -56,6 +56,7 @@ final class SampleOperations {
                         restoring(),
                         List.<Operation<?>>of(
                                 new FeedOperation.ListGroups(new ListRequest(Bytes.EMPTY, "", 1, 0)),
+                                new AdminOperation.GetRegionLag(),
                                 new CommitCommands(new StagedWrites(), Consistency.ONE, 1, 0, 0),
                                 new Operation.Session()))
                 .flatMap(List::stream)

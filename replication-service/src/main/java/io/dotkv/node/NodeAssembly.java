@@ -16,6 +16,7 @@ import io.dotkv.gossip.local.LocalGossip;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.api.LinkTransport;
 import io.dotkv.replication.api.PullPrompt;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.ReplicationSettings;
@@ -131,6 +132,7 @@ public final class NodeAssembly implements AutoCloseable {
             Optional<Storage> own,
             StorageDirectory others,
             PullPrompt prompt,
+            LinkTransport links,
             ReplicationSettings settings) {
         LocalReplication replication = new LocalReplication(
                 cluster,
@@ -144,7 +146,8 @@ public final class NodeAssembly implements AutoCloseable {
                         process.planner,
                         process.random.get(),
                         settings,
-                        why -> process.fatal.accept(new IllegalStateException(why))));
+                        why -> process.fatal.accept(new IllegalStateException(why)),
+                        links));
         onClose(replication::close);
         return replication;
     }

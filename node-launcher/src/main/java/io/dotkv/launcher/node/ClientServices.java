@@ -15,6 +15,7 @@ import io.dotkv.replication.grpc.ReplicationGrpcSettings;
 import io.dotkv.replication.grpc.Rpcs;
 import io.dotkv.replication.grpc.codec.RequestIds;
 import io.dotkv.replication.grpc.stream.StreamBudget;
+import io.dotkv.replication.link.grpc.LinkGrpcService;
 import io.dotkv.replication.local.LocalClientApi;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.replication.strict.grpc.LockGrpcService;
@@ -61,6 +62,7 @@ record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, S
                         new CoordinatorHeader(settings.name().name(), clock, ports.scheduler())),
                 LayerService.of(new CollectionGrpcService(rpcs, requestIds, local::strictDatabase), self, layout),
                 LayerService.of(new StrictGrpcService(pipelines), self),
+                LayerService.of(new LinkGrpcService(local.links(), clock), self),
                 LayerService.of(new LockGrpcService(rpcs), self),
                 LayerService.of(new BackupGrpcService(rpcs), self, unread),
                 LayerService.of(new FeedGrpcService(rpcs), self, unread));

@@ -4,6 +4,9 @@ import io.dotkv.gossip.api.Peer;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.net.HostPort;
+import io.dotkv.replication.api.LinkTransport;
+import io.dotkv.replication.api.ReplicationSettings;
+import io.dotkv.replication.link.grpc.GrpcLinkTransport;
 import io.dotkv.server.PeerChannels;
 import io.dotkv.wire.identity.Identification;
 import io.grpc.Channel;
@@ -39,6 +42,15 @@ final class LayerChannels {
 
     Channel replication(NodeId node, String address) {
         return channels.to(self.get().withNode(node.name()), address, Identification.BY_HEADERS);
+    }
+
+    /** The way to the replication layers of the other members, for a cluster with regions. */
+    LinkTransport links(Ports ports, ReplicationSettings settings) {
+        return new GrpcLinkTransport(
+                this::replication,
+                ports.links(),
+                ports.clock(),
+                settings.calls().maxBytes());
     }
 
     /** To the gossip layer of this node, which runs in another process. */

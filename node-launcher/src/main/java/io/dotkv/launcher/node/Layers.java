@@ -315,7 +315,12 @@ final class Layers {
                         .map(address -> peers.own(settings.name().name(), this::self, address.toString()));
         assembly.onClose(peers::close);
         LocalReplication local = assembly.replication(
-                members, own, peers, new GrpcPullPrompt(channels::replication), settings.replication());
+                members,
+                own,
+                peers,
+                new GrpcPullPrompt(channels::replication),
+                channels.links(ports, settings.replication()),
+                settings.replication());
         replication = local;
         metrics.observeReplication(local::status, local::streams);
         metrics.observeCaches(local.evictions());

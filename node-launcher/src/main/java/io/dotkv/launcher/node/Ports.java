@@ -34,6 +34,7 @@ final class Ports implements AutoCloseable {
     private final RandomSource random = new SeededRandom(secure.nextLong());
     private final ThreadScheduler scheduler = newScheduler("dotkv-scheduler");
     private final ThreadScheduler watches = newScheduler("dotkv-watches");
+    private final ThreadScheduler links = newScheduler("dotkv-links");
     private final ExecutorService planner = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("dotkv-planner").factory());
     private final EventLoops loops;
@@ -61,6 +62,11 @@ final class Ports implements AutoCloseable {
     /** Where watches run, apart from the detection of failures. */
     ThreadScheduler watches() {
         return watches;
+    }
+
+    /** Where the messages for other regions are compressed. Its thread starts with the first of them. */
+    ThreadScheduler links() {
+        return links;
     }
 
     /** Randomness of its own for one component. */
@@ -115,6 +121,7 @@ final class Ports implements AutoCloseable {
         channels.close();
         scheduler.close();
         watches.close();
+        links.close();
         planner.shutdownNow();
         loops.close();
         security.close();

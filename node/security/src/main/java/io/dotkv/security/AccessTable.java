@@ -15,6 +15,7 @@ import io.dotkv.proto.collection.v1.CollectionServiceGrpc;
 import io.dotkv.proto.demo.v1.DemoServiceGrpc;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.gossip.v1.GossipServiceGrpc;
+import io.dotkv.proto.link.v1.LinkServiceGrpc;
 import io.dotkv.proto.node.v1.NodeServiceGrpc;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.security.v1.SecurityServiceGrpc;
@@ -57,6 +58,7 @@ final class AccessTable {
         cluster();
         fromNode(BusServiceGrpc.getListenMethod(), request -> request.getSender());
         fromNode(BusServiceGrpc.getFindBookmarkMethod(), request -> request.getSender());
+        fromNode(LinkServiceGrpc.getSendMethod(), request -> request.getSender());
         administration();
     }
 
@@ -78,6 +80,7 @@ final class AccessTable {
                 ReplicationServiceGrpc.getUpdateMethod(),
                 ReplicationServiceGrpc.getExpireMethod());
         allow(USER, ReplicationServiceGrpc.getPipelineMethod(), StrictServiceGrpc.getPipelineMethod());
+        allow(USER, ReplicationServiceGrpc.getGetRegionLagMethod());
         allow(
                 OPERATE,
                 ReplicationServiceGrpc.getScrubMethod(),

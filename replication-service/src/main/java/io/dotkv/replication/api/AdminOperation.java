@@ -38,4 +38,12 @@ public sealed interface AdminOperation<R> extends Operation<R> {
 
     /** Tells what the own replicas have pulled from each peer, and why nothing comes from some. */
     record GetPulls() implements AdminOperation<List<ReplicationStatus.PeerStatus>> {}
+
+    /** Tells how far each region is behind each other. Like the list of members, it is for every user. */
+    record GetRegionLag() implements AdminOperation<List<RegionLag>> {
+        @Override
+        public List<Access> access() {
+            return List.of();
+        }
+    }
 }

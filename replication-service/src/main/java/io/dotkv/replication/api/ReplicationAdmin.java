@@ -22,6 +22,9 @@ public interface ReplicationAdmin {
     /** What the own replicas have pulled from each peer, and why nothing comes from some. */
     List<ReplicationStatus.PeerStatus> pulls();
 
+    /** The lag from each region to each other that is to have replicas, as this node knows it; none without regions. */
+    List<RegionLag> regionLags();
+
     /**
      * Tells how far all replicas are from a goal, and lets them pull at once unless it is reached.
      *

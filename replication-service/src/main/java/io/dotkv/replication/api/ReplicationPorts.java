@@ -14,6 +14,7 @@ import java.util.function.Consumer;
  * @param planner computes layouts, which can take a second
  * @param random for the jitter of pulls
  * @param onFatal is told why this process cannot go on as its node
+ * @param links carries messages to the replication layers of other members
  */
 public record ReplicationPorts(
         Clock clock,
@@ -22,4 +23,18 @@ public record ReplicationPorts(
         Executor planner,
         RandomSource random,
         ReplicationSettings settings,
-        Consumer<String> onFatal) {}
+        Consumer<String> onFatal,
+        LinkTransport links) {
+
+    /** For a layer that reaches no other region. */
+    public ReplicationPorts(
+            Clock clock,
+            Scheduler scheduler,
+            Scheduler watches,
+            Executor planner,
+            RandomSource random,
+            ReplicationSettings settings,
+            Consumer<String> onFatal) {
+        this(clock, scheduler, watches, planner, random, settings, onFatal, LinkTransport.NONE);
+    }
+}

@@ -240,6 +240,13 @@ public final class Convergence {
         far.hint();
     }
 
+    /** The own replica has missed a write of another region. That is no reason to doubt what it has of its own. */
+    public void hintFar() {
+        doubt(ReplicaClient::isFar);
+        near.hint();
+        far.hint();
+    }
+
     /**
      * Pulls from every peer now.
      *

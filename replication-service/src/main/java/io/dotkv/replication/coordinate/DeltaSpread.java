@@ -35,6 +35,11 @@ final class DeltaSpread {
     private final SpreadRequest request;
     private final Candidates candidates;
     private final AckTracker acks;
+    private final long far;
+
+    /** The replicas that were reachable when the round began. */
+    private long asked;
+
     private long keptFor;
     private boolean isOver;
 
@@ -49,8 +54,12 @@ final class DeltaSpread {
     /** What the next round takes over from one that has not reached the level. */
     record Progress(List<NodeId> confirmed, long fence, boolean isDoubtful) {}
 
-    /** @param version of the agreed state, which was known before the write began */
-    DeltaSpread(SpreadRequest request, Candidates candidates, long version) {
+    /**
+     * @param version of the agreed state, which was known before the write began
+     * @param far the replicas in other regions
+     */
+    DeltaSpread(SpreadRequest request, Candidates candidates, long version, long far) {
+        this.far = far;
         this.request = request;
         this.candidates = candidates;
         this.acks = new AckTracker(candidates.writes());
@@ -61,12 +70,18 @@ final class DeltaSpread {
     List<SpreadEffect> start(int origin, long reachable) {
         Delta delta = request.write().delta();
         List<SpreadEffect> effects = new ArrayList<>(candidates.count());
+        asked = reachable;
+        long crossing = 0;
         for (int replica = 0; replica < candidates.count(); replica++) {
             if (replica == origin || acks.isDone(replica)) {
                 continue;
             }
+            // Also if it cannot be reached from here: its relay may reach it, and the write counts for the lag.
+            crossing |= far & 1L << replica;
             if ((reachable >>> replica & 1) != 0) {
-                effects.add(new SpreadEffect.Apply(replica, delta));
+                if ((far >>> replica & 1) == 0) {
+                    effects.add(new SpreadEffect.Apply(replica, delta));
+                }
             } else if (candidates.fallbacks().containsKey(replica)
                     && delta.parts().isEmpty()) {
                 effects.add(new SpreadEffect.Keep(replica, ownPartOf(request.write())));
@@ -74,6 +89,9 @@ final class DeltaSpread {
                 acks.failed(replica);
                 effects.add(new SpreadEffect.Unconfirmed(replica));
             }
+        }
+        if (crossing != 0) {
+            effects.add(new SpreadEffect.Cross(crossing, delta));
         }
         effects.addAll(judge("the others cannot be reached"));
         return effects;
@@ -114,6 +132,16 @@ final class DeltaSpread {
             note(confirmation.fence());
         }
         return settled(replica, outcome);
+    }
+
+    /** The same for a replica in another region. One that was not reachable has been counted otherwise. */
+    List<SpreadEffect> appliedFar(int replica, Outcome<Confirmation> outcome) {
+        return (asked >>> replica & 1) == 0 ? List.of() : applied(replica, outcome);
+    }
+
+    /** Whether the round goes on, and cannot reach its level without further answers from other regions. */
+    boolean waitsForFar() {
+        return !isOver && !acks.canBeReachedWith(~far);
     }
 
     /** The fallback of a replica has finished with the delta. */

@@ -9,6 +9,7 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -31,6 +32,9 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
     /** Replicas take the delta until then, even if the client has less time. */
     private final long untilNanos;
 
+    /** Completes when the round has ended; null if all replicas are in this region. */
+    private final @Nullable CompletableFuture<Boolean> ended;
+
     private volatile @Nullable Result<Copies> failure;
     private volatile @Nullable PendingSpread next;
     private volatile boolean isGivenUp;
@@ -42,10 +46,13 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         this.request = request;
         this.targets = targets;
         this.onEnd = onEnd;
+        long far = targets.far();
+        this.ended = far == 0 ? null : new CompletableFuture<>();
         this.spread = new DeltaSpread(
                 request,
                 targets.candidates(),
-                targets.topology().agreement().state().version());
+                targets.topology().agreement().state().version(),
+                far);
         long enoughNanos =
                 port.clock().monotonicNanos() + port.settings().timing().spreadNanos();
         this.untilNanos = enoughNanos - request.deadlineNanos() > 0 ? enoughNanos : request.deadlineNanos();
@@ -81,6 +88,15 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         closed();
     }
 
+    void appliedFar(int replica, Outcome<Confirmation> outcome) {
+        targets.topology().saw(outcome);
+        decide(() -> spread.appliedFar(replica, outcome));
+    }
+
+    synchronized boolean waitsForFar() {
+        return spread.waitsForFar();
+    }
+
     /** Ends with what is known by now. */
     void giveUp() {
         for (PendingSpread round = this; round != null; round = round.next) {
@@ -91,8 +107,13 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
 
     @Override
     protected void carryOut(SpreadEffect effect) {
+        if (ended != null && effect instanceof Reply) {
+            ended.complete(true);
+        }
         switch (effect) {
             case SpreadEffect.Apply(int replica, Delta delta) -> apply(replica, delta);
+            case SpreadEffect.Cross(long replicas, Delta delta) ->
+                port.far().accept(new FarSpread(this, targets, callOf(delta), Objects.requireNonNull(ended)), replicas);
             case SpreadEffect.Keep(int replica, Delta delta) -> keep(replica, delta);
             case SpreadEffect.Unconfirmed(int replica) ->
                 port.unconfirmed(targets.replicas().get(replica));
@@ -102,9 +123,11 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
     }
 
     private void apply(int replica, Delta delta) {
-        Requests.Apply apply =
-                new Requests.Apply(targets.topology().placement(), delta, request.requestId(), untilNanos);
-        targets.replicas().get(replica).apply(apply, outcome -> applied(replica, outcome));
+        targets.replicas().get(replica).apply(callOf(delta), outcome -> applied(replica, outcome));
+    }
+
+    private Requests.Apply callOf(Delta delta) {
+        return new Requests.Apply(targets.topology().placement(), delta, request.requestId(), untilNanos);
     }
 
     private void keep(int replica, Delta delta) {

@@ -4,11 +4,13 @@ import io.dotkv.kernel.ports.Clock;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.api.RequestCounters;
+import io.dotkv.replication.link.FarWrite;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param admission what the request was admitted by
  * @param topology the newest; null while no cluster has formed
  * @param onUnconfirmed is told which replica did not confirm a write that was assigned
+ * @param far sends a delta to these replicas in other regions, a bit for each
  * @param kind what the admission counts, for messages
  */
 public record RequestPorts(
@@ -28,9 +31,10 @@ public record RequestPorts(
         ReplicationSettings settings,
         Supplier<@Nullable Topology> topology,
         Consumer<ReplicaClient> onUnconfirmed,
+        ObjLongConsumer<FarWrite> far,
         String kind) {
     public RequestPorts admittedBy(RequestAdmission other, String otherKind) {
-        return new RequestPorts(clock, timers, other, counters, settings, topology, onUnconfirmed, otherKind);
+        return new RequestPorts(clock, timers, other, counters, settings, topology, onUnconfirmed, far, otherKind);
     }
 
     /** Admits a request to a cluster and returns null; or returns why not, as the failure for a subject. */

@@ -9,6 +9,12 @@ sealed interface SpreadEffect {
     /** Have the replica apply the delta. */
     record Apply(int replica, Delta delta) implements SpreadEffect, RunningCoordination.Call {}
 
+    /**
+     * Have these replicas in other regions apply the delta, a bit for each. It is no call of the request, which may end
+     * long before their answers.
+     */
+    record Cross(long replicas, Delta delta) implements SpreadEffect {}
+
     /** Have the fallback of the replica keep the delta for it. */
     record Keep(int replica, Delta delta) implements SpreadEffect, RunningCoordination.Call {}
 

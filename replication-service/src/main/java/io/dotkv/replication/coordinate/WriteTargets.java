@@ -31,4 +31,15 @@ record WriteTargets(
         }
         return new WriteTargets(topology, partition, Arrays.asList(replicas), fallbacks, candidates);
     }
+
+    /** The replicas in other regions, a bit for each. */
+    long far() {
+        long far = 0;
+        if (topology.hasRegions()) {
+            for (int replica = 0; replica < replicas.size(); replica++) {
+                far |= replicas.get(replica).isFar() ? 1L << replica : 0;
+            }
+        }
+        return far;
+    }
 }

@@ -10,6 +10,8 @@ import io.dotkv.proto.replication.v1.ExplainRequest;
 import io.dotkv.proto.replication.v1.ExplainResponse;
 import io.dotkv.proto.replication.v1.GetPullsRequest;
 import io.dotkv.proto.replication.v1.GetPullsResponse;
+import io.dotkv.proto.replication.v1.GetRegionLagRequest;
+import io.dotkv.proto.replication.v1.GetRegionLagResponse;
 import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.PullNowRequest;
@@ -31,6 +33,7 @@ import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.grpc.codec.ConvergenceCodec;
 import io.dotkv.replication.grpc.codec.ExplainCodec;
+import io.dotkv.replication.grpc.codec.RegionLagCodec;
 import io.dotkv.replication.grpc.codec.ReplicationAnswerCodec;
 import io.dotkv.replication.grpc.codec.ReplicationRequestCodec;
 import io.grpc.BindableService;
@@ -73,6 +76,7 @@ public final class ReplicationGrpcService implements BindableService {
                 .addMethod(ReplicationServiceGrpc.getConvergeMethod(), rpcs.unary(this::converge))
                 .addMethod(ReplicationServiceGrpc.getPullNowMethod(), rpcs.unary(this::pullNow))
                 .addMethod(ReplicationServiceGrpc.getGetPullsMethod(), rpcs.unary(this::getPulls))
+                .addMethod(ReplicationServiceGrpc.getGetRegionLagMethod(), rpcs.unary(this::getRegionLag))
                 .build();
     }
 
@@ -129,5 +133,9 @@ public final class ReplicationGrpcService implements BindableService {
         return Decoded.read(
                 new AdminOperation.GetPulls(),
                 peers -> ConvergenceCodec.encode(peers, rpcs.clock().monotonicNanos()));
+    }
+
+    private Decoded<?, GetRegionLagResponse> getRegionLag(GetRegionLagRequest request, long deadlineNanos) {
+        return Decoded.read(new AdminOperation.GetRegionLag(), RegionLagCodec::encode);
     }
 }

@@ -111,6 +111,7 @@ public final class LocalClientApi implements ClientApi {
             case AdminOperation.PullNow(boolean isFar) ->
                 layer.admin().pullNow(isFar).thenApply(_ -> new Result.Done<>(true));
             case AdminOperation.GetPulls _ -> Result.done(layer.admin().pulls());
+            case AdminOperation.GetRegionLag _ -> Result.done(layer.admin().regionLags());
         };
     }
 

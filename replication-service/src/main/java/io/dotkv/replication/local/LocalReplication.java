@@ -44,6 +44,7 @@ import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.coordinate.Timers;
 import io.dotkv.replication.evict.Evictor;
 import io.dotkv.replication.feed.Feeds;
+import io.dotkv.replication.link.RegionLinks;
 import io.dotkv.replication.move.FallbackProposer;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
@@ -86,6 +87,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     private final Evictor evictor;
     private final StrictKeys strict;
     private final Feeds feeds;
+    private final RegionLinks links;
     private final Subscription watch;
     private @Nullable ClusterView newestView;
     private volatile @Nullable Topology topology;
@@ -110,6 +112,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         ReplicationSettings.Requests limits = settings.requests();
         this.ports = ports;
         this.topologies = new TopologyTracker(own, directory, settings.calls());
+        this.links = new RegionLinks(ports, this::lacksFarWrite);
         this.requests = new RequestPorts(
                 ports.clock(),
                 new Timers(ports.clock(), ports.scheduler()),
@@ -118,10 +121,11 @@ public final class LocalReplication implements Replication, AutoCloseable {
                 settings,
                 () -> topology,
                 this::unconfirmed,
+                links::send,
                 "requests");
         this.scans = requests.admittedBy(new RequestAdmission(limits.maxScans(), limits.maxScanBytes()), "scans");
         this.own = own.isEmpty() ? null : new OwnStorage(own.get(), cluster, ports, requests);
-        this.admin = new LocalReplicationAdmin(ports, prompt, this.own);
+        this.admin = new LocalReplicationAdmin(ports, prompt, this.own, links);
         this.commands = new CommandRequests(requests, this.own == null ? (_, _, _, _) -> false : this.own::mayLag);
         this.evictor = new Evictor(cluster, requests, ports, commands);
         this.fallbacks = new FallbackProposer(cluster);
@@ -147,9 +151,16 @@ public final class LocalReplication implements Replication, AutoCloseable {
         admin.unconfirmed(replica);
     }
 
+    private void lacksFarWrite() {
+        if (own != null) {
+            own.hintFar();
+        }
+    }
+
     private void viewed(ClusterView view) {
         newestView = view;
         Optional<Topology> newer = topologies.of(view);
+        newer.ifPresent(current -> links.viewed(view, current));
         topology = newer.orElse(topology);
         admin.viewed(view, topology);
         if (own != null) {
@@ -193,6 +204,11 @@ public final class LocalReplication implements Replication, AutoCloseable {
     /** The change feeds. */
     public Feeds feeds() {
         return feeds;
+    }
+
+    /** The links to other regions. */
+    public RegionLinks links() {
+        return links;
     }
 
     /** The layer as operators see it. */
@@ -361,14 +377,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
 
     /** The streams to the storages of other nodes. */
     public List<ReplicationStatus.StreamStatus> streams() {
-        Topology current = topology;
-        return current == null
-                ? List.of()
-                : current.all().stream()
-                        .filter(replica -> !replica.isOwn())
-                        .map(replica -> new ReplicationStatus.StreamStatus(
-                                replica.node(), replica.isReachable(), replica.unanswered()))
-                        .toList();
+        return admin.streams();
     }
 
     /** Whether there is a cluster, and a storage of it that can be asked: the own one if a replica of it votes. */
@@ -386,7 +395,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
      */
     public CompletionStage<Void> drain() {
         return CompletableFuture.allOf(
-                requests.admission().close().toCompletableFuture(),
+                requests.admission().close().thenCompose(_ -> links.drain()).toCompletableFuture(),
                 evictor.drain().toCompletableFuture(),
                 scans.admission().close().toCompletableFuture());
     }
@@ -395,6 +404,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     @Override
     public void close() {
         watch.close();
+        links.close();
         var _ = drain();
         if (own != null) {
             ports.scheduler().execute(own::stop);

@@ -8,6 +8,7 @@ import io.dotkv.replication.api.ConvergenceReport;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.KeyExplanation;
 import io.dotkv.replication.api.PullPrompt;
+import io.dotkv.replication.api.RegionLag;
 import io.dotkv.replication.api.ReplicationAdmin;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.ReplicationStatus;
@@ -15,6 +16,7 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.converge.PendingConvergence;
 import io.dotkv.replication.coordinate.RequestAdmission;
 import io.dotkv.replication.explain.PendingExplanation;
+import io.dotkv.replication.link.RegionLinks;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.KeyText;
 import io.dotkv.replication.route.ReplicaClient;
@@ -35,11 +37,13 @@ final class LocalReplicationAdmin implements ReplicationAdmin {
     private final RequestAdmission admission = new RequestAdmission(MAX_CALLS, Long.MAX_VALUE);
     private final ReplicationPorts ports;
     private final PullPrompt prompt;
+    private final RegionLinks links;
     private final @Nullable OwnStorage own;
     private volatile @Nullable Topology topology;
     private volatile List<Member> others = List.of();
 
-    LocalReplicationAdmin(ReplicationPorts ports, PullPrompt prompt, @Nullable OwnStorage own) {
+    LocalReplicationAdmin(ReplicationPorts ports, PullPrompt prompt, @Nullable OwnStorage own, RegionLinks links) {
+        this.links = links;
         this.ports = ports;
         this.prompt = prompt;
         this.own = own;
@@ -56,6 +60,23 @@ final class LocalReplicationAdmin implements ReplicationAdmin {
     @Override
     public List<ReplicationStatus.PeerStatus> pulls() {
         return own == null ? List.of() : own.peers();
+    }
+
+    @Override
+    public List<RegionLag> regionLags() {
+        return links.lags();
+    }
+
+    /** The streams to the storages of other nodes. */
+    List<ReplicationStatus.StreamStatus> streams() {
+        Topology current = topology;
+        return current == null
+                ? List.of()
+                : current.all().stream()
+                        .filter(replica -> !replica.isOwn())
+                        .map(replica -> new ReplicationStatus.StreamStatus(
+                                replica.node(), replica.isReachable(), replica.unanswered()))
+                        .toList();
     }
 
     @Override
@@ -124,6 +145,8 @@ final class LocalReplicationAdmin implements ReplicationAdmin {
             if (own != null) {
                 ports.scheduler().execute(own::hint);
             }
+        } else if (replica.isFar()) {
+            links.unconfirmed(replica);
         } else if (replica.isReachable() && replica.mayPrompt(ports.clock().monotonicNanos(), PROMPT_EVERY_NANOS)) {
             // Who cannot be reached pulls when it returns.
             others.stream()

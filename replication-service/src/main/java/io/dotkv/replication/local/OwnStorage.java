@@ -134,6 +134,11 @@ final class OwnStorage implements RowCheck.Mender {
         convergence.hint();
     }
 
+    /** The own storage lacks a write of another region. */
+    void hintFar() {
+        convergence.hintFar();
+    }
+
     /** Writes a value that a scrub has found again, as an event that replaces the dot that it had. */
     @Override
     public void mend(Key key, Dot dot, Bytes payload, long expiresMillis, Consumer<Boolean> onEnd) {

@@ -57,6 +57,11 @@ public final class AckTracker {
         return quorum.isReachedBy(done | others);
     }
 
+    /** Whether the level is reached when those of these replicas that have not failed do it as well. */
+    public boolean canBeReachedWith(long others) {
+        return isReachedWith(others & ~failed);
+    }
+
     private long bit(int replica) {
         if (replica < 0 || replica >= Quorum.MAX_REPLICAS) {
             throw new IllegalArgumentException("there is no replica " + replica);

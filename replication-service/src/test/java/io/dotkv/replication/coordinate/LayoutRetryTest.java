@@ -66,6 +66,7 @@ class LayoutRetryTest {
                                 ReplicationSettings.DEFAULTS,
                                 () -> known,
                                 replica -> {},
+                                (_, _) -> {},
                                 "requests"),
                         result)
                 .ring();

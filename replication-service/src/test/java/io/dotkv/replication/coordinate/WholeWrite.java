@@ -51,7 +51,8 @@ final class WholeWrite {
                 new SpreadRequest(
                         made, candidates.level(), "id-1", 1000, SpreadRequest.OnFailure.REPORT, () -> "The put"),
                 candidates,
-                version);
+                version,
+                0);
         return effect;
     }
 

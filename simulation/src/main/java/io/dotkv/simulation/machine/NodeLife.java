@@ -86,6 +86,7 @@ final class NodeLife {
                 Optional.of(context.fittings().client(id, id, offered)),
                 new SimulatedDirectory(node.id(), context, endpoint),
                 transports,
+                transports,
                 profile.replication());
         endpoint.serve(new NodeProcess.Services(
                 offered,
@@ -94,6 +95,7 @@ final class NodeLife {
                 seen,
                 new ObservedReplication(context.fittings().replication(id, replication), node, endpoint, context),
                 replication.admin(),
+                replication.links(),
                 clock,
                 new NodeProcess.Identities(storage::identity, () -> self)));
     }

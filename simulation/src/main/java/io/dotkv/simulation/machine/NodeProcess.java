@@ -9,6 +9,7 @@ import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.simulated.Host;
 import io.dotkv.kernel.simulated.SimulatedNetwork;
 import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
+import io.dotkv.replication.api.LinkReceiver;
 import io.dotkv.replication.api.Replication;
 import io.dotkv.replication.api.ReplicationAdmin;
 import io.dotkv.storage.api.Storage;
@@ -42,6 +43,7 @@ public final class NodeProcess implements SimulatedNetwork.Endpoint {
             Cluster members,
             Replication replication,
             ReplicationAdmin oversight,
+            LinkReceiver links,
             Clock clock,
             Identities identities) {}
 

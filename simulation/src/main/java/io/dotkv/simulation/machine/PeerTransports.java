@@ -10,8 +10,12 @@ import io.dotkv.gossip.api.GossipExchange;
 import io.dotkv.gossip.api.GossipExchangeAnswer;
 import io.dotkv.gossip.api.GossipTransport;
 import io.dotkv.gossip.api.Peer;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
+import io.dotkv.replication.api.LinkMessage;
+import io.dotkv.replication.api.LinkTransport;
 import io.dotkv.replication.api.PullPrompt;
+import io.dotkv.simulation.history.TraceText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -19,10 +23,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The connections of one process to the gossip and cluster layers of others, and prompts for their replication layers.
+ * The connections of one process to the gossip and cluster layers of others, and messages for their replication layers.
  * Calls that reach another node than they are meant for fail, as they do over gRPC.
  */
-final class PeerTransports implements GossipTransport, ClusterTransport, PullPrompt {
+final class PeerTransports implements GossipTransport, ClusterTransport, PullPrompt, LinkTransport {
     private static final long PROMPT_NANOS = 2 * SimulationContext.SECOND;
 
     private final NodeNetwork network;
@@ -71,6 +75,36 @@ final class PeerTransports implements GossipTransport, ClusterTransport, PullPro
                         there -> there.identities().cluster().get().contradicts(meant)
                                 ? refused(meant)
                                 : there.oversight().pullNow(isFar)));
+    }
+
+    @Override
+    public void send(NodeId sender, Member member, LinkMessage message) {
+        NodeIdentity meant = hooks.meant(from.services()
+                .identities()
+                .cluster()
+                .get()
+                .withNode(member.node().name()));
+        member.addresses()
+                .replication()
+                .map(network::listenerAt)
+                .ifPresent(there -> network.send(from, there, textOf(message), true, () -> {
+                    if (!there.services().identities().cluster().get().contradicts(meant)) {
+                        there.services().links().receive(sender, message);
+                    }
+                }));
+    }
+
+    private static String textOf(LinkMessage message) {
+        return switch (message) {
+            case LinkMessage.Beat _ -> "heartbeat";
+            case LinkMessage.Deltas(List<LinkMessage.Relayed> deltas) ->
+                "relay "
+                        + deltas.stream()
+                                .map(each -> TraceText.of(each.delta()))
+                                .toList();
+            case LinkMessage.Confirmations(List<LinkMessage.Answer> answers) -> answers.size() + " relayed answers";
+            case LinkMessage.PullHint _ -> "hint to pull";
+        };
     }
 
     @Override

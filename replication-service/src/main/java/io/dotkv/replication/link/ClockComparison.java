@@ -1,0 +1,102 @@
+package io.dotkv.replication.link;
+
+import io.dotkv.cluster.api.layout.Regions;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.PartitionClock;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/**
+ * The events that the replicas of one region had at one time, and whether another region has them. Immutable.
+ *
+ * <p>The events of all actors count, also those of a third region. So the result can be late, but never early.
+ */
+final class ClockComparison {
+
+    private final Topology topology;
+    private final Regions regions;
+    private final DotSet[] events;
+
+    /** @param lacking the nodes that have told a clock without some of the events */
+    record Verdict(boolean isConfirmed, SortedSet<NodeId> lacking) {}
+
+    private ClockComparison(Topology topology) {
+        this.topology = topology;
+        this.regions = topology.agreement().state().regions();
+        this.events = new DotSet[topology.layout().partitions()];
+        Arrays.fill(events, DotSet.EMPTY);
+    }
+
+    /** The nodes whose replicas answer the local reads of a region. */
+    static List<ReplicaClient> readersOf(Topology topology, String region) {
+        Regions regions = topology.agreement().state().regions();
+        int[] numbers = IntStream.range(0, topology.layout().partitions())
+                .flatMap(number -> Arrays.stream(regions.home(
+                        topology.layout().placementOf(new PartitionId(number)).readers(), region)))
+                .distinct()
+                .toArray();
+        return topology.layout().named(numbers).stream().map(topology::replica).toList();
+    }
+
+    /** Empty unless so many voting replicas of each partition have told that one is in every majority of the region. */
+    static Optional<ClockComparison> of(Topology topology, String region, Map<NodeId, List<PartitionClock>> told) {
+        ClockComparison sample = new ClockComparison(topology);
+        int[] voters = new int[sample.events.length];
+        told.forEach((node, clocks) -> clocks.stream().filter(sample::isKnown).forEach(clock -> {
+            int number = clock.partition().number();
+            sample.events[number] = sample.events[number].union(clock.clock());
+            voters[number] += clock.voting() && sample.homeOf(number, region).contains(node) ? 1 : 0;
+        }));
+        return IntStream.range(0, voters.length)
+                        .allMatch(number -> 2 * voters[number]
+                                >= sample.homeOf(number, region).size())
+                ? Optional.of(sample)
+                : Optional.empty();
+    }
+
+    /** Compares the events with the clocks that the nodes of another region have told. */
+    Verdict with(String region, Map<NodeId, List<PartitionClock>> told) {
+        int[] having = new int[events.length];
+        SortedSet<NodeId> lacking = new TreeSet<>();
+        told.forEach((node, clocks) -> clocks.stream().filter(this::isKnown).forEach(clock -> {
+            int number = clock.partition().number();
+            if (!homeOf(number, region).contains(node)) {
+                return;
+            }
+            if (events[number].minus(clock.clock()).isEmpty()) {
+                having[number]++;
+            } else {
+                lacking.add(node);
+            }
+        }));
+        return new Verdict(
+                IntStream.range(0, having.length)
+                        .allMatch(number ->
+                                2 * having[number] > homeOf(number, region).size()),
+                lacking);
+    }
+
+    /** The version of the layout that says whose clocks count. */
+    long placement() {
+        return topology.placement();
+    }
+
+    private boolean isKnown(PartitionClock clock) {
+        return clock.partition().number() < events.length;
+    }
+
+    private List<NodeId> homeOf(int partition, String region) {
+        int[] readers =
+                topology.layout().placementOf(new PartitionId(partition)).readers();
+        return topology.layout().named(regions.home(readers, region));
+    }
+}

@@ -1,0 +1,108 @@
+package io.dotkv.replication.link;
+
+import io.dotkv.replication.api.RegionLag;
+import io.dotkv.replication.api.RegionReport;
+import io.dotkv.replication.api.ReplicationPorts;
+import io.dotkv.replication.link.Heartbeats.Heard;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * The shell of the {@link LagTable}: makes the heartbeat of this node, and audits when reports do not tell enough.
+ *
+ * <p>{@link #lags} is for any thread, and the rest for the scheduler of the layer.
+ */
+final class LagWatch {
+
+    /** The first member of a region audits. The others do so only if its mark is this old, and at this interval. */
+    private static final long STAND_IN_NANOS = 5_000_000_000L;
+
+    private final LinkPeers peers;
+    private final Heartbeats heartbeats;
+    private final FarSender sender;
+    private final ReplicationPorts ports;
+    private final LagTable table = new LagTable();
+    private final Map<String, Destination> destinations = new TreeMap<>();
+
+    /** @param sinceNanos since then, the region has a replica for each write of this process */
+    private record Destination(long sinceNanos, ClockAudit audit) {}
+
+    LagWatch(LinkPeers peers, Heartbeats heartbeats, FarSender sender, ReplicationPorts ports) {
+        this.peers = peers;
+        this.heartbeats = heartbeats;
+        this.sender = sender;
+        this.ports = ports;
+    }
+
+    synchronized List<RegionLag> lags() {
+        return table.lags(survey());
+    }
+
+    /** The report of this node at this time. */
+    synchronized RegionReport report(long nowNanos) {
+        return report(new LagTable.Survey(peers.map(), heartbeats.all(), nowNanos));
+    }
+
+    /** Called several times a second. */
+    synchronized void tick() {
+        List<String> regions = peers.map().destinations();
+        destinations.keySet().retainAll(regions);
+        regions.forEach(region -> destinations.computeIfAbsent(
+                region,
+                _ -> new Destination(
+                        nowNanos(), new ClockAudit(region, ports, mark -> audited(region, mark), peers::lacks))));
+        LagTable.Survey survey = survey();
+        destinations.forEach((region, destination) -> {
+            OptionalLong mark = table.markOf(survey.map().region(), region);
+            mark.ifPresent(markNanos -> sender.confirmedUpTo(region, markNanos));
+            if (table.isFollowed(region, survey)) {
+                return;
+            }
+            if (isFirst(survey)) {
+                destination.audit.step(peers.topology(), Heartbeats.INTERVAL_NANOS);
+            } else if (survey.nowNanos() - mark.orElse(destination.sinceNanos) > STAND_IN_NANOS) {
+                destination.audit.step(peers.topology(), STAND_IN_NANOS);
+            }
+        });
+    }
+
+    private synchronized void audited(String region, long markNanos) {
+        table.confirm(peers.map().region(), region, markNanos);
+        sender.confirmedUpTo(region, markNanos);
+    }
+
+    private static boolean isFirst(LagTable.Survey survey) {
+        return survey.map().membersOf(survey.map().region()).stream()
+                .takeWhile(member -> !member.equals(survey.map().self()))
+                .map(survey.heard()::get)
+                .noneMatch(heard -> heard != null && heard.isFresh(survey.nowNanos()));
+    }
+
+    /** Also brings the table up to date. */
+    private LagTable.Survey survey() {
+        long nowNanos = nowNanos();
+        LagTable.Survey survey = new LagTable.Survey(peers.map(), heartbeats.all(), nowNanos);
+        survey.heard().put(survey.map().self(), new Heard(report(survey), nowNanos, OptionalLong.of(nowNanos)));
+        table.learn(survey);
+        return survey;
+    }
+
+    private RegionReport report(LagTable.Survey survey) {
+        long nowNanos = survey.nowNanos();
+        List<String> heardRegions = survey.map().members().keySet().stream()
+                .filter(region -> !region.equals(survey.map().region())
+                        && survey.freshOf(region).findAny().isPresent())
+                .toList();
+        List<RegionReport.OwnLag> ownLags = destinations.entrySet().stream()
+                .map(each -> new RegionReport.OwnLag(
+                        each.getKey(), sender.lagNanos(each.getKey(), nowNanos), nowNanos - each.getValue().sinceNanos))
+                .toList();
+        return new RegionReport(heardRegions, ownLags, table.bounds(nowNanos));
+    }
+
+    private long nowNanos() {
+        return ports.clock().monotonicNanos();
+    }
+}
