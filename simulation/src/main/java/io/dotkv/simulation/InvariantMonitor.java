@@ -4,6 +4,7 @@ import io.dotkv.simulation.history.History;
 import io.dotkv.simulation.history.Trace;
 import io.dotkv.simulation.history.Violation;
 import io.dotkv.simulation.invariant.Invariant;
+import io.dotkv.simulation.invariant.LocalRequestsStayLocal;
 import io.dotkv.simulation.invariant.RequestsEnd;
 import io.dotkv.simulation.invariant.data.AcknowledgedWritesSurvive;
 import io.dotkv.simulation.invariant.data.DeletesStay;
@@ -57,6 +58,8 @@ final class InvariantMonitor {
                 new MonotonicReadsGoForward(
                         history, replicas, shape.losses(), !shape.regions().isNone()),
                 new RequestsEnd(),
+                new LocalRequestsStayLocal(
+                        shape.regions().holding(), 2 * shape.regions().delayNanos()),
                 new OneCluster(),
                 new MembersAgree(),
                 new AgreementsAreEqual(),

@@ -40,9 +40,13 @@ public final class KnownSeeds {
             default -> throw new IllegalStateException("a line of seeds.txt begins with no-loss or data-loss: " + line);
         };
         for (String kind : kinds.subList(1, kinds.size())) {
-            options = Enums.getIfPresent(SimulatedEngine.class, kind).isPresent()
-                    ? options.with(SimulatedEngine.valueOf(kind))
-                    : options.with(RunOptions.Workload.valueOf(kind));
+            if (kind.equals("REGIONS")) {
+                options = options.withRegions();
+            } else if (Enums.getIfPresent(SimulatedEngine.class, kind).isPresent()) {
+                options = options.with(SimulatedEngine.valueOf(kind));
+            } else {
+                options = options.with(RunOptions.Workload.valueOf(kind));
+            }
         }
         return new Known(Long.parseLong(words[1]), options, words[2]);
     }

@@ -40,6 +40,9 @@ final class Nemesis {
         if (!world.shape().layout().kinds().isEmpty()) {
             new LayoutOperator(world).begin();
         }
+        if (!world.shape().regions().isNone()) {
+            new RegionNemesis(world, this).begin();
+        }
         MemberChanges changes = world.shape().members();
         if (!changes.isNone()) {
             // The first one comes at once, while most others are there: partitions are balanced when all are.
@@ -192,7 +195,7 @@ final class Nemesis {
      * One disk at a time, and only while everybody else is whole: more than W - 1 lost copies, or a minority of the
      * acceptors, are more than is promised.
      */
-    private void damage(SimulatedNode node, Consumer<SimulatedDisk> how) {
+    void damage(SimulatedNode node, Consumer<SimulatedDisk> how) {
         if (isWholeBut(node)
                 && !world.operator()
                         .map(operator -> operator.isTakingOut() || world.lacksCopies())
@@ -210,7 +213,7 @@ final class Nemesis {
         if (world.partitionsOf(node) == 0 && ++idleStruck % 4 != 0) {
             return;
         }
-        if (world.shape().faults().keySet().stream().noneMatch(Fault::losesData) || isWholeBut(node)) {
+        if (!world.shape().losesDisks() || isWholeBut(node)) {
             how.accept(node);
         }
     }

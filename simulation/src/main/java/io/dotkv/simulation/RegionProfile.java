@@ -4,6 +4,7 @@ import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.simulation.machine.SimulatedLinks;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -11,12 +12,19 @@ import java.util.stream.Stream;
  *
  * @param sites none for a cluster without regions. Those that form the cluster come first
  * @param delayNanos how long a message takes on the shortest link. Those to a third region take half as long again
+ * @param faults the average time between two faults of a kind, for those that come
+ * @param isCalmInside whether nothing fails but the links, so that each local request must succeed at once
  */
-record RegionProfile(List<Site> sites, long delayNanos) {
+record RegionProfile(List<Site> sites, long delayNanos, Map<RegionFault, Long> faults, boolean isCalmInside) {
     static final RegionProfile NONE = new RegionProfile(List.of(), 0);
 
+    /** Without faults that come by themselves. */
+    RegionProfile(List<Site> sites, long delayNanos) {
+        this(sites, delayNanos, Map.of(), false);
+    }
+
     /**
-     * A region, whose nodes are named after it: eu1, eu2 and so on.
+     * Nodes of one region, which are named after it: eu1, eu2 and so on.
      *
      * @param replicas its count when the cluster forms
      * @param isLate whether its nodes are started after the cluster has formed
@@ -58,7 +66,12 @@ record RegionProfile(List<Site> sites, long delayNanos) {
     }
 
     List<String> names() {
-        return sites.stream().map(Site::name).toList();
+        return sites.stream().map(Site::name).distinct().toList();
+    }
+
+    /** The regions that have replicas when the cluster forms. */
+    List<String> holding() {
+        return sites.stream().filter(site -> site.replicas > 0).map(Site::name).toList();
     }
 
     /** How many nodes come late, or how many form the cluster. */
@@ -77,11 +90,31 @@ record RegionProfile(List<Site> sites, long delayNanos) {
                 .toList());
     }
 
+    /** How many nodes of a region stay for the whole run. Late nodes of a region that has founders may go again. */
+    int lastingNodesIn(String region) {
+        return sites.stream()
+                .filter(site -> site.name.equals(region))
+                .findFirst()
+                .orElseThrow()
+                .nodes;
+    }
+
+    /** In words. */
+    @Override
+    public String toString() {
+        return "regions " + counts() + " with the nodes "
+                + sites.stream()
+                        .map(site -> site.nodes + (site.isLate ? " late in " : " in ") + site.name)
+                        .toList() + ", " + delayNanos / World.MILLI + " ms apart"
+                + (isCalmInside ? ", calm inside: " : ": ") + faults;
+    }
+
     /** Gives each link its delay. */
     void applyTo(SimulatedLinks links) {
-        for (int one = 0; one < sites.size(); one++) {
+        List<String> names = names();
+        for (int one = 0; one < names.size(); one++) {
             for (int other = 0; other < one; other++) {
-                links.setDelay(sites.get(one).name, sites.get(other).name, one < 2 ? delayNanos : 3 * delayNanos / 2);
+                links.setDelay(names.get(one), names.get(other), one < 2 ? delayNanos : 3 * delayNanos / 2);
             }
         }
     }

@@ -8,11 +8,13 @@ import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.simulation.workload.BurstClients;
 import io.dotkv.simulation.workload.CacheClients;
 import io.dotkv.simulation.workload.CheckedClients;
+import io.dotkv.simulation.workload.ClientPlace;
 import io.dotkv.simulation.workload.ClientPorts;
 import io.dotkv.simulation.workload.DatabaseClients;
 import io.dotkv.simulation.workload.DeletingClient;
 import io.dotkv.simulation.workload.ExpiryClient;
 import io.dotkv.simulation.workload.FeedConsumer;
+import io.dotkv.simulation.workload.LocalRedisClients;
 import io.dotkv.simulation.workload.RedisClients;
 import io.dotkv.simulation.workload.StrictClients;
 import io.dotkv.storage.api.feed.FeedFilter;
@@ -51,7 +53,10 @@ public final class Run {
         this.others = switch (options.workload()) {
             case BASIC -> DeletingClient.takesPart(seed) ? List.of(new DeletingClient(clientPorts())) : List.of();
             case STRICT -> List.of(new StrictClients(clientPorts()), new BurstClients(clientPorts()));
-            case REDIS -> List.of(new RedisClients(clientPorts()));
+            case REDIS ->
+                shape.regions().isCalmInside()
+                        ? List.of(new RedisClients(clientPorts()), new LocalRedisClients(clientPorts()))
+                        : List.of(new RedisClients(clientPorts()));
             case DATABASES -> List.of(new DatabaseClients(clientPorts()), new CacheClients(clientPorts()));
             case FEEDS ->
                 List.of(
@@ -74,7 +79,18 @@ public final class Run {
                 world.nodes(),
                 world.random().fork(),
                 world.history(),
-                world.invariants()::violated);
+                world.invariants()::violated,
+                place());
+    }
+
+    /** A region with one replica would lose its local writes with a disk. */
+    private ClientPlace place() {
+        RegionProfile regions = shape.regions();
+        List<String> local = regions.names().stream()
+                .filter(region -> shape.losses() == 0 || regions.lastingNodesIn(region) > 1)
+                .toList();
+        return new ClientPlace(
+                world.nodes(), regions.holding(), local, regions.isCalmInside() ? 2 * regions.delayNanos() : 0);
     }
 
     /** Runs a seed. */
@@ -128,6 +144,10 @@ public final class Run {
         }
         if (shape.calmStart()) {
             driver.until(() -> WorldDriver.haveSettled(world.founders()), FORMING_NANOS);
+        }
+        if (shape.regions().isCalmInside()) {
+            // A node that is ready may still be opening its connections.
+            driver.pass(2 * World.SECOND);
         }
         clients.forEach(SimulatedClient::begin);
         others.forEach(CheckedClients::begin);

@@ -14,6 +14,7 @@ import java.util.function.Consumer;
  *     old
  * @param fittings what is put between the parts of each node
  * @param trace is told each line of the trace
+ * @param regions whether the nodes are in regions, whose number and sizes the seed determines
  */
 public record RunOptions(
         OptionalInt nodes,
@@ -21,7 +22,8 @@ public record RunOptions(
         FaultHooks fittings,
         Optional<Consumer<String>> trace,
         Workload workload,
-        SimulatedEngine engine) {
+        SimulatedEngine engine,
+        boolean regions) {
     /** Which clients there are besides those of plain values and data types. */
     public enum Workload {
         /** No others. */
@@ -39,30 +41,40 @@ public record RunOptions(
     /** Everything drawn from the seed, with all faults of network, processes and clocks. */
     public static RunOptions defaults() {
         return new RunOptions(
-                OptionalInt.empty(), false, FaultHooks.NONE, Optional.empty(), Workload.BASIC, SimulatedEngine.MODEL);
+                OptionalInt.empty(),
+                false,
+                FaultHooks.NONE,
+                Optional.empty(),
+                Workload.BASIC,
+                SimulatedEngine.MODEL,
+                false);
     }
 
     public RunOptions withNodes(int count) {
-        return new RunOptions(OptionalInt.of(count), dataLoss, fittings, trace, workload, engine);
+        return new RunOptions(OptionalInt.of(count), dataLoss, fittings, trace, workload, engine, regions);
     }
 
     public RunOptions withDataLoss() {
-        return new RunOptions(nodes, true, fittings, trace, workload, engine);
+        return new RunOptions(nodes, true, fittings, trace, workload, engine, regions);
+    }
+
+    public RunOptions withRegions() {
+        return new RunOptions(nodes, dataLoss, fittings, trace, workload, engine, true);
     }
 
     public RunOptions withFittings(FaultHooks other) {
-        return new RunOptions(nodes, dataLoss, other, trace, workload, engine);
+        return new RunOptions(nodes, dataLoss, other, trace, workload, engine, regions);
     }
 
     public RunOptions withTrace(Consumer<String> reader) {
-        return new RunOptions(nodes, dataLoss, fittings, Optional.of(reader), workload, engine);
+        return new RunOptions(nodes, dataLoss, fittings, Optional.of(reader), workload, engine, regions);
     }
 
     public RunOptions with(Workload other) {
-        return new RunOptions(nodes, dataLoss, fittings, trace, other, engine);
+        return new RunOptions(nodes, dataLoss, fittings, trace, other, engine, regions);
     }
 
     public RunOptions with(SimulatedEngine other) {
-        return new RunOptions(nodes, dataLoss, fittings, trace, workload, other);
+        return new RunOptions(nodes, dataLoss, fittings, trace, workload, other, regions);
     }
 }

@@ -35,6 +35,7 @@ import java.util.TreeMap;
  * @param members who comes later, and who goes
  * @param typedRequests how many of 100 requests are about data types
  * @param layout the zones, and what an operator changes of the layout
+ * @param regions the regions, and the faults of their links
  */
 public record RunProfile(
         int nodes,
@@ -88,7 +89,7 @@ public record RunProfile(
             nodes += options.nodes().isEmpty() && random.nextInt(10) == 0 ? 3 : 0;
             layout = LayoutChanges.draw(random, replicas);
         }
-        return new RunProfile(
+        RunProfile drawn = new RunProfile(
                 nodes,
                 partitions,
                 replicas,
@@ -107,11 +108,18 @@ public record RunProfile(
                 typedRequests,
                 layout,
                 RegionProfile.NONE);
+        return options.regions() ? RegionalRuns.from(drawn, random, options) : drawn;
     }
 
     /** How many replicas may lose what they have, or go with it, before the others have it. */
     int losses() {
-        return members.mayLoseData() || faults.keySet().stream().anyMatch(Fault::losesData) ? 1 : 0;
+        return members.mayLoseData() || losesDisks() ? 1 : 0;
+    }
+
+    /** Whether disks may lose what they were told to keep. */
+    boolean losesDisks() {
+        return faults.keySet().stream().anyMatch(Fault::losesData)
+                || regions.faults().containsKey(RegionFault.RESTORED_DISK);
     }
 
     private static int replicas(RandomSource random, int nodes) {
@@ -215,6 +223,7 @@ public record RunProfile(
                 + ", clocks " + maxDriftPpm + " ppm off at most, faults for " + faultNanos / SECOND + " s "
                 + (calmStart ? "once formed" : "from the start") + ": " + faults
                 + (members.isNone() ? "" : ", and " + members) + ", " + layout
-                + (storage.replicas().history().partitionBytes() > 0 ? ", a history of limited size" : "");
+                + (storage.replicas().history().partitionBytes() > 0 ? ", a history of limited size" : "")
+                + (regions.isNone() ? "" : "; " + regions);
     }
 }

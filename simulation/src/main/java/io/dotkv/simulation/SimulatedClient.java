@@ -40,6 +40,10 @@ final class SimulatedClient {
     private boolean over;
     private boolean busy;
     private final Map<Key, Session> sessions = new TreeMap<>();
+
+    /** The region through whose nodes it sends most requests; empty without regions. */
+    private final String home;
+
     private String region = "";
     private int requests;
     private int reads;
@@ -55,6 +59,8 @@ final class SimulatedClient {
         this.random = world.random().fork();
         this.typed = new TypedClient(this);
         this.endpoint = world.outsider(name, random);
+        this.home =
+                world.shape().regions().isNone() ? "" : world.anyNode(random).region();
     }
 
     String name() {
@@ -141,12 +147,27 @@ final class SimulatedClient {
 
     /** A level that is drawn. */
     Consistency level() {
+        if (!home.isEmpty()) {
+            return switch (random.nextInt(12)) {
+                case 0 -> Consistency.ONE;
+                case 1, 2 -> Consistency.QUORUM;
+                case 3 -> Consistency.EACH_QUORUM;
+                case 4, 5, 6 -> Consistency.DEFAULT;
+                default -> Consistency.LOCAL_QUORUM;
+            };
+        }
         return switch (random.nextInt(10)) {
             case 0, 1, 2 -> Consistency.ONE;
             case 3 -> Consistency.TWO;
             case 4 -> Consistency.ALL;
             default -> Consistency.QUORUM;
         };
+    }
+
+    /** A level for a read. EACH_QUORUM is for writes. */
+    Consistency readLevel() {
+        Consistency level = level();
+        return level == Consistency.EACH_QUORUM ? Consistency.LOCAL_QUORUM : level;
     }
 
     /** How many replicas must answer. */
@@ -163,7 +184,8 @@ final class SimulatedClient {
             String what, long timeoutNanos, BiFunction<Replication, Long, CompletionStage<T>> request) {
         NodeNetwork.Handler<T> handler =
                 there -> request.apply(there.replication(), there.clock().monotonicNanos() + timeoutNanos);
-        SimulatedNode node = world.anyNode(random);
+        List<SimulatedNode> near = home.isEmpty() || random.nextInt(6) == 0 ? world.nodes() : world.nodesIn(home);
+        SimulatedNode node = near.get(random.nextInt(near.size()));
         region = node.region();
         return world.network()
                 .call(endpoint, node.host().address(), what, timeoutNanos + timeoutNanos / 4, false, handler);
@@ -189,7 +211,7 @@ final class SimulatedClient {
     }
 
     private void read(Key key) {
-        Consistency level = level();
+        Consistency level = readLevel();
         reads++;
         boolean monotonic = reads % 4 == 1;
         Optional<Session> session = reads % 3 == 0 ? Optional.ofNullable(sessions.get(key)) : Optional.empty();
@@ -238,7 +260,7 @@ final class SimulatedClient {
     }
 
     private void scan() {
-        Consistency level = level();
+        Consistency level = readLevel();
         long beganNanos = world.time().monotonicNanos();
         long timeoutNanos = timeoutNanos();
         int size = 1 + random.nextInt(30);

@@ -79,7 +79,7 @@ final class TypedClient {
 
     private void read(Key key) {
         long timeoutNanos = client.timeoutNanos();
-        Consistency level = client.level();
+        Consistency level = client.readLevel();
         client.call(
                         "read " + TraceText.of(key) + " at " + level,
                         timeoutNanos,

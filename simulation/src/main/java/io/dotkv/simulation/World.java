@@ -14,6 +14,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
+import io.dotkv.simulation.history.AnsweredRequest;
 import io.dotkv.simulation.history.ClientRead;
 import io.dotkv.simulation.history.ClientWrite;
 import io.dotkv.simulation.history.DepartedNodes;
@@ -81,8 +82,8 @@ public final class World implements SimulationContext {
 
     private void addNodes(SimulatedEngine engine) {
         for (RegionProfile.Site site : shape.regions().sites()) {
-            for (int number = 1; number <= site.nodes(); number++) {
-                addNode(site.name() + number, site.name(), engine);
+            for (int count = 0; count < site.nodes(); count++) {
+                addNode(site.name() + (nodesIn(site.name()).size() + 1), site.name(), engine);
                 network.links().place(nodes.getLast().host(), site.name());
             }
         }
@@ -382,6 +383,13 @@ public final class World implements SimulationContext {
     void quiet() {
         trace.event("", "the cluster is at rest");
         invariants.tell((invariant, verdict) -> invariant.quiet());
+    }
+
+    @Override
+    public void answered(AnsweredRequest request) {
+        if (shape.regions().isCalmInside()) {
+            invariants.tell((invariant, verdict) -> invariant.answeredInCalm(request, verdict));
+        }
     }
 
     @Override

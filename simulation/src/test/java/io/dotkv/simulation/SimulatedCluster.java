@@ -177,7 +177,8 @@ public final class SimulatedCluster implements AutoCloseable {
                 setup.hooks,
                 Optional.ofNullable(TRACE),
                 RunOptions.Workload.BASIC,
-                setup.engine);
+                setup.engine,
+                !setup.regions.isNone());
         world = new World(7, random, setup.profile(PARTITIONS), options);
         driver = new WorldDriver(world, new AtomicLong());
         nodes = world.nodes().stream().map(node -> new ScriptedNode(this, node)).toList();

@@ -58,6 +58,12 @@ public final class SimulateCommand extends ConsoleCommand {
     private boolean dataLoss;
 
     @Option(
+            names = "--regions",
+            description =
+                    "Put the nodes into two or three regions, whose links are also cut and slowed down. Clients mostly use LOCAL_QUORUM.")
+    private boolean regions;
+
+    @Option(
             names = "--workload",
             paramLabel = "NAME",
             description =
@@ -84,6 +90,7 @@ public final class SimulateCommand extends ConsoleCommand {
         refuse(
                 seconds < 0 || (nodes != null && (nodes < 1 || nodes > MOST_NODES)),
                 "--seconds is 0 or more, and --nodes 1 to " + MOST_NODES);
+        refuse(regions && nodes != null, "--regions lets the seed choose the nodes of each region: leave out --nodes");
         // The nodes of a run report what its faults do to them, which is the trace's affair.
         Logger own = (Logger) LoggerFactory.getLogger("io.dotkv");
         Level before = own.getLevel();
@@ -98,6 +105,7 @@ public final class SimulateCommand extends ConsoleCommand {
     private RunOptions options() {
         RunOptions options = RunOptions.defaults().with(workload).with(engine);
         options = nodes == null ? options : options.withNodes(nodes);
+        options = regions ? options.withRegions() : options;
         return dataLoss ? options.withDataLoss() : options;
     }
 
@@ -161,7 +169,7 @@ public final class SimulateCommand extends ConsoleCommand {
         console.out()
                 .println("replay it by: dotkv sim --seed " + result.seed()
                         + (options.nodes().isEmpty() ? "" : " --nodes " + nodes)
-                        + (options.dataLoss() ? " --data-loss" : "")
+                        + (options.regions() ? " --regions" : "") + (options.dataLoss() ? " --data-loss" : "")
                         + (options.workload() == RunOptions.Workload.BASIC
                                 ? ""
                                 : " --workload " + options.workload().name().toLowerCase(Locale.ROOT))

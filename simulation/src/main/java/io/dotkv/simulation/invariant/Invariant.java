@@ -4,6 +4,7 @@ import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.simulation.history.AnsweredRequest;
 import io.dotkv.simulation.history.ClientRead;
 import io.dotkv.simulation.history.ClientWrite;
 import io.dotkv.simulation.history.FinalState;
@@ -36,6 +37,9 @@ public interface Invariant {
 
     /** It was acknowledged that a node has left for good or was removed. */
     default void departed(Cluster.Departed departed, Verdict verdict) {}
+
+    /** A node has answered a request, in a run in which nothing fails but the links between regions. */
+    default void answeredInCalm(AnsweredRequest request, Verdict verdict) {}
 
     /** A node has not answered a request in time. */
     default void late(String request, Verdict verdict) {}

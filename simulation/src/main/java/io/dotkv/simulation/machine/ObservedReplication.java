@@ -10,6 +10,7 @@ import io.dotkv.replication.api.ScanPage;
 import io.dotkv.replication.api.ScrubJob;
 import io.dotkv.replication.api.ScrubListener;
 import io.dotkv.replication.api.ScrubReport;
+import io.dotkv.simulation.history.AnsweredRequest;
 import io.dotkv.simulation.history.TraceText;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
@@ -30,10 +31,20 @@ final class ObservedReplication implements Replication {
         this.context = context;
     }
 
-    private <T> CompletionStage<T> timed(Operation.Coordinated operation, String what, CompletionStage<T> result) {
+    private <T> CompletionStage<Result<T>> timed(
+            Operation.Coordinated operation, String what, CompletionStage<Result<T>> result) {
+        long beganNanos = context.time().monotonicNanos();
         boolean[] ended = {false};
         var _ = result.whenComplete((any, failure) -> {
             ended[0] = true;
+            if (any != null) {
+                context.answered(new AnsweredRequest(
+                        what + " through " + node.id(),
+                        node.region(),
+                        operation,
+                        context.time().monotonicNanos() - beganNanos,
+                        any));
+            }
             if (failure != null && !(failure instanceof CancellationException)) {
                 context.defect(what + " through " + node.id() + " failed by a defect: " + failure);
             }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,8 @@ public final class SimulatedLinks {
 
     /** For each region, its links to those before it. */
     private final List<Link[]> links = new ArrayList<>();
+
+    private @Nullable Consumer<Host> onNextWrite;
 
     private static final class Link {
         long delayNanos;
@@ -52,6 +55,20 @@ public final class SimulatedLinks {
     public void mend(String one, String other) {
         Link link = between(one, other);
         link.cuts = Math.max(0, link.cuts - 1);
+    }
+
+    /** The listener is told, once, the next host that a write reaches over a link. */
+    public void onNextWrite(Consumer<Host> listener) {
+        onNextWrite = listener;
+    }
+
+    /** A message of the data path has arrived. */
+    void arrived(Host from, Host to, String what) {
+        Consumer<Host> listener = onNextWrite;
+        if (listener != null && between(from, to) != null && what.startsWith("apply") && !what.endsWith("answered")) {
+            onNextWrite = null;
+            listener.accept(to);
+        }
     }
 
     /** All links are open, and as fast as usual. */

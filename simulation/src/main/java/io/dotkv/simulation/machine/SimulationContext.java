@@ -8,6 +8,7 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.replication.api.ReplicationSettings;
+import io.dotkv.simulation.history.AnsweredRequest;
 import io.dotkv.simulation.history.DepartedNodes;
 import io.dotkv.simulation.history.Trace;
 import io.dotkv.storage.api.Requests;
@@ -74,6 +75,9 @@ public interface SimulationContext {
 
     /** A storage that works as this actor is asked to run commands. */
     default void attempted(Actor actor, Requests.Execute request) {}
+
+    /** A node has answered a request of a client. */
+    default void answered(AnsweredRequest request) {}
 
     /** A request has not ended by its deadline. */
     void late(String request);

@@ -30,7 +30,7 @@ public final class CacheClients implements CheckedClients {
 
     public CacheClients(ClientPorts ports) {
         this.ports = ports;
-        this.rounds = new CommandRounds(ports);
+        this.rounds = new CommandRounds(ports.inOneRegion());
         this.policy = POLICIES.get(ports.random().nextInt(POLICIES.size()));
     }
 

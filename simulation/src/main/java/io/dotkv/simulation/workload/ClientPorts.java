@@ -16,6 +16,7 @@ import java.util.function.Consumer;
  * What further clients use of a run.
  *
  * @param client their process
+ * @param place which nodes they call, and at which level
  */
 public record ClientPorts(
         SimulationContext world,
@@ -23,8 +24,21 @@ public record ClientPorts(
         List<SimulatedNode> nodes,
         RandomSource random,
         History history,
-        Consumer<Violation> violations) {
+        Consumer<Violation> violations,
+        ClientPlace place) {
     static final long MILLI = 1_000_000;
+
+    /** For clients that call only the nodes of one region. */
+    ClientPorts in(String region) {
+        return new ClientPorts(world, client, nodes, random, history, violations, place.in(region));
+    }
+
+    /** For clients that stay in one region, if there are regions. */
+    ClientPorts inOneRegion() {
+        return place.regions().isEmpty()
+                ? this
+                : in(place.regions().get(random.nextInt(place.regions().size())));
+    }
 
     long nowNanos() {
         return world.time().monotonicNanos();
@@ -45,7 +59,7 @@ public record ClientPorts(
             long timeoutNanos,
             BiFunction<SimulatedNode, Long, CompletionStage<T>> call,
             Consumer<Optional<T>> taker) {
-        SimulatedNode node = nodes.get(random.nextInt(nodes.size()));
+        SimulatedNode node = place.called().get(random.nextInt(place.called().size()));
         long deadlineNanos = node.clock().monotonicNanos() + timeoutNanos;
         var _ = world.network()
                 .call(

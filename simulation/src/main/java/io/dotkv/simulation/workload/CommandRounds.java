@@ -28,8 +28,17 @@ final class CommandRounds {
     private final RedisSessions sessions;
 
     CommandRounds(ClientPorts ports) {
+        this(ports, new RedisSessions(ports));
+    }
+
+    private CommandRounds(ClientPorts ports, RedisSessions sessions) {
         this.ports = ports;
-        this.sessions = new RedisSessions(ports);
+        this.sessions = sessions;
+    }
+
+    /** The same sessions, of which only those of one region are called, if there are regions. */
+    CommandRounds inOneRegion() {
+        return new CommandRounds(ports.inOneRegion(), sessions);
     }
 
     /** Former members start and stop again for ever, which is a fault for the transactions that they run. */
@@ -44,7 +53,7 @@ final class CommandRounds {
                 return;
             }
             Pipeline pipeline = history.next(ports.random());
-            sessions.send(pipeline, answer -> {
+            sessions.send(ports, pipeline, answer -> {
                 pipeline.ended().accept(answer);
                 next.accept(true);
             });
@@ -79,7 +88,7 @@ final class CommandRounds {
     CompletableFuture<?> insist(Pipeline pipeline) {
         return repeat(
                 300,
-                next -> sessions.send(pipeline, answer -> {
+                next -> sessions.send(ports, pipeline, answer -> {
                     if (answer.isDone()) {
                         pipeline.ended().accept(answer);
                     }

@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A client that puts keys with a time to live and reads them, at QUORUM, beside one that renews them. They are reserved
- * keys, which scans skip.
+ * A client that puts keys with a time to live and reads them, at QUORUM, beside those that renew them. They are
+ * reserved keys, which scans skip.
  */
 public final class ExpiryClient implements CheckedClients {
     private final ClientPorts ports;
-    private final RenewalClient renewals;
+    private final List<RenewalClient> renewals = new ArrayList<>();
     private final List<Written> written = new ArrayList<>();
     private int count;
     private boolean isOver;
@@ -30,13 +30,14 @@ public final class ExpiryClient implements CheckedClients {
 
     public ExpiryClient(ClientPorts ports) {
         this.ports = ports;
-        this.renewals = new RenewalClient(ports);
+        renewals.add(new RenewalClient(ports));
+        ports.place().local().forEach(region -> renewals.add(RenewalClient.in(ports, region)));
     }
 
     @Override
     public void begin() {
         next();
-        renewals.begin();
+        renewals.forEach(RenewalClient::begin);
     }
 
     private void next() {
@@ -102,11 +103,11 @@ public final class ExpiryClient implements CheckedClients {
     @Override
     public void end() {
         isOver = true;
-        renewals.end();
+        renewals.forEach(RenewalClient::end);
     }
 
     @Override
     public CompletableFuture<?> finish(FinalState rest) {
-        return renewals.finish(rest);
+        return CommandRounds.all(renewals.stream().map(each -> each.finish(rest)));
     }
 }

@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 
 /**
  * Clients of the Redis port. During the faults database 1 must be linearizable, and database 0 must lose nothing. Then
- * 32 clients use database 0 without faults, where it must be linearizable too. At last the collections are deleted, and
- * their rows must go.
+ * 32 clients use database 0 without faults, in one region if there are regions, where it must be linearizable too. At
+ * last the collections are deleted, and their rows must go.
  */
 public final class RedisClients implements CheckedClients {
 
@@ -61,6 +61,7 @@ public final class RedisClients implements CheckedClients {
     @Override
     public CompletableFuture<?> finish(FinalState rest) {
         rounds.useOnly(rest.views().keySet());
+        CommandRounds near = rounds.inOneRegion();
         CommandHistory calm = new LinearHistory(0, ports::nowNanos);
         Pipeline deletion = new Pipeline(0, List.of("DEL " + String.join(" ", MergingHistory.KEYS)), _ -> {});
         return CommandRounds.all(clients.stream())
@@ -74,10 +75,10 @@ public final class RedisClients implements CheckedClients {
                         CommandRounds.all(IntStream.range(0, CALM_CLIENTS).mapToObj(_ -> {
                             Iterator<Integer> calls =
                                     IntStream.range(0, CALLS_OF_CALM_CLIENT).iterator();
-                            return rounds.work(calm, 5, () -> Iterators.advance(calls, 1) == 1);
+                            return near.work(calm, 5, () -> Iterators.advance(calls, 1) == 1);
                         })))
-                .thenCompose(_ -> rounds.check(
-                        calm, "CalmCommandsAreLinearizable", "Without faults, database 0 is linearizable."))
+                .thenCompose(_ ->
+                        near.check(calm, "CalmCommandsAreLinearizable", "Without faults, database 0 is linearizable."))
                 .thenCompose(_ -> rounds.insist(deletion))
                 .thenCompose(_ -> rounds.awaitSweeps());
     }

@@ -15,7 +15,6 @@ import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.ReplyChannel;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.Sessions;
-import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.local.LocalClientApi;
@@ -58,9 +57,9 @@ final class RedisSessions {
     }
 
     /** Sends a pipeline to a random node, on a new connection. */
-    void send(Pipeline pipeline, Consumer<PipelineAnswer> taker) {
+    void send(ClientPorts from, Pipeline pipeline, Consumer<PipelineAnswer> taker) {
         String what = "database " + pipeline.database() + " " + pipeline.lines();
-        ports.call(what, 3 * OPERATION_NANOS, (node, _) -> run(node, pipeline.requests()), replies -> {
+        from.call(what, 3 * OPERATION_NANOS, (node, _) -> run(node, pipeline.requests()), replies -> {
             PipelineAnswer answer = replies.map(PipelineAnswer::of).orElse(PipelineAnswer.NONE);
             ports.world().trace().event("redis", what + " answers " + answer);
             if (answer.words().stream()
@@ -90,7 +89,7 @@ final class RedisSessions {
                     new LocalClientApi(node.replication(), node.clock()),
                     node.clock(),
                     ports.random().fork(),
-                    new DatabaseSettings(Consistency.QUORUM, OPERATION_NANOS, 1 << 20, Long.MAX_VALUE),
+                    new DatabaseSettings(ports.place().levelAt(node), OPERATION_NANOS, 1 << 20, Long.MAX_VALUE),
                     Databases.Listeners.of(lines)));
             DataCommands.addTo(
                     sessions, lines, PeerBookmarks.NONE, ports.world().profile()::replicas);

@@ -21,8 +21,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A session store, at QUORUM. In each round a session gets up to three renewals at once, sometimes beside a delete, and
- * is then read. The keys are reserved, so scans skip them.
+ * A session store, at QUORUM or inside one region. In each round a session gets up to three renewals at once, sometimes
+ * beside a delete, and is then read. The keys are reserved, so scans skip them.
  *
  * <p>A replica that has not heard from all others renews by copy. So copies are refused only in a cluster at rest.
  */
@@ -31,6 +31,8 @@ final class RenewalClient implements CheckedClients {
     private static final long TIMEOUT_NANOS = 2_000 * ClientPorts.MILLI;
 
     private final ClientPorts ports;
+    private final String prefix;
+    private final Consistency level;
     private final List<Session> sessions = new ArrayList<>();
     private int requests;
     private boolean isOver;
@@ -62,6 +64,19 @@ final class RenewalClient implements CheckedClients {
     }
 
     RenewalClient(ClientPorts ports) {
+        this(ports, "session-", Consistency.QUORUM);
+    }
+
+    /**
+     * One that stays in a region, at LOCAL_QUORUM. Its sessions begin short, so that the other regions see them expire.
+     */
+    static RenewalClient in(ClientPorts ports, String region) {
+        return new RenewalClient(ports.in(region), "session-" + region + "-", Consistency.LOCAL_QUORUM);
+    }
+
+    private RenewalClient(ClientPorts ports, String prefix, Consistency level) {
+        this.prefix = prefix;
+        this.level = level;
         this.ports = ports;
     }
 
@@ -88,8 +103,10 @@ final class RenewalClient implements CheckedClients {
     }
 
     private CompletableFuture<Optional<Session>> open() {
-        Key key = new Key(Key.RESERVED.concat(Bytes.utf8("session-" + requests)));
-        long expiresMillis = soonMillis();
+        Key key = new Key(Key.RESERVED.concat(Bytes.utf8(prefix + requests)));
+        long expiresMillis = level == Consistency.QUORUM
+                ? soonMillis()
+                : ports.world().time().wallMillis() + 2_000 + ports.random().nextInt(4_000);
         return write(
                         key,
                         new Mutation.Replace<>(
@@ -104,7 +121,8 @@ final class RenewalClient implements CheckedClients {
         List<CompletableFuture<?>> calls = new ArrayList<>();
         List<Long> acknowledged = new ArrayList<>();
         for (int renewal = 0; renewal < renewals; renewal++) {
-            long instant = ports.random().nextInt(8) == 0 ? NEVER : soonMillis();
+            long instant =
+                    ports.random().nextInt(8) == 0 ? NEVER : soonMillis() + (level == Consistency.QUORUM ? 0 : 120_000);
             calls.add(write(session.key, new Mutation.Typed<>(Update.renewal(instant == NEVER ? 0 : instant)))
                     .thenAccept(result -> {
                         if (promised(result).isPresent()) {
@@ -143,13 +161,13 @@ final class RenewalClient implements CheckedClients {
     }
 
     private CompletableFuture<Optional<Result<AppliedWrite>>> write(Key key, Mutation<ContextToken> mutation) {
-        String id = "session-" + ++requests;
+        String id = prefix + ++requests;
         CompletableFuture<Optional<Result<AppliedWrite>>> result = new CompletableFuture<>();
         ports.<Result<AppliedWrite>>call(
                 "write " + id,
                 TIMEOUT_NANOS,
-                (node, deadlineNanos) -> node.replication()
-                        .write(new Operation.Write(key, mutation, Consistency.QUORUM, id, deadlineNanos)),
+                (node, deadlineNanos) ->
+                        node.replication().write(new Operation.Write(key, mutation, level, id, deadlineNanos)),
                 result::complete);
         return result;
     }
@@ -160,7 +178,7 @@ final class RenewalClient implements CheckedClients {
                 "get of a session",
                 TIMEOUT_NANOS,
                 (node, deadlineNanos) -> node.replication()
-                        .read(new Operation.Read(session.key, Consistency.QUORUM, deadlineNanos))
+                        .read(new Operation.Read(session.key, level, deadlineNanos))
                         .thenAccept(result -> {
                             // An answer that the client has given up can meet later renewals.
                             if (!end.isDone() && result instanceof Result.Done<PlainValues>(PlainValues answer)) {
