@@ -173,7 +173,7 @@ public final class ClusterSurvey {
                         reply -> reply.answer.filter(view -> isOf(member, view)).isPresent()
                                 ? ask(caller, address, DESCRIBE)
                                 : Reply.none())
-                : ask(caller, at.getStorage(), DESCRIBE);
+                : ask(member.getRegion().isEmpty() ? caller : asking, at.getStorage(), DESCRIBE);
         return own.thenCombine(storage, (view, described) -> found(member, address, view, described));
     }
 

@@ -27,6 +27,7 @@
 /** @typedef {Answer<"/v1/cluster/plan", "post">} Plan */
 /** @typedef {Answer<"/v1/cluster/activity", "get">} Activity */
 /** @typedef {Activity["nodes"][number]} NodeActivity */
+/** @typedef {Answer<"/v1/cluster/lag", "get">["links"][number]} RegionLink */
 /** @typedef {NonNullable<Answer<"/v1/demo", "get">["demo"]>} Demo */
 /** @typedef {Answer<"/v1/whoami", "get">} Identity */
 /** @typedef {Identity["grants"][number]} Grant */

@@ -50,12 +50,15 @@ export function Apply({ change, plan, applied }) {
         });
 
   const steps = () => {
-    const { join, leave, replace, remove, update, replicas } = change;
+    const { join, leave, replace, remove, update, replicas, regions } = change;
     if (join) return start(join);
     if (remove) return removal(remove);
     if (replace?.node) {
       const old = cluster.members.find((member) => member.node === replace.node);
-      return [...start({ node: replace.by, zone: old?.zone, capacity: old?.capacity }), removal(replace.node)];
+      return [
+        ...start({ node: replace.by, region: old?.region, zone: old?.zone, capacity: old?.capacity }),
+        removal(replace.node),
+      ];
     }
     if (leave) {
       return step(`Let ${leave} leave`, () => post("/v1/cluster/leave", { node: leave }), {
@@ -65,8 +68,14 @@ export function Apply({ change, plan, applied }) {
       });
     }
     if (update) return step("Apply", () => post("/v1/cluster/member", { member: update }));
+    const fewer = { title: "Keep fewer replicas?", text: "The other copies of the data are deleted.", verb: "Apply" };
+    if (regions) {
+      const lowered = regions.regions?.some(({ region, replicas = 0 }) =>
+        cluster.regions.some((now) => now.region === region && replicas < (now.replicas ?? 0)),
+      );
+      return step("Apply", () => post("/v1/cluster/replicas", regions), lowered ? fewer : undefined);
+    }
     if (replicas) {
-      const fewer = { title: "Keep fewer replicas?", text: "The other copies of the data are deleted.", verb: "Apply" };
       const ask = replicas < cluster.wantedReplicas ? fewer : undefined;
       return step("Apply", () => post("/v1/cluster/replicas", { replicas }), ask);
     }
@@ -79,10 +88,11 @@ export function Apply({ change, plan, applied }) {
  * @param {Cluster} cluster
  * @param {NonNullable<Change["join"]>} node
  */
-function startCommand({ members, expect, partitions }, { node, zone, capacity }) {
+function startCommand({ members, expect, partitions }, { node, region, zone, capacity }) {
   const seeds = members.filter((member) => !isDown(member)).flatMap((member) => member.addresses?.cluster || []);
   const options = {
     name: node,
+    region,
     zone,
     capacity,
     seeds: seeds.slice(0, SEEDS).join(),
@@ -95,5 +105,6 @@ function startCommand({ members, expect, partitions }, { node, zone, capacity })
   const words = Object.entries(options)
     .filter(([, value]) => value !== undefined && value !== "")
     .map(([name, value]) => `--${name} ${quoted(String(value))}`);
-  return ["dotkv node", ...words].join(" \\\n  ");
+  // The first nodes of a new region must not form a cluster of their own.
+  return ["dotkv node", ...words, ...(region ? ["--join-only"] : [])].join(" \\\n  ");
 }

@@ -7,6 +7,7 @@ import { ActionButton } from "../ui/actions.js";
 import { compact, count, plural, size } from "../ui/format.js";
 import { card, grid, hint, pageHead } from "../ui/parts.js";
 import { div, span, strong } from "../ui/tags.js";
+import { countsText } from "./counts.js";
 import { Moves } from "./moves.js";
 import { Planner } from "./planner.js";
 import { useActivity, useLayout } from "./state.js";
@@ -24,11 +25,13 @@ export function ClusterView() {
       done: `${node} stays`,
       run: () => post("/v1/cluster/leave", { node, cancel: true }).then(changed),
     });
+  const hasRegions = cluster.members.some(({ region }) => region);
   const rows = cluster.members.map((member) => {
     const data = activity?.nodes.find((node) => node.node === member.node)?.data;
     return [
       strong(member.node),
       div({ class: "row" }, healthBadge(member), member.leaving && access.admin && stay(member.node)),
+      ...(hasRegions ? [member.region || "–"] : []),
       member.zone || "–",
       span({ class: "data nowrap" }, member.addresses?.cluster),
       member.capacity === undefined ? "–" : count(member.capacity),
@@ -46,10 +49,23 @@ export function ClusterView() {
     pageHead("Cluster", "See what a change would move before you make it. Requests continue while partitions move."),
     card(
       "Members",
-      hint(`${plural(cluster.partitions, "partition")} with ${plural(cluster.wantedReplicas, "replica")} each`),
+      hint(
+        `${plural(cluster.partitions, "partition")} with ${plural(cluster.wantedReplicas, "replica")} each${cluster.regions.length ? `: ${countsText(cluster)}` : ""}`,
+      ),
       grid(
         "Members",
-        ["Node", "State", "Zone", "Address", "#Capacity", "#Partitions", "#Keys", "#On disk", "#Free"],
+        [
+          "Node",
+          "State",
+          ...(hasRegions ? ["Region"] : []),
+          "Zone",
+          "Address",
+          "#Capacity",
+          "#Partitions",
+          "#Keys",
+          "#On disk",
+          "#Free",
+        ],
         rows,
       ),
       departed.length > 0 && hint(departed.slice(-10).join(" ")),

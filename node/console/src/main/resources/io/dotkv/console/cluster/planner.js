@@ -8,6 +8,7 @@ import { useLoad } from "../ui/load.js";
 import { card, choice, field, grid, note, shown } from "../ui/parts.js";
 import { button, div, form, p, strong } from "../ui/tags.js";
 import { Apply } from "./apply.js";
+import { COUNTS_PATTERN, countsOf, countsText } from "./counts.js";
 
 /** @typedef {Body<"/v1/cluster/plan">} Change */
 
@@ -25,30 +26,32 @@ const KINDS = /** @type {const} */ ([
 export function Planner({ activity, changed }) {
   const { cluster } = useSession();
   const members = cluster.members.map((member) => member.node);
+  const hasRegions = cluster.regions.length > 0;
   const [draft, setDraft] = useState({
     kind: /** @type {typeof KINDS[number][0]} */ ("join"),
     member: (cluster.members.find((member) => member.health === "DEAD") ?? cluster.members.at(-1))?.node ?? "",
     name: freeName(cluster),
+    region: cluster.regions.at(0)?.region ?? "",
     zone: "",
     capacity: "",
-    replicas: String(cluster.wantedReplicas),
+    replicas: countsText(cluster) || String(cluster.wantedReplicas),
   });
   const [change, setChange] = useState(/** @type {Change | undefined} */ (undefined));
   const set = (/** @type {keyof typeof draft} */ name) => (/** @type {string} */ value) => {
     setDraft({ ...draft, [name]: value });
     setChange(undefined);
   };
-  const { kind, name, zone, capacity, replicas } = draft;
+  const { kind, name, region, zone, capacity, replicas } = draft;
   const member = members.includes(draft.member) ? draft.member : members[0];
   const settings = { zone: zone || undefined, capacity: capacity ? Number(capacity) : undefined };
   /** @type {Record<typeof kind, Change>} */
   const changes = {
-    join: { join: { node: name, ...settings } },
+    join: { join: { node: name, region: region || undefined, ...settings } },
     leave: { leave: member },
     replace: { replace: { node: member, by: name } },
     remove: { remove: member },
     update: { update: { node: member, ...settings } },
-    replicas: { replicas: Number(replicas) },
+    replicas: hasRegions ? { regions: { regions: countsOf(replicas) } } : { replicas: Number(replicas) },
     rebalance: {},
   };
   const among = (/** @type {typeof kind[]} */ ...kinds) => kinds.includes(kind);
@@ -61,6 +64,7 @@ export function Planner({ activity, changed }) {
       choice("Change", kind, set("kind"), KINDS),
       among("leave", "replace", "remove", "update") && choice("Member", member, set("member"), members),
       among("join", "replace") && field("New node", name, set("name"), { required: true, class: "short" }),
+      among("join") && hasRegions && field("Region", region, set("region"), { required: true, class: "short" }),
       among("join", "update") && [
         field("Zone", zone, set("zone"), { placeholder: noZone, class: "short" }),
         field("Capacity", capacity, set("capacity"), {
@@ -70,7 +74,14 @@ export function Planner({ activity, changed }) {
         }),
       ],
       among("replicas") &&
-        field("Replicas", replicas, set("replicas"), { required: true, pattern: "[1-9]", class: "short" }),
+        field(
+          "Replicas",
+          replicas,
+          set("replicas"),
+          hasRegions
+            ? { required: true, pattern: COUNTS_PATTERN, title: "Such as eu=3,us=3. The number 0 drains a region." }
+            : { required: true, pattern: "[1-9]", class: "short" },
+        ),
       button({ class: change ? "" : "primary" }, "Plan"),
     ),
     change && h(Preview, { change, activity, applied: () => (setChange(undefined), changed()) }),

@@ -17,3 +17,11 @@ export function useActivity() {
     operate ? get("/v1/cluster/activity", {}, signal) : undefined;
   return useLoad(load, [operate], { every: operate ? POLL_MILLIS : 0 });
 }
+
+/** The lag of each link between regions. It stays undefined in a cluster without regions. */
+export function useRegionLinks() {
+  const on = useSession().cluster.regions.length > 0;
+  const load = async (/** @type {AbortSignal} */ signal) =>
+    on ? (await get("/v1/cluster/lag", {}, signal)).links : undefined;
+  return useLoad(load, [on], { every: on ? POLL_MILLIS : 0 });
+}

@@ -5,8 +5,9 @@ import { h } from "preact";
 import { post } from "../api/client.js";
 import { link } from "../app/route.js";
 import { ActionButton } from "../ui/actions.js";
+import { names } from "../ui/format.js";
 import { badge } from "../ui/parts.js";
-import { a, details, div, li, ol, p, section, strong, summary } from "../ui/tags.js";
+import { a, details, div, li, ol, p, section, span, strong, summary } from "../ui/tags.js";
 
 /** @typedef {Demo["nodes"][number]["actions"][number]} DemoAction */
 
@@ -21,17 +22,20 @@ const LABELS = {
   DEMO_ACTION_ADD_NODE: "Add a node",
   DEMO_ACTION_START_LOAD: "Start the load",
   DEMO_ACTION_STOP_LOAD: "Stop the load",
+  DEMO_ACTION_CUT_LINK: "Cut",
+  DEMO_ACTION_HEAL_LINK: "Heal",
 };
 
 /**
  * @param {Session} session
  * @param {DemoAction} action
- * @param {{node?: string, style?: string}} [options]
+ * @param {{node?: string, regions?: string[], style?: string}} [options]
  */
-export function demoButton({ refresh }, action, { node, style } = {}) {
+export function demoButton({ refresh }, action, { node, regions, style } = {}) {
   const label = LABELS[action] ?? action;
-  const run = () => post("/v1/demo", { action, node }).then(refresh);
-  return h(ActionButton, { label, name: node && `${label} ${node}`, class: style, once: true, run });
+  const run = () => post("/v1/demo", { action, node, regions }).then(refresh);
+  const target = regions ? `the link between ${names(regions)}` : node;
+  return h(ActionButton, { label, name: target && `${label} ${target}`, class: style, once: true, run });
 }
 
 /** @param {Session} session */
@@ -42,14 +46,27 @@ export function demoBar(session) {
     { class: "demo", "aria-label": "Demo" },
     div(
       { class: "stack tight" },
-      p(strong("This is a demo, so break it. "), "Start the load, kill or cut off a node, and watch the cluster heal."),
+      p(
+        strong("This is a demo, so break it. "),
+        `Start the load, ${demo.links.length ? "cut a link or kill a node" : "kill or cut off a node"}, and watch the cluster heal.`,
+      ),
       details(
         summary("How to make siblings"),
-        ol(
-          li("Write a key under ", a({ href: link("keys") }, "Keys"), ", and cut off another node below."),
-          li("Change the key here. Open the other node by its name, and change it there too, at the level ONE."),
-          li("Reconnect the node. The key now has both values, and a form to merge them."),
-        ),
+        demo.links.length
+          ? ol(
+              li(
+                "Write a key under ",
+                a({ href: link("keys") }, "Keys"),
+                ", and cut the link to another region below.",
+              ),
+              li("Change the key here. Open a node of the other region by its name, and change it there too."),
+              li("Heal the link. The key now has both values, and a form to merge them."),
+            )
+          : ol(
+              li("Write a key under ", a({ href: link("keys") }, "Keys"), ", and cut off another node below."),
+              li("Change the key here. Open the other node by its name, and change it there too, at the level ONE."),
+              li("Reconnect the node. The key now has both values, and a form to merge them."),
+            ),
       ),
     ),
     div(
@@ -77,6 +94,26 @@ export function demoControls(session, node) {
     process.actions.map((action) =>
       demoButton(session, action, { node, style: heals(action) ? "small primary" : "small" }),
     ),
+  );
+}
+
+/**
+ * What the demo does to the link between two regions, and the button that cuts or heals it.
+ * @param {Session} session
+ * @param {string[]} regions
+ */
+export function demoLinkControls(session, regions) {
+  const between = session.demo?.links.find((each) => regions.every((region) => each.regions.includes(region)));
+  if (!between) return null;
+  const [action, style] = between.cut
+    ? /** @type {const} */ (["DEMO_ACTION_HEAL_LINK", "small primary"])
+    : /** @type {const} */ (["DEMO_ACTION_CUT_LINK", "small"]);
+  return div(
+    { class: "row" },
+    between.cut
+      ? badge("warn", "Cut by the demo")
+      : between.delayMillis > 0 && span({ class: "hint" }, `${between.delayMillis} ms round trip`),
+    session.access.admin && demoButton(session, action, { regions, style }),
   );
 }
 

@@ -12,7 +12,10 @@ const LAYERS = /** @type {const} */ (["replication", "cluster", "gossip", "stora
 export function Nodes({ activity }) {
   const session = useSession();
   const { cluster, demo } = session;
-  const zones = [...new Set(cluster.members.map((member) => member.zone))].sort();
+  const placeOf = (/** @type {Member} */ { region, zone }) =>
+    region ? `Region ${region}${zone && `, zone ${zone}`}` : zone && `Zone ${zone}`;
+  const places = [...new Set(cluster.members.map(placeOf))].sort();
+  const nowhere = cluster.members.some(({ region }) => region) ? "Without a region" : "Without a zone";
   const absent = demo?.nodes.filter((node) => !cluster.members.some((member) => member.node === node.name)) ?? [];
   const nodeCard = (/** @type {Member} */ member) => {
     const href = member.node === cluster.answeredBy ? undefined : consoleOf(member, demo);
@@ -45,11 +48,11 @@ export function Nodes({ activity }) {
   };
   return div(
     { class: "stack" },
-    zones.map((zone) =>
+    places.map((place) =>
       section(
-        { key: zone, class: "stack tight" },
-        h2(zone ? `Zone ${zone}` : zones.length > 1 ? "Without a zone" : "Nodes"),
-        ul({ class: "nodes" }, cluster.members.filter((member) => member.zone === zone).map(nodeCard)),
+        { key: place, class: "stack tight" },
+        h2(place || (places.length > 1 ? nowhere : "Nodes")),
+        ul({ class: "nodes" }, cluster.members.filter((member) => placeOf(member) === place).map(nodeCard)),
       ),
     ),
     absent

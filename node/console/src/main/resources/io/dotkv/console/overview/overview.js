@@ -1,12 +1,14 @@
 import { h } from "preact";
 import { useSession } from "../app/session.js";
-import { useActivity, useLayout } from "../cluster/state.js";
+import { useActivity, useLayout, useRegionLinks } from "../cluster/state.js";
 import { hint, note } from "../ui/parts.js";
 import { div, h1, p, path, svg } from "../ui/tags.js";
 import { Charts } from "./charts.js";
 import { demoBar } from "./demo.js";
 import { Nodes } from "./nodes.js";
 import { PartitionMap } from "./partitions.js";
+import { regionVerdict } from "./reach.js";
+import { Regions } from "./regions.js";
 import { verdictOf } from "./verdict.js";
 
 const CHECK = "M6 12.5l4 4 8-9";
@@ -17,9 +19,10 @@ export function Overview() {
   const { cluster, access, lost } = session;
   const layout = useLayout();
   const activity = useActivity();
+  const links = useRegionLinks().data ?? [];
   const { tone, sentence, advice } = lost
     ? { tone: "plain", sentence: "The state of the cluster is unknown.", advice: "This is what was last heard." }
-    : verdictOf(cluster, activity.data);
+    : (regionVerdict(cluster, layout.data, links) ?? verdictOf(cluster, activity.data));
   const mark = tone === "good" || tone === "info" ? CHECK : EXCLAMATION;
   const problem = activity.problem ?? layout.problem;
   return div(
@@ -31,6 +34,7 @@ export function Overview() {
     ),
     demoBar(session),
     problem && !problem.lost && note("bad", p(problem.message)),
+    h(Regions, { links }),
     access.operate && h(Charts, { activity: activity.data }),
     h(Nodes, { activity: activity.data }),
     layout.data && h(PartitionMap, { cluster, layout: layout.data }),

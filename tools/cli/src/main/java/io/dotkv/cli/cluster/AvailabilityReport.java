@@ -112,10 +112,11 @@ record AvailabilityReport(Availability cluster) {
                         + " partitions do not vote yet.";
     }
 
-    private static String names(Collection<String> nodes) {
+    /** Joins names as a sentence does. */
+    static String names(Collection<String> nodes) {
         List<String> names = List.copyOf(nodes);
-        return names.size() == 1
-                ? names.getFirst()
+        return names.size() <= 1
+                ? String.join("", names)
                 : String.join(", ", names.subList(0, names.size() - 1)) + " and " + names.getLast();
     }
 }

@@ -15,13 +15,17 @@ import java.util.Optional;
 final class ClusterJson {
     private ClusterJson() {}
 
-    static Fields of(ClusterInfo cluster) {
+    static Fields of(ClusterInfo cluster, RegionOverview regions) {
         Optional<Partitions> partitions = cluster.partitions();
         return new Fields()
                 .with("phase", cluster.isFormed() ? "FORMED" : "FORMING")
                 .with("clusterId", cluster.clusterId())
                 .with("answeredBy", cluster.answeredBy())
-                .with("members", cluster.members().stream().map(ClusterJson::of).toList())
+                .with(
+                        "members",
+                        cluster.members().stream()
+                                .map(member -> regions.withRegion(of(member), member.node()))
+                                .toList())
                 .with("expect", cluster.expectedNodes())
                 .with("partitions", partitions.map(Partitions::count).orElse(0))
                 .with("replicas", partitions.map(Partitions::replicas).orElse(0))

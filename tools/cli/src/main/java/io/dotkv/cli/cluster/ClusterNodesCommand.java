@@ -13,6 +13,7 @@ import io.dotkv.client.admin.cluster.ClusterInfo;
 import io.dotkv.client.admin.cluster.ClusterListener;
 import io.dotkv.client.admin.cluster.DepartedNode;
 import io.dotkv.client.admin.cluster.MemberInfo;
+import io.dotkv.client.admin.cluster.RegionInfo;
 import io.dotkv.client.call.DotKvException;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -64,22 +66,26 @@ final class ClusterNodesCommand extends ConsoleCommand {
                 db.admin().cluster().watch(new ChangePrinter());
                 return ExitCode.OK;
             }
+            // Side by side, both wait only once for an endpoint that hangs.
+            CompletableFuture<RegionInfo> named =
+                    db.admin().async().cluster().regions().toCompletableFuture();
             ClusterInfo cluster = db.admin().cluster().info();
+            RegionOverview regions = RegionOverview.withLinks(ClusterStatusCommand.result(named), db);
             switch (output.form()) {
-                case JSON -> console.out().println(Json.lines(ClusterJson.of(cluster)));
+                case JSON -> console.out().println(Json.lines(regions.addTo(ClusterJson.of(cluster, regions))));
                 case RAW ->
                     cluster.members()
                             .forEach(member -> console.out()
                                     .println(member.node() + "\t" + health(member) + "\t" + addresses(member)));
-                case TABLE -> table(cluster);
+                case TABLE -> table(cluster, regions);
             }
         }
         return ExitCode.OK;
     }
 
-    private void print(MemberInfo member) {
+    private void print(MemberInfo member, RegionOverview regions) {
         switch (output.form()) {
-            case JSON -> console.out().println(Json.of(ClusterJson.of(member)));
+            case JSON -> console.out().println(Json.of(regions.withRegion(ClusterJson.of(member), member.node())));
             case RAW ->
                 console.out()
                         .println(String.join(
@@ -101,25 +107,32 @@ final class ClusterNodesCommand extends ConsoleCommand {
         return TIME.format(LocalTime.now(ZoneId.systemDefault()));
     }
 
-    private void table(ClusterInfo cluster) {
+    private void table(ClusterInfo cluster, RegionOverview regions) {
         boolean hasRoles = cluster.members().stream()
                 .anyMatch(
                         member -> !member.zone().isEmpty() || member.capacity().orElse(1) != 1);
         Table table = new Table();
-        row(table, hasRoles, "ZONE", "CAPACITY", "NODE", "NUMBER", "HEALTH", "FOR", "PARTITIONS", "ADDRESS", "WHY");
+        row(
+                table,
+                hasRoles,
+                "ZONE",
+                "CAPACITY",
+                regions.withColumn("REGION", "NODE", "NUMBER", "HEALTH", "FOR", "PARTITIONS", "ADDRESS", "WHY"));
         for (MemberInfo member : cluster.members()) {
             row(
                     table,
                     hasRoles,
                     member.zone().isEmpty() ? "-" : member.zone(),
                     text(member.capacity()),
-                    member.node(),
-                    text(member.number()),
-                    health(member) + (member.isLeaving() ? ", leaves" : ""),
-                    DisplayText.span(member.since().toMillis()),
-                    Integer.toString(member.partitions()),
-                    addresses(member),
-                    why(member));
+                    regions.withColumn(
+                            regions.regions().regionOf(member.node()),
+                            member.node(),
+                            text(member.number()),
+                            health(member) + (member.isLeaving() ? ", leaves" : ""),
+                            DisplayText.span(member.since().toMillis()),
+                            Integer.toString(member.partitions()),
+                            addresses(member),
+                            why(member)));
         }
         DepartedNode.in(List.of(cluster))
                 .forEach(gone -> row(
@@ -127,14 +140,18 @@ final class ClusterNodesCommand extends ConsoleCommand {
                         hasRoles,
                         "-",
                         "-",
-                        gone.node(),
-                        Integer.toString(gone.number()),
-                        DepartedNodesReport.words(gone),
-                        "-",
-                        DepartedNodesReport.places(gone),
-                        "-",
-                        "must not be restarted with its old data"));
+                        regions.withColumn(
+                                "",
+                                gone.node(),
+                                Integer.toString(gone.number()),
+                                DepartedNodesReport.words(gone),
+                                "-",
+                                DepartedNodesReport.places(gone),
+                                "-",
+                                "must not be restarted with its old data")));
         table.printTo(console.out());
+        regions.printTo(console.out());
+        regions.notes().forEach(console::say);
         console.say("as " + cluster.answeredBy() + " sees it.");
     }
 
@@ -184,10 +201,16 @@ final class ClusterNodesCommand extends ConsoleCommand {
 
         @Override
         public boolean changed(ClusterInfo cluster) {
+            return changed(cluster, RegionInfo.NONE);
+        }
+
+        @Override
+        public boolean changed(ClusterInfo cluster, RegionInfo named) {
+            RegionOverview regions = new RegionOverview(named, List.of());
             if (!isFirst) {
-                cluster.members().stream().filter(this::isDifferent).forEach(ClusterNodesCommand.this::print);
+                cluster.members().stream().filter(this::isDifferent).forEach(member -> print(member, regions));
             } else if (output.form() == Output.TABLE) {
-                table(cluster);
+                table(cluster, regions);
             }
             isFirst = false;
             cluster.members().forEach(member -> known.put(member.node(), member));

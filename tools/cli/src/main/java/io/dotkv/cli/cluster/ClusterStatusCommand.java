@@ -4,12 +4,14 @@ import com.google.common.base.Joiner;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
+import io.dotkv.cli.format.Fields;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.security.SecurityReport;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.admin.cluster.ClusterInfo;
 import io.dotkv.client.admin.cluster.ClusterStatus;
+import io.dotkv.client.admin.cluster.RegionInfo;
 import io.dotkv.client.admin.security.SecurityStatus;
 import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.Endpoint;
@@ -18,6 +20,7 @@ import io.dotkv.client.call.RefusedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +39,8 @@ import picocli.CommandLine.Option;
         footer = {
             "%n--output raw prints the result only.",
             "LACKS is the number of events that other nodes have and this node lacks, with the age of the "
-                    + "oldest; \"not known\" if no recent report exists."
+                    + "oldest; \"not known\" if no recent report exists.",
+            "With regions, the result holds for the region of the first endpoint that answers. LAG is the age of the oldest write of one region that no majority in the other has."
         },
         exitCodeList = {
             "0:the cluster meets --require",
@@ -53,6 +57,8 @@ final class ClusterStatusCommand extends ConsoleCommand {
     enum Requirement {
         /** Every partition has a majority of its replicas. */
         QUORUM,
+        /** Every partition has a majority of its replicas in the region of the endpoint. Without regions, QUORUM. */
+        LOCAL_QUORUM,
         /** Every partition has all of its replicas. */
         WHOLE;
 
@@ -71,8 +77,9 @@ final class ClusterStatusCommand extends ConsoleCommand {
             names = "--require",
             paramLabel = "WHAT",
             defaultValue = "quorum",
-            description = "What exit code 0 requires: quorum, a majority of the replicas of every partition; "
-                    + "whole, all replicas. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "What exit code 0 requires: quorum, a majority of the replicas of every partition; "
+                            + "local_quorum, a majority of those in the region of the endpoint; whole, all replicas. Default: ${DEFAULT-VALUE}.")
     private Requirement requirement = Requirement.QUORUM;
 
     @Mixin
@@ -98,6 +105,8 @@ final class ClusterStatusCommand extends ConsoleCommand {
         // Both ask all members. Side by side, they wait only once for a member that hangs.
         CompletableFuture<SecurityStatus> security =
                 db.admin().async().security().status().toCompletableFuture();
+        CompletableFuture<RegionInfo> regions =
+                db.admin().async().cluster().regions().toCompletableFuture();
         ClusterStatus status;
         try {
             status = db.admin().cluster().status();
@@ -108,14 +117,24 @@ final class ClusterStatusCommand extends ConsoleCommand {
             tellApart(db);
             return ExitCode.REFUSED;
         }
-        show(status, new SecurityReport(result(security)));
-        if (!status.serves()) {
+        RegionOverview report = RegionOverview.withLinks(result(regions), db);
+        Optional<RegionVerdict> here =
+                report.regions().isOn() && status.availability().isPresent()
+                        ? Optional.of(new RegionVerdict(status, report))
+                        : Optional.empty();
+        ClusterStatus judged = here.map(RegionVerdict::status).orElse(status);
+        show(judged, new SecurityReport(result(security)), report, here);
+        boolean serves = (requirement == Requirement.LOCAL_QUORUM && here.isPresent())
+                ? here.get().servesLocally()
+                : judged.serves();
+        if (!serves) {
             return ExitCode.UNAVAILABLE;
         }
-        return requirement == Requirement.QUORUM || status.isWhole() ? ExitCode.OK : ExitCode.NOT_WHOLE;
+        return requirement != Requirement.WHOLE || judged.isWhole() ? ExitCode.OK : ExitCode.NOT_WHOLE;
     }
 
-    private static <T> T result(CompletableFuture<T> call) {
+    /** Waits for a call, and fails as its blocking form does. */
+    static <T> T result(CompletableFuture<T> call) {
         try {
             return call.join();
         } catch (CompletionException failed) {
@@ -142,18 +161,22 @@ final class ClusterStatusCommand extends ConsoleCommand {
                         .collect(Collectors.joining(" or ")));
     }
 
-    private void show(ClusterStatus status, SecurityReport security) {
-        String verdict = status.availability()
-                .map(availability -> new AvailabilityReport(availability).verdict())
+    private void show(
+            ClusterStatus status, SecurityReport security, RegionOverview regions, Optional<RegionVerdict> here) {
+        String verdict = here.map(RegionVerdict::sentences)
+                .or(() -> status.availability().map(availability -> new AvailabilityReport(availability).verdict()))
                 .orElseGet(() -> forming(status.views().getFirst()));
         switch (output.form()) {
             case RAW -> console.out().println(verdict);
-            case JSON -> console.out().println(Json.of(ClusterStatusJson.of(status, verdict, security)));
+            case JSON -> {
+                Fields json = regions.addTo(ClusterStatusJson.of(status, verdict, security, regions));
+                console.out().println(Json.of(here.map(each -> each.addTo(json)).orElse(json)));
+            }
             case TABLE -> {
                 if (watch) {
                     console.clearScreen();
                 }
-                new ClusterStatusTable(status, security).printTo(console.out());
+                new ClusterStatusTable(status, security, regions).printTo(console.out());
                 console.out().println(verdict);
             }
         }

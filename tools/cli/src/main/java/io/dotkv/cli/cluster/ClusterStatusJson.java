@@ -15,7 +15,7 @@ import java.util.List;
 final class ClusterStatusJson {
     private ClusterStatusJson() {}
 
-    static Fields of(ClusterStatus status, String verdict, SecurityReport security) {
+    static Fields of(ClusterStatus status, String verdict, SecurityReport security, RegionOverview regions) {
         PartitionLayout layout = status.moves().layout();
         Fields json = new Fields()
                 .with("serves", status.serves())
@@ -33,7 +33,9 @@ final class ClusterStatusJson {
                                 .map(oldest -> oldest.getValue().toMillis()))
                 .with(
                         "nodes",
-                        status.nodes().stream().map(node -> node(node, layout)).toList());
+                        status.nodes().stream()
+                                .map(node -> regions.withRegion(node(node, layout), node.node()))
+                                .toList());
         return new MovesStatus(status.moves())
                 .addTo(json)
                 .with("security", security.json())

@@ -18,14 +18,16 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /** Prints the status of a cluster for people: a row for each node, and then a sentence for all that is unusual. */
-record ClusterStatusTable(ClusterStatus status, SecurityReport security) {
+record ClusterStatusTable(ClusterStatus status, SecurityReport security, RegionOverview regions) {
     void printTo(PrintStream out) {
         List<NodeReport> nodes = status.nodes();
         table().printTo(out);
         ofStorages(ClusterStatusTable::damage).forEach(out::println);
         ofStorages(ClusterStatusTable::full).forEach(out::println);
         ofStorages(ClusterStatusTable::hints).forEach(out::println);
+        regions.printTo(out);
         out.println();
+        regions.notes().forEach(out::println);
         status.mismatches().stream().map(this::sentence).forEach(out::println);
         tellMoves(out);
         // A new replica lacks old writes until it has copied them.
@@ -64,11 +66,22 @@ record ClusterStatusTable(ClusterStatus status, SecurityReport security) {
 
     private Table table() {
         Table table = new Table()
-                .row("NODE", "IS", "AT", "BOOT", "PARTITIONS", "VOTING", "LACKS", "DISK", "ENGINE", "VERSION");
+                .row(regions.withColumn(
+                        "REGION",
+                        "NODE",
+                        "IS",
+                        "AT",
+                        "BOOT",
+                        "PARTITIONS",
+                        "VOTING",
+                        "LACKS",
+                        "DISK",
+                        "ENGINE",
+                        "VERSION"));
         status.nodes().forEach(node -> row(table, node));
         for (DepartedNode gone : status.departed()) {
             String places = DepartedNodesReport.places(gone);
-            table.row(gone.node(), DepartedNodesReport.words(gone), "-", "-", places, "-", "-", "-", "-", "-");
+            addRow(table, gone.node(), DepartedNodesReport.words(gone), "-", "-", places, "-", "-", "-", "-", "-");
         }
         return table;
     }
@@ -76,13 +89,24 @@ record ClusterStatusTable(ClusterStatus status, SecurityReport security) {
     private void row(Table table, NodeReport node) {
         String lag = node.lag().map(LagReport::words).orElse("-");
         if (node.storage().isEmpty()) {
-            table.row(
-                    node.node(), state(node), node.address(), "-", "-", "-", lag, "-", "storage does not answer", "-");
+            addRow(
+                    table,
+                    node.node(),
+                    state(node),
+                    node.address(),
+                    "-",
+                    "-",
+                    "-",
+                    lag,
+                    "-",
+                    "storage does not answer",
+                    "-");
             return;
         }
         StorageReport storage = node.storage().get();
         StorageReport.Contents held = storage.contents();
-        table.row(
+        addRow(
+                table,
                 node.node(),
                 state(node),
                 node.address(),
@@ -94,6 +118,11 @@ record ClusterStatusTable(ClusterStatus status, SecurityReport security) {
                 storage.engine() + ", " + storage.durability()
                         + room(storage).map(ClusterStatusTable::fullness).orElse(""),
                 storage.version().isEmpty() ? "-" : storage.version());
+    }
+
+    /** The first cell is the name of the node. */
+    private void addRow(Table table, String... cells) {
+        table.row(regions.withColumn(regions.regions().regionOf(cells[0]), cells));
     }
 
     private String state(NodeReport node) {

@@ -29,6 +29,7 @@ import io.dotkv.proto.cluster.v1.UpdateMemberResponse;
 import io.dotkv.proto.cluster.v1.WatchRequest;
 import io.dotkv.proto.cluster.v1.WatchResponse;
 import io.dotkv.proto.replication.v1.ConvergeRequest;
+import io.dotkv.proto.replication.v1.GetRegionLagRequest;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.ScrubResponse;
 import io.grpc.MethodDescriptor;
@@ -69,6 +70,14 @@ public final class AsyncClusterAdmin {
                 caller.call(
                         Call.read(ClusterServiceGrpc.getGetClusterMethod(), GetClusterRequest.getDefaultInstance())),
                 RegionInfo::decode);
+    }
+
+    /** See {@link ClusterAdmin#regionLinks()}. */
+    public CompletionStage<List<RegionLink>> regionLinks() {
+        return Stages.map(
+                caller.call(Call.read(
+                        ReplicationServiceGrpc.getGetRegionLagMethod(), GetRegionLagRequest.getDefaultInstance())),
+                answer -> answer.getLinksList().stream().map(RegionLink::decode).toList());
     }
 
     /** See {@link ClusterAdmin#watch(ClusterListener)}. */

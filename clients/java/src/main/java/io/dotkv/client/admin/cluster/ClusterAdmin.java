@@ -41,6 +41,11 @@ public final class ClusterAdmin {
         return Blocking.await(async.regions());
     }
 
+    /** The lag from each region to each other, as the first node that answers knows it; empty without regions. */
+    public List<RegionLink> regionLinks() {
+        return Blocking.await(async.regionLinks());
+    }
+
     /**
      * Follows {@link #info} until the listener has enough. When the node that is followed fails, another is followed.
      * It fails when no node answers.

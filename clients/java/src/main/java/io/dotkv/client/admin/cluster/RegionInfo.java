@@ -16,6 +16,9 @@ import java.util.stream.Stream;
  * @param members the region of each member, by its name; empty for a member without a region
  */
 public record RegionInfo(String answeredBy, ReplicasByRegion replicas, SortedMap<String, String> members) {
+    /** Of a cluster in which no member has a region. */
+    public static final RegionInfo NONE = decode(GetClusterResponse.getDefaultInstance());
+
     static RegionInfo decode(GetClusterResponse cluster) {
         SortedMap<String, String> members = new TreeMap<>();
         cluster.getMembersList().forEach(member -> members.put(member.getNode(), member.getRegion()));

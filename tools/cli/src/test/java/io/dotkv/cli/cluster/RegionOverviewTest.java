@@ -1,0 +1,152 @@
+package io.dotkv.cli.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Splitter;
+import io.dotkv.cli.format.Fields;
+import io.dotkv.client.admin.cluster.Availability;
+import io.dotkv.client.admin.cluster.ClusterInfo;
+import io.dotkv.client.admin.cluster.ClusterStatus;
+import io.dotkv.client.admin.cluster.MoveStatus;
+import io.dotkv.client.admin.cluster.PartitionLayout;
+import io.dotkv.client.admin.cluster.RegionInfo;
+import io.dotkv.client.admin.cluster.RegionLink;
+import io.dotkv.client.admin.cluster.ReplicasByRegion;
+import io.dotkv.client.admin.cluster.VotingStatus;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A node is in the region with which its name begins, except that n1 has none. eu1 answers. */
+final class RegionOverviewTest {
+    private static final String SIX = "eu1 eu2 eu3 us1 us2 us3";
+
+    private static List<String> words(String text) {
+        return Splitter.on(' ').omitEmptyStrings().splitToList(text);
+    }
+
+    private static RegionOverview report(String counts, String nodes, RegionLink... links) {
+        SortedMap<String, String> members = new TreeMap<>();
+        words(nodes).forEach(node -> members.put(node, node.equals("n1") ? "" : node.substring(0, 2)));
+        ReplicasByRegion replicas = counts.isEmpty() ? new ReplicasByRegion(Map.of()) : ReplicasByRegion.parse(counts);
+        return new RegionOverview(new RegionInfo("eu1", replicas, members), List.of(links));
+    }
+
+    private static RegionLink down(String from, String to) {
+        return new RegionLink(from, to, false, Optional.of(Duration.ofMinutes(5)));
+    }
+
+    /** Of one partition on all nodes, of which these do not answer the command. */
+    private static RegionVerdict verdict(RegionOverview report, String silent) {
+        List<String> nodes = List.copyOf(report.regions().members().keySet());
+        Map<String, VotingStatus> up = new TreeMap<>();
+        nodes.forEach(node -> up.put(node, new VotingStatus(OptionalInt.of(1), 0, false)));
+        words(silent).forEach(up::remove);
+        PartitionLayout layout = new PartitionLayout(
+                1,
+                List.of(new PartitionLayout.Partition(0, nodes, List.of(), List.of(), PartitionLayout.Phase.STABLE)),
+                List.of(),
+                false,
+                0);
+        ClusterStatus status = new ClusterStatus(
+                Optional.of(Availability.of(List.of(nodes), up, Set.of(), nodes.size())),
+                List.of(),
+                List.of(),
+                new MoveStatus(layout, List.of(), new TreeMap<>(), Optional.empty()),
+                List.of(),
+                List.of(new ClusterInfo("c", "eu1", List.of(), 1, Optional.empty(), List.of(), List.of())));
+        return new RegionVerdict(status, report);
+    }
+
+    private static String printed(RegionOverview report) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        report.printTo(new PrintStream(out, true, UTF_8));
+        return out.toString(UTF_8);
+    }
+
+    @Test
+    void aRegionIsAloneAlsoIfTheCommandReachesBothSidesOfTheCut() {
+        for (RegionVerdict cut : List.of(
+                verdict(report("eu=3,us=3", SIX, down("eu", "us")), ""),
+                verdict(report("eu=3,us=3", SIX), "us1 us2 us3"))) {
+            assertThat(cut.sentences())
+                    .startsWith(
+                            "The region eu is alone: it does not reach us. Local reads and writes, restarts, expiry and backups go on. "
+                                    + "QUORUM, EACH_QUORUM, strict keys, consumer groups, and changes of members and users are refused.");
+            assertThat(cut.status().serves()).isFalse();
+            assertThat(cut.addTo(new Fields())).containsEntry("alone", true).containsEntry("servesLocally", true);
+        }
+    }
+
+    @Test
+    void aThirdRegionKeepsTheMajority() {
+        RegionVerdict cut = verdict(report("eu=3,us=3,ap=1", SIX + " ap1", down("eu", "us")), "");
+        assertThat(cut.sentences())
+                .startsWith("The region eu does not reach us.")
+                .contains("A majority of all replicas is left");
+        assertThat(cut.status().serves()).isTrue();
+        assertThat(cut.status().isWhole()).isFalse();
+    }
+
+    @Test
+    void aRegionWithoutItsMajorityIsNamedAlthoughQuorumWorks() {
+        RegionVerdict verdict = verdict(report("eu=3,us=3", SIX), "eu2 eu3");
+        assertThat(verdict.sentences()).endsWith("LOCAL_QUORUM, the default level, fails in eu for 1 of 1 partitions.");
+        assertThat(verdict.servesLocally()).isFalse();
+        assertThat(verdict.status().serves()).isTrue();
+    }
+
+    @Test
+    void theTablesHaveEachRegionAndEachLink() {
+        RegionOverview report = report(
+                "us=1,eu=2,ap=1",
+                "eu1 eu2 us1 ap1 sa1",
+                down("eu", "us"),
+                new RegionLink("eu", "ap", true, Optional.of(Duration.ofMillis(85))),
+                new RegionLink("ap", "us", false, Optional.empty()));
+        assertThat(printed(report)).isEqualTo("""
+
+                REGION  REPLICAS  NODES
+                us      1         us1
+                eu      2         eu1, eu2
+                ap      1         ap1
+                sa      -         sa1
+
+                FROM  TO  LINK       LAG
+                eu    us  down       5 min
+                eu    ap  up         85 ms
+                ap    us  not known  not known
+                """);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''   | eu1 n1  | Regions are not on yet: n1 has no region.
+            eu=1 | eu1 n1  | n1 has no region. A node without --region holds nothing.
+            eu=1 | eu1 us1 | The region us has 1 node but no count of replicas
+            eu=3 | eu1 eu2 | The region eu has 2 nodes for 3 replicas.
+            """)
+    void whatIsLeftUndoneIsSaid(String counts, String nodes, String note) {
+        assertThat(report(counts, nodes).notes()).singleElement().asString().startsWith(note);
+    }
+
+    @Test
+    void nothingIsAddedWithoutRegions() {
+        RegionOverview report = report("", "n1");
+        assertThat(printed(report)).isEmpty();
+        assertThat(report.notes()).isEmpty();
+        assertThat(report.addTo(report.withRegion(new Fields(), "n1"))).isEmpty();
+        assertThat(report.withColumn("REGION", "NODE", "IS")).containsExactly("NODE", "IS");
+    }
+}
