@@ -7,11 +7,13 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.launcher.RespClient;
 import io.dotkv.redis.Request;
+import io.dotkv.simulation.history.CommandAttempts;
 import io.dotkv.simulation.redis.CommandHistory;
 import io.dotkv.simulation.redis.LinearHistory;
 import io.dotkv.simulation.redis.MergingHistory;
 import io.dotkv.simulation.redis.Pipeline;
 import io.dotkv.simulation.redis.PipelineAnswer;
+import io.dotkv.storage.api.Partitioning;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,7 +49,7 @@ final class RedisCalls implements Workload {
 
     /** Database 0 loses nothing, and brings nothing back. */
     static RedisCalls merging(Faults faults, long seed) {
-        return new RedisCalls(new MergingHistory(), faults, seed);
+        return new RedisCalls(new MergingHistory(0, new CommandAttempts(new Partitioning(1))), faults, seed);
     }
 
     /** Database 1 is linearizable. */

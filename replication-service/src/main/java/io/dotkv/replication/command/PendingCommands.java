@@ -125,7 +125,11 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                 operation.id().plus(call.from()),
                 operation.holder(),
                 operation.instantMillis(),
-                new Requests.Execute.Mode(retriesOf(call, replica), call.acceptsLag(), sequence.isDeferred()),
+                new Requests.Execute.Mode(
+                        retriesOf(call, replica),
+                        call.acceptsLag(),
+                        sequence.isDeferred(),
+                        topology.isLocal(operation.level())),
                 operation.deadlineNanos());
         if (operation.holder() != 0 && !targets.isSingleNode()) {
             releaseStrays(request, call.node());

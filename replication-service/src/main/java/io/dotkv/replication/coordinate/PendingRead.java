@@ -33,6 +33,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
     private final Topology topology;
     private final ReplicaClient[] replicas;
     private final boolean hasSession;
+    private final boolean isLocal;
     private final ReadCoordination coordination;
     private final CompletableFuture<Result<JoinedRow>> result = new CompletableFuture<>();
     private final long[] heldOf;
@@ -58,6 +59,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
         this.againNanos = port.settings().timing().hedgeNanos();
         this.hasSession = !session.isEmpty();
         Consistency level = topology.levelOf(read, partition);
+        this.isLocal = topology.isLocal(level);
         this.coordination = new ReadCoordination(
                 read,
                 topology.candidates(partition, replicas, level),
@@ -133,7 +135,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
         switch (effect) {
             case ReadEffect.Ask(int replica) ->
                 replicas[replica].read(
-                        new Requests.Read(topology.placement(), key, deadlineNanos, held),
+                        new Requests.Read(topology.placement(), key, deadlineNanos, held, isLocal),
                         outcome -> answered(replica, outcome));
             case ReadEffect.Answer(Row row, List<NodeId> answeredBy) ->
                 reply(result, new Result.Done<>(new JoinedRow(row, answeredBy)), 0);

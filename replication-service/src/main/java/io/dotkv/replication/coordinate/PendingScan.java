@@ -169,7 +169,8 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
                 fetch.limit(),
                 fetch.partitions(),
                 scan.deadlineNanos(),
-                scan.range());
+                scan.range(),
+                topology.isLocal(scan.level()));
         ReplicaClient replica = topology.all().get(fetch.node());
         CompletionStage<Outcome<RowPage>> call =
                 TracedCalls.call("scan", replica.node(), () -> replica.storage().call(request));

@@ -129,7 +129,12 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
         replicas.get(replica)
                 .mutate(
                         new Requests.Mutate(
-                                topology.placement(), write.key(), mutation, write.requestId(), write.deadlineNanos()),
+                                topology.placement(),
+                                write.key(),
+                                mutation,
+                                write.requestId(),
+                                write.deadlineNanos(),
+                                topology.isLocal(write.level())),
                         this);
     }
 

@@ -196,7 +196,7 @@ final class ClockPoller {
         boolean isChanged = false;
         if (outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)) {
             for (PartitionClock clock : clocks) {
-                if (clock.voting() && unanswered.remove(clock.partition())) {
+                if (clock.votesLocally() && unanswered.remove(clock.partition())) {
                     Source source = new Source(replica, clock.clock(), askedNanos);
                     Source before = sources.put(clock.partition(), source);
                     isChanged |= !source.isLike(before) || !isFresh(before);

@@ -246,7 +246,7 @@ final class OwnStorage implements RowCheck.Mender {
         if (!votes && bootstrap.isAssigned()) {
             ReplicaClient.onEnd(storage.call(new Requests.Clocks(Set.of())), outcome -> {
                 if (outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)) {
-                    votes |= clocks.stream().anyMatch(PartitionClock::voting);
+                    votes |= clocks.stream().anyMatch(PartitionClock::votesLocally);
                 }
             });
         }

@@ -7,21 +7,16 @@ import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.layout.Layout;
-import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.kernel.NodeId;
-import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirement;
 import io.dotkv.kernel.Retirements;
-import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
-import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.ReleasedPartition;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -313,26 +308,10 @@ public final class StorageBootstrap {
                 layout.version(),
                 layout.partitions(),
                 layout.heldBy(self).stream()
-                        .map(partition -> held(partition, member.number(), layout, members))
+                        .map(partition -> Holdings.of(partition, member.number(), agreement.state(), members))
                         .toList(),
                 List.copyOf(handedOver),
                 newRetirements,
                 newFormat);
-    }
-
-    /** While the partition moves, the replicas from before are the donors: every write has to reach W of those. */
-    private static HeldPartition held(PartitionId partition, int self, Layout layout, BitSet members) {
-        Placement placement = layout.placementOf(partition);
-        List<Integer> donors = without(self, placement.current());
-        return new HeldPartition(
-                partition,
-                placement.version(),
-                placement.isJoining(self),
-                without(self, placement.holders()).stream().filter(members::get).toList(),
-                new HeldPartition.Donors(donors, Topology.donors(placement.current().length, donors.size())));
-    }
-
-    private static List<Integer> without(int self, int[] members) {
-        return Arrays.stream(members).filter(member -> member != self).boxed().toList();
     }
 }

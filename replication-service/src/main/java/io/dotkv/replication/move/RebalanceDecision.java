@@ -1,5 +1,6 @@
 package io.dotkv.replication.move;
 
+import com.google.common.primitives.Ints;
 import io.dotkv.cluster.api.layout.NumberedLayout;
 import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.cluster.api.state.LayoutChange;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Enough are N − W + 1 of N replicas, for a majority W: each quorum has one of them. Quorums of five replicas and of
  * three of these need not have any in common, so that fewer replicas must have everything before they answer alone. The
- * second condition of the last row is for writes below {@code QUORUM}, which only a leaving replica may have.
+ * second condition of the last row is for writes below {@code QUORUM}, which only a leaving replica may have. With
+ * regions, the conditions on enough replicas hold for each {@link LocalMove} too.
  *
  * <p>It remembers what the replicas had. Whoever goes on in its place begins anew with that. One thread.
  */
@@ -47,9 +50,13 @@ final class RebalanceDecision {
      *
      * @param clocks of each partition that moves, what its replicas have answered, by node number
      * @param isAlive whether a member is believed to be there
+     * @param local what a move changes for each region
      */
     Optional<LayoutChange> next(
-            NumberedLayout layout, Map<PartitionId, Map<Integer, PartitionClock>> clocks, IntPredicate isAlive) {
+            NumberedLayout layout,
+            Map<PartitionId, Map<Integer, PartitionClock>> clocks,
+            IntPredicate isAlive,
+            Function<Placement, List<LocalMove>> local) {
         had.keySet()
                 .removeIf(source ->
                         layout.placementOf(source.partition().number()).version() != source.placement());
@@ -58,10 +65,15 @@ final class RebalanceDecision {
             Placement placement = layout.placementOf(partition.number());
             boolean isReady = switch (placement.phase()) {
                 case STABLE -> false;
-                case JOINING -> haveJoined(placement, answers) && areNotTooFew(partition, placement, answers);
+                case JOINING ->
+                    haveJoined(placement, answers)
+                            && areNotTooFew(partition, placement, answers)
+                            && local.apply(placement).stream()
+                                    .allMatch(move -> areNotTooFew(partition, placement, answers, move));
                 case LEAVING, RETURNING ->
                     isFenced(placement, answers, isAlive)
-                            && isCopied(partition, placement, answers, leaving(placement));
+                            && local.apply(placement).stream().allMatch(move -> isFenced(placement, answers, move))
+                            && isCopied(partition, placement, answers, leaving(placement), placement.next());
             };
             if (isReady) {
                 ready.add(partition);
@@ -104,7 +116,28 @@ final class RebalanceDecision {
                 .filter(member -> votes(answers.get(member), placement))
                 .toArray();
         return placement.next().length >= current.length
-                || (voters.length >= enough(current.length) && isCopied(partition, placement, answers, voters));
+                || (voters.length >= enough(current.length)
+                        && isCopied(partition, placement, answers, voters, placement.next()));
+    }
+
+    /** The same for the local writes of one region. */
+    private boolean areNotTooFew(
+            PartitionId partition, Placement placement, Map<Integer, PartitionClock> answers, LocalMove move) {
+        int[] voters = move.from().stream()
+                .filter(member -> votes(answers.get(member), placement))
+                .mapToInt(Integer::intValue)
+                .toArray();
+        return !move.needsCopy(placement)
+                || (voters.length >= move.enough()
+                        && isCopied(partition, placement, answers, voters, Ints.toArray(move.to())));
+    }
+
+    private static boolean isFenced(Placement placement, Map<Integer, PartitionClock> answers, LocalMove move) {
+        return move.from().stream()
+                        .map(answers::get)
+                        .filter(clock -> clock != null && clock.placement() >= placement.version())
+                        .count()
+                >= move.enough();
     }
 
     /** So many replicas have one in common with each quorum. */
@@ -132,9 +165,13 @@ final class RebalanceDecision {
                 .toArray();
     }
 
-    /** Whether a majority of the next replicas has what each of these had that has answered. */
+    /** Whether a majority of the targets has what each source had that has answered. */
     private boolean isCopied(
-            PartitionId partition, Placement placement, Map<Integer, PartitionClock> answers, int[] sources) {
+            PartitionId partition,
+            Placement placement,
+            Map<Integer, PartitionClock> answers,
+            int[] sources,
+            int[] targets) {
         boolean isCopied = true;
         for (int member : sources) {
             PartitionClock clock = answers.get(member);
@@ -143,13 +180,13 @@ final class RebalanceDecision {
             }
             DotSet all =
                     had.computeIfAbsent(new Source(partition, member, placement.version()), source -> clock.clock());
-            long with = Arrays.stream(placement.next())
+            long with = Arrays.stream(targets)
                     .filter(next -> {
                         PartitionClock theirs = answers.get(next);
                         return theirs != null && theirs.clock().containsAll(all);
                     })
                     .count();
-            isCopied &= with >= Consistency.QUORUM.required(placement.next().length);
+            isCopied &= with >= Consistency.QUORUM.required(targets.length);
         }
         return isCopied;
     }

@@ -24,6 +24,7 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StorageUse;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,6 +35,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -275,12 +277,21 @@ public final class RebalanceWork {
         BitSet away = away(current, state);
         List<PartitionId> hopeless = asked.stream()
                 .filter(partition -> RebalanceDecision.isHopeless(
-                        state.layout().placementOf(partition.number()), state::hasNumber, away::get))
+                                state.layout().placementOf(partition.number()), state::hasNumber, away::get)
+                        || blocksLocalWrites(state.layout().placementOf(partition.number()), state, away))
                 .toList();
         Optional<LayoutChange> change = hopeless.isEmpty()
-                ? decision.next(state.layout(), clocks, current.living()::get)
+                ? decision.next(
+                        state.layout(), clocks, current.living()::get, placement -> LocalMove.of(placement, state))
                 : Optional.of(new LayoutChange.Abort(state.layout().version(), hopeless));
         change.ifPresent(next -> propose(state, next));
+    }
+
+    private static boolean blocksLocalWrites(Placement placement, ClusterState state, BitSet away) {
+        IntPredicate isThere = member -> state.hasNumber(member) && !away.get(member);
+        return placement.phase() == Placement.Phase.JOINING
+                && Arrays.stream(placement.next()).anyMatch(member -> placement.isJoining(member) && away.get(member))
+                && LocalMove.of(placement, state).stream().anyMatch(move -> move.blocksWrites(isThere));
     }
 
     /** The members that have been dead for longer than a restart takes. */

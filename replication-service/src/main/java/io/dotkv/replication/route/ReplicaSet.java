@@ -28,7 +28,7 @@ final class ReplicaSet {
     private final @Nullable Local local;
 
     /** The replicas that serve the requests of this node's region, see {@link Regions#home}. */
-    private record Local(int[] current, int[] next, List<ReplicaClient> ranked) {}
+    private record Local(List<NodeId> current, List<NodeId> next, List<ReplicaClient> ranked) {}
 
     /** @param isRotated whether the first in the order of commands changes from partition to partition */
     ReplicaSet(Topology topology, PartitionId partition, boolean isRotated) {
@@ -45,8 +45,8 @@ final class ReplicaSet {
         Regions regions = topology.agreement().state().regions();
         this.local = regions.isOn()
                 ? new Local(
-                        regions.home(placement.current(), topology.region()),
-                        regions.home(placement.next(), topology.region()),
+                        layout.named(regions.home(placement.current(), topology.region())),
+                        layout.named(regions.home(placement.next(), topology.region())),
                         rank(topology, regions.home(placement.readers(), topology.region()), turn))
                 : null;
     }
@@ -143,9 +143,10 @@ final class ReplicaSet {
         }
         boolean isLocal = level == Consistency.LOCAL_QUORUM;
         long counting = isLocal && local == null ? inOwnZone(preferred) : ~0L;
-        long current = counting & indexes(isLocal && local != null ? local.current : placement.current(), named);
+        long current =
+                counting & indexes(isLocal && local != null ? local.current : layout.named(placement.current()), named);
         long next = placement.isMoving()
-                ? counting & indexes(isLocal && local != null ? local.next : placement.next(), named)
+                ? counting & indexes(isLocal && local != null ? local.next : layout.named(placement.next()), named)
                 : current;
         return new Candidates(
                 named,
@@ -174,9 +175,9 @@ final class ReplicaSet {
         return List.copyOf(groups.values());
     }
 
-    private long indexes(int[] members, List<NodeId> nodes) {
+    private static long indexes(List<NodeId> members, List<NodeId> nodes) {
         long indexes = 0;
-        for (NodeId member : layout.named(members)) {
+        for (NodeId member : members) {
             indexes |= 1L << nodes.indexOf(member);
         }
         return indexes;

@@ -283,7 +283,7 @@ class MovingPartitionLawTest {
             replicas.stream()
                     .filter(replica -> replica.isHeld && replica.isUp && random.nextInt(8) > 0)
                     .forEach(replica -> answers.put(replica.member, told(replica)));
-            decision.next(layout, Map.of(ONLY, answers), number -> replicas.get(number - 1).isUp)
+            decision.next(layout, Map.of(ONLY, answers), number -> replicas.get(number - 1).isUp, _ -> List.of())
                     .ifPresent(change -> layouts.add(
                             layout.withAdvanced(((LayoutChange.Advance) change).partitions(), number -> 1)));
         }

@@ -82,6 +82,12 @@ class TopologyTest {
     }
 
     @Test
+    void aMonotonicReadAsksAMajorityWhateverItsLevel() {
+        Operation.Read read = new Operation.Read(Key.of("k"), Consistency.ONE, Optional.empty(), true, 1000);
+        assertThat(topology().levelOf(read, ONLY)).isEqualTo(Consistency.QUORUM);
+    }
+
+    @Test
     void whileAPartitionMovesThoseThatAnswerReadsComeFirstWhoeverIsReachable() {
         moving(false);
         unreachable.add("b");

@@ -79,7 +79,8 @@ class RenewalScenariosTest {
                         c.placement(),
                         c.resume(),
                         c.fence(),
-                        false))
+                        false,
+                        c.votesLocally()))
                 .toList();
         return new Requests.Pull(pull.placement(), pull.node(), clocks, pull.wallMillis());
     }

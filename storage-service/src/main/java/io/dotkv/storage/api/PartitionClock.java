@@ -23,6 +23,8 @@ import java.util.Optional;
  * @param resume where an interrupted full answer can continue
  * @param fence of a replica without a vote: the epoch of its boot. A donor first refuses all ballots from before
  * @param joinsRenewals false for a replica of format 2, which keeps the first expiry that it gets for a dot
+ * @param votesLocally whether it takes part in the quorums of its own region. A replica that has lost data does so
+ *     again before it takes part in all
  */
 public record PartitionClock(
         PartitionId partition,
@@ -34,9 +36,11 @@ public record PartitionClock(
         long placement,
         Optional<ResumePoint> resume,
         long fence,
-        boolean joinsRenewals) {
+        boolean joinsRenewals,
+        boolean votesLocally) {
     public PartitionClock {
         promises = List.copyOf(promises);
+        votesLocally |= voting;
     }
 
     /** The clock of a replica of this format. */
@@ -50,7 +54,7 @@ public record PartitionClock(
             long placement,
             Optional<ResumePoint> resume,
             long fence) {
-        this(partition, clock, replica, voting, promises, unnamed, placement, resume, fence, true);
+        this(partition, clock, replica, voting, promises, unnamed, placement, resume, fence, true, voting);
     }
 
     /** The clock of a replica without an interrupted answer. */

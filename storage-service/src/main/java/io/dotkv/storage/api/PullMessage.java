@@ -79,6 +79,7 @@ public sealed interface PullMessage {
      * @param asker the replica that asked, by the name in its clock: an answer to an earlier life of it makes no donor
      * @param placement the placement number of the sender at the snapshot: every write that it has accepted under an
      *     older one is in the snapshot
+     * @param votesLocally whether the sender counts as a donor for the writes of its region
      */
     record End(
             PartitionId partition,
@@ -89,8 +90,27 @@ public sealed interface PullMessage {
             boolean voting,
             int node,
             String asker,
-            long placement)
-            implements PullMessage {}
+            long placement,
+            boolean votesLocally)
+            implements PullMessage {
+        public End {
+            votesLocally |= voting;
+        }
+
+        /** From a sender that has the full vote or none. */
+        public End(
+                PartitionId partition,
+                long answer,
+                int batches,
+                boolean full,
+                DotSet clock,
+                boolean voting,
+                int node,
+                String asker,
+                long placement) {
+            this(partition, answer, batches, full, clock, voting, node, asker, placement, voting);
+        }
+    }
 
     /** The partition cannot be pulled from there. */
     record Unavailable(PartitionId partition, Refusal refusal) implements PullMessage {

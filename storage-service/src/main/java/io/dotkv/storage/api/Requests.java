@@ -39,8 +39,15 @@ public final class Requests {
      *
      * @param held a row of the key that the caller has. It does not change the answer, but its payloads need not be
      *     sent
+     * @param isLocal whether the replica's {@linkplain PartitionClock#votesLocally local vote} is enough
      */
-    public record Read(long placement, Key key, long deadlineNanos, Row held) implements StorageCall.Timed<Row> {
+    public record Read(long placement, Key key, long deadlineNanos, Row held, boolean isLocal)
+            implements StorageCall.Timed<Row> {
+        /** A read that needs the full vote. */
+        public Read(long placement, Key key, long deadlineNanos, Row held) {
+            this(placement, key, deadlineNanos, held, false);
+        }
+
         /** A read by a caller that holds nothing. */
         public Read(long placement, Key key, long deadlineNanos) {
             this(placement, key, deadlineNanos, Row.EMPTY);
@@ -51,8 +58,15 @@ public final class Requests {
      * Changes a key.
      *
      * @param requestId names the mutation: the same id within 20 minutes gives the same dots again
+     * @param isLocal as for a {@link Read}
      */
-    public record Mutate(long placement, Key key, Mutation<DotSet> mutation, String requestId, long deadlineNanos) {
+    public record Mutate(
+            long placement, Key key, Mutation<DotSet> mutation, String requestId, long deadlineNanos, boolean isLocal) {
+        /** A change that needs the full vote. */
+        public Mutate(long placement, Key key, Mutation<DotSet> mutation, String requestId, long deadlineNanos) {
+            this(placement, key, mutation, requestId, deadlineNanos, false);
+        }
+
         /** A put of a plain value, or a deletion. */
         public Mutate(
                 long placement,
@@ -92,6 +106,7 @@ public final class Requests {
      * @param limit at most so many rows
      * @param partitions of these partitions; of all held ones when empty
      * @param range the bounds, and the direction in which keys follow {@code after}
+     * @param isLocal as for a {@link Read}
      */
     public record Scan(
             long placement,
@@ -100,8 +115,21 @@ public final class Requests {
             int limit,
             Set<PartitionId> partitions,
             long deadlineNanos,
-            ScanRange range)
+            ScanRange range,
+            boolean isLocal)
             implements StorageCall.Timed<RowPage> {
+        /** A scan that needs the full vote. */
+        public Scan(
+                long placement,
+                Bytes after,
+                Bytes prefix,
+                int limit,
+                Set<PartitionId> partitions,
+                long deadlineNanos,
+                ScanRange range) {
+            this(placement, after, prefix, limit, partitions, deadlineNanos, range, false);
+        }
+
         /** An ascending scan without bounds. */
         public Scan(
                 long placement, Bytes after, Bytes prefix, int limit, Set<PartitionId> partitions, long deadlineNanos) {
@@ -271,8 +299,13 @@ public final class Requests {
          * @param acceptsLag whether a replica runs the commands although it may lack elements of their keys
          * @param isDeferred whether the answer may come before the holder's changes are durable. Their deltas must not
          *     be sent to other replicas until they are {@linkplain Execution#confirmationOf confirmed}
+         * @param isLocal whether the commands need only see the writes of the replica's own region
          */
-        public record Mode(Retries retries, boolean acceptsLag, boolean isDeferred) {
+        public record Mode(Retries retries, boolean acceptsLag, boolean isDeferred, boolean isLocal) {
+            /** For commands that are ordered with those of all regions. */
+            public Mode(Retries retries, boolean acceptsLag, boolean isDeferred) {
+                this(retries, acceptsLag, isDeferred, false);
+            }
 
             public boolean isNamed() {
                 return retries != Retries.NONE;

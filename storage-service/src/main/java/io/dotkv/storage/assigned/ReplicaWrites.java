@@ -9,6 +9,7 @@ import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowRepair;
+import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.feed.HistoryRecord;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
@@ -46,7 +47,7 @@ public final class ReplicaWrites {
 
     public CompletionStage<Outcome<Confirmation>> apply(StorageState state, Requests.Apply request) {
         Delta delta = request.delta();
-        StorageState.Lookup found = state.find(delta.key(), request.placement(), false);
+        StorageState.Lookup found = state.find(delta.key(), request.placement(), Vote.NONE);
         return found instanceof StorageState.Found && !state.mayConfirm()
                 ? CompletableFuture.completedFuture(Outcome.refused(state.withoutBoot()))
                 : this.<Replica>submit(
@@ -146,7 +147,7 @@ public final class ReplicaWrites {
         Delta row =
                 new Delta(request.key(), request.row().leaves(), request.row().context(), List.of());
         return submit(
-                        state.find(row.key(), request.placement(), false),
+                        state.find(row.key(), request.placement(), Vote.NONE),
                         Shard::submit,
                         row.weightBytes(),
                         found -> mend(found, row, request))
@@ -230,7 +231,7 @@ public final class ReplicaWrites {
                                         ? Outcome.refused(found.state().notVoting(replica.partition()))
                                         : change.stage(found),
                                 quarantine::note)
-                        .withoutSync(isCopied && !replica.reading().voting());
+                        .withoutSync(isCopied && !replica.reading().votesLocally());
                 queue.accept(found.shard(), call);
                 yield call.answer();
             }

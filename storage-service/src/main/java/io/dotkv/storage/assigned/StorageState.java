@@ -9,6 +9,7 @@ import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.shard.Shard;
 import java.util.ArrayList;
@@ -90,9 +91,9 @@ public final class StorageState {
     /**
      * The replica of a key for a request that was made under this placement.
      *
-     * @param voting whether only a voting replica will do
+     * @param needed the vote that the replica must have
      */
-    public Lookup find(Key key, long placement, boolean voting) {
+    public Lookup find(Key key, long placement, Vote needed) {
         PartitionId partition = partitioning.partitionOf(key);
         if (!(find(partition) instanceof Found found)) {
             return new NotTaken(notHeld(partition));
@@ -100,7 +101,7 @@ public final class StorageState {
         if (found.replica.isStaleAt(placement)) {
             return new NotTaken(stale(placement, found.replica.reading().placement()));
         }
-        return voting && !found.replica.reading().voting() ? new NotTaken(notVoting(partition)) : found;
+        return !found.replica.reading().vote().covers(needed) ? new NotTaken(notVoting(partition)) : found;
     }
 
     public PartitionId partitionOf(Key key) {

@@ -23,6 +23,9 @@ public record CollectionPorts(RowWriter rows, ElementIndexes indexes, HistoryWri
         /** Whether a node is one of them, votes, and has not been silent for a while. */
         boolean isAtWork(int node);
 
+        /** Whether a node is one of them, in another region. */
+        boolean isFar(int node);
+
         /** Whether all are known to have a feature. */
         boolean support(Feature feature);
     }

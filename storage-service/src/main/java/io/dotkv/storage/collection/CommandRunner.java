@@ -11,6 +11,7 @@ import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -188,7 +190,7 @@ public final class CommandRunner {
         for (Leaf leaf : row.leaves()) {
             if (LargeCollections.headOf(leaf) != null
                     && !attempt.mode.acceptsLag()
-                    && !ports.rows().clock().containsAll(LargeCollections.clocksOf(List.of(leaf)))) {
+                    && lacksEvents(LargeCollections.clocksOf(List.of(leaf)), attempt.mode.isLocal())) {
                 throw new NotServedException(
                         Refusal.Reason.NOT_VOTING,
                         Refusal.Cause.MAY_LACK_ELEMENTS,
@@ -196,6 +198,18 @@ public final class CommandRunner {
             }
         }
         return row;
+    }
+
+    /** Events of other regions are always on their way, so a local command does not wait for those. */
+    private boolean lacksEvents(DotSet wanted, boolean isLocal) {
+        DotSet clock = ports.rows().clock();
+        if (clock.containsAll(wanted)) {
+            return false;
+        }
+        DotSet missing = wanted.minus(clock);
+        return !isLocal
+                || Stream.concat(missing.floors().stream(), missing.actors().stream())
+                        .anyMatch(actor -> !ports.peers().isFar(actor.node()));
     }
 
     private @Nullable LargeCollection large(Key key, Kind kind, Attempt attempt) {

@@ -31,6 +31,7 @@ import java.util.function.Consumer;
  */
 public final class ExpirySweep {
     private static final long RETRY_MILLIS = 5_000;
+    private static final long LONGEST_WAIT_MILLIS = 3_600_000;
     private static final int MOST_GROUPS = 256;
     private static final int MANY_ROWS = 1_000;
 
@@ -93,9 +94,10 @@ public final class ExpirySweep {
     /**
      * Stages what is due, for up to so many rows. Returns how many it looked at.
      *
-     * @param passedMillis a time that has passed for a majority of the replicas
+     * @param passed the times that have passed for enough replicas
      */
-    public int sweep(Actor own, long nowMillis, long passedMillis, int limit, Consumer<Key> onDamage) {
+    public int sweep(Actor own, long nowMillis, Passed passed, int limit, Consumer<Key> onDamage) {
+        long passedMillis = passed.insideMillis();
         // While more rows expire, their writes cause compactions. After the last ones nothing else would.
         if (removed >= MANY_ROWS && index.isEmpty()) {
             removed = 0;
@@ -122,7 +124,11 @@ public final class ExpirySweep {
             long againMillis;
             try {
                 ElementRows collection = ElementRows.of(mark.key());
-                if (collection != null && collection.isControl(mark.key())) {
+                if (passedMillis > passed.everywhereMillis()
+                        && mark.millis() != ExpiryIndex.RESTATE
+                        && passed.keeps(rows.row(mark.key()))) {
+                    againMillis = later(ExpiryIndex.dueMillis(mark.key(), rows.row(mark.key())), passedMillis);
+                } else if (collection != null && collection.isControl(mark.key())) {
                     CollectionSweep.Progress progress = collections.step(
                             collection,
                             mark.millis(),
@@ -181,5 +187,10 @@ public final class ExpirySweep {
         removed++;
         expiredRows.add(key.isInternal() ? 0 : 1);
         return 0;
+    }
+
+    /** When to look again at what waits for another region. The longer it has waited, the longer is the pause. */
+    private static long later(long dueMillis, long passedMillis) {
+        return passedMillis + Math.clamp(passedMillis - dueMillis, RETRY_MILLIS, LONGEST_WAIT_MILLIS);
     }
 }

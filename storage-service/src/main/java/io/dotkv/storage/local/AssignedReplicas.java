@@ -131,6 +131,7 @@ final class AssignedReplicas {
             replica.shareMemory(state.held().size());
             replica.maintenance().peers().announced(assignment.format());
             replica.maintenance().peers().others(partition.peers());
+            replica.maintenance().peers().regional(partition.regional());
             replica.maintenance().agreed(assignment.retirements(), state.actor());
             replica.catchUp().needs(opener.donors(partition));
             if (replica.isStaleAfter(partition.placement())) {

@@ -20,6 +20,7 @@ import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.StorageDescription;
 import io.dotkv.storage.api.StorageOverview;
 import io.dotkv.storage.api.StorageStatistics;
+import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
@@ -228,7 +229,7 @@ public final class LocalStorage implements Storage {
         StorageState state = assigned.state();
         StorageState.Lookup lookup = state == null
                 ? new StorageState.NotTaken(UNASSIGNED)
-                : state.find(request.key(), request.placement(), true);
+                : state.find(request.key(), request.placement(), Vote.needed(request.isLocal()));
         switch (lookup) {
             case StorageState.NotTaken(Refusal refusal) -> listener.ended(Outcome.refused(refusal));
             case StorageState.Found found -> {

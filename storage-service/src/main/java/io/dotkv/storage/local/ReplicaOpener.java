@@ -169,7 +169,8 @@ final class ReplicaOpener {
                 donors.needed(),
                 othersToAsk(partition),
                 donors.nodes(),
-                partition.joining() ? partition.placement() : 0);
+                partition.joining() ? partition.placement() : 0,
+                partition.regional().map(HeldPartition.Regional::donors).orElse(null));
     }
 
     /**

@@ -4,6 +4,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.replica.Quarantine;
@@ -26,7 +27,7 @@ final class RowReads {
     }
 
     CompletionStage<Outcome<Row>> read(StorageState state, Requests.Read request) {
-        return switch (state.find(request.key(), request.placement(), true)) {
+        return switch (state.find(request.key(), request.placement(), Vote.needed(request.isLocal()))) {
             case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
             case StorageState.Found found -> {
                 Outcome<Row> cached = readNow(found, request, true);

@@ -13,6 +13,7 @@ import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
+import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.strict.PartitionBallot;
@@ -142,7 +143,7 @@ final class SnapshotReads {
             if (request.placement() != 0 && replica.isStaleAt(request.placement())) {
                 return state.stale(request.placement(), replica.reading().placement());
             }
-            if (request.placement() != 0 && !replica.reading().voting()) {
+            if (request.placement() != 0 && !replica.reading().vote().covers(Vote.needed(request.isLocal()))) {
                 return state.notVoting(replica.partition());
             }
         }

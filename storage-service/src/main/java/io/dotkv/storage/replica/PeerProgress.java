@@ -2,6 +2,7 @@ package io.dotkv.storage.replica;
 
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Feature;
+import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PeerLag;
 import io.dotkv.storage.collection.CollectionPorts;
@@ -17,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
     private final PeerFormats formats;
     private Set<Integer> others = Set.of();
     private boolean knowsOthers;
+    private Optional<HeldPartition.Regional> regional = Optional.empty();
     private long beganNanos;
     private boolean began;
 
@@ -88,6 +91,16 @@ public final class PeerProgress implements CollectionPorts.Peers {
         others = new TreeSet<>(nodes);
         knowsOthers = true;
         peers.keySet().retainAll(others);
+    }
+
+    /** The other nodes are in these regions, if the cluster has any. */
+    public synchronized void regional(Optional<HeldPartition.Regional> where) {
+        regional = where;
+    }
+
+    @Override
+    public synchronized boolean isFar(int node) {
+        return regional.isPresent() && regional.get().isFar(node);
     }
 
     /** The own clock is this now. */
@@ -139,7 +152,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
     /** A peer had this wall time before it reported its clock. One without a vote may have lost renewals. */
     public synchronized void reportedTime(int node, long wallMillis) {
         Peer peer = peers.get(node);
-        if (peer != null && peer.reported.voting() && peer.pending == null) {
+        if (peer != null && peer.reported.votesLocally() && peer.pending == null) {
             peer.pending = new Moment(wallMillis, peer.reported.clock());
         }
     }
@@ -155,25 +168,38 @@ public final class PeerProgress implements CollectionPorts.Peers {
     }
 
     /**
-     * A wall time that has passed here and for a majority of the replicas; 0 if too few have told theirs. The own clock
-     * has all that this majority had then, and so each renewal that a quorum had stored.
+     * A wall time that has passed here and for a majority of the replicas in each region; 0 if too few have told
+     * theirs. The own clock has all that this majority had then, and so each renewal that a quorum had stored.
+     *
+     * @param isLeftOut whether the region of these peers need not count
      */
-    synchronized long passedMillis(long ownMillis, DotSet clock) {
+    synchronized long passedMillis(long ownMillis, DotSet clock, Predicate<List<Integer>> isLeftOut) {
         for (Peer peer : peers.values()) {
             if (peer.pending != null && clock.containsAll(peer.pending.clock)) {
                 peer.wallMillis = peer.pending.wallMillis;
                 peer.pending = null;
             }
         }
-        int needed = (others.size() + 1) / 2;
-        long[] times = peers.values().stream()
-                .mapToLong(peer -> peer.wallMillis)
+        Collection<Integer> near = near();
+        long passed = Math.min(ownMillis, passedFor(near, (near.size() + 1) / 2));
+        for (List<Integer> region : regional.map(HeldPartition.Regional::far).orElse(List.of())) {
+            passed = isLeftOut.test(region) ? passed : Math.min(passed, passedFor(region, region.size() / 2 + 1));
+        }
+        return passed;
+    }
+
+    /** The peers in the own region, which are all in a cluster without regions. */
+    private Collection<Integer> near() {
+        return regional.isPresent() ? regional.get().near() : others;
+    }
+
+    private long passedFor(Collection<Integer> nodes, int needed) {
+        long[] times = nodes.stream()
+                .map(peers::get)
+                .mapToLong(peer -> peer == null ? 0 : peer.wallMillis)
                 .sorted()
                 .toArray();
-        if (needed == 0) {
-            return ownMillis;
-        }
-        return times.length < needed ? 0 : Math.min(ownMillis, times[times.length - needed]);
+        return needed == 0 ? Long.MAX_VALUE : times[times.length - needed];
     }
 
     /** Whether a clock lacks no events but those that came here so lately that they may be on their way to it. */
@@ -243,19 +269,22 @@ public final class PeerProgress implements CollectionPorts.Peers {
         Peer peer = peers.get(node);
         return peer == null
                 ? others.contains(node) && isRecent(beganNanos)
-                : peer.reported.voting() && isRecent(peer.reportedNanos);
+                : peer.reported.votesLocally() && isRecent(peer.reportedNanos);
     }
 
     private boolean isRecent(long nanos) {
         return newestFirst.isEmpty() || newestFirst.getFirst().nanos() - nanos < SILENT_NANOS;
     }
 
-    /** Whether so many peers have these events that with the own replica they are a majority. */
+    /** Whether so many peers have these events that with the own replica they are a majority: of the own region, if the events are of that region.
+     */
     synchronized boolean isWithMajority(DotSet events) {
-        long with = peers.values().stream()
-                .filter(peer -> peer.reported.complete().containsAll(events))
+        Collection<Integer> asked = events.actors().stream().anyMatch(actor -> isFar(actor.node())) ? others : near();
+        long with = asked.stream()
+                .map(peers::get)
+                .filter(peer -> peer != null && peer.reported.complete().containsAll(events))
                 .count();
-        return with >= (others.size() + 1) / 2;
+        return with >= (asked.size() + 1) / 2;
     }
 
     /** How far each peer that has sent its clock is behind the own clock. */

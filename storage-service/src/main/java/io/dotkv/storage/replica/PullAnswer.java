@@ -16,6 +16,7 @@ import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PartitionClock.ResumePoint;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.DamagedDataException;
@@ -86,12 +87,11 @@ public final class PullAnswer {
      * Who sends: its node's number, and of its replica at the snapshot the clock, whether it votes, the promises about
      * retired actors, the events whose names it does not know, and the placement number.
      */
-    public record Sender(
-            int node, DotSet clock, boolean voting, List<Retirement> retired, DotSet unnamed, long placement) {
+    public record Sender(int node, DotSet clock, Vote vote, List<Retirement> retired, DotSet unnamed, long placement) {
         /** The sender of a reading. */
         public static Sender of(int node, ReplicaView reading) {
             return new Sender(
-                    node, reading.clock(), reading.voting(), reading.retired(), reading.unnamed(), reading.placement());
+                    node, reading.clock(), reading.vote(), reading.retired(), reading.unnamed(), reading.placement());
         }
     }
 
@@ -200,10 +200,11 @@ public final class PullAnswer {
                         batches,
                         full,
                         sender.clock(),
-                        sender.voting(),
+                        sender.vote() == Vote.FULL,
                         sender.node(),
                         asker.replica(),
-                        sender.placement())
+                        sender.placement(),
+                        sender.vote() != Vote.NONE)
                 : new PullMessage.Unavailable(partition, new Refusal(Refusal.Reason.DAMAGED, 0, damage));
     }
 

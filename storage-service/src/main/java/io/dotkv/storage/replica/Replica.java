@@ -201,7 +201,7 @@ public final class Replica {
 
     private ReplicaView present() {
         return ReplicaView.of(
-                log, catchUp.isVoting(), retired, rows, life.placement().known());
+                log, catchUp.vote(), retired, rows, life.placement().known());
     }
 
     /** The durable clock and what goes with it. Any thread. */

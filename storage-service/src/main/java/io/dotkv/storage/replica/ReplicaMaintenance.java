@@ -5,8 +5,11 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Retirements;
+import io.dotkv.storage.api.Isolation;
+import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.feed.FeedPosition;
 import io.dotkv.storage.expiry.ExpirySweep;
+import io.dotkv.storage.expiry.Passed;
 import io.dotkv.storage.feed.history.HistorySweep;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.EventLog;
@@ -41,6 +44,7 @@ public final class ReplicaMaintenance {
     private DotSet lastClock = DotSet.EMPTY;
     private int quietTurns;
     private volatile boolean watched;
+    private volatile Isolation isolation = Isolation.NONE;
     private long watchedNanos;
     private boolean isLogHeld;
     private volatile Agreed agreed = new Agreed(Retirements.NONE, null);
@@ -151,7 +155,7 @@ public final class ReplicaMaintenance {
     /** Stages what is to be done about writes that got the events of several tries. */
     public void settleDuplicates(long wallMillis) {
         Actor own = agreed.own();
-        if (own != null && rows.staging().isEmpty() && catchUp.isVoting()) {
+        if (own != null && rows.staging().isEmpty() && catchUp.vote() != Vote.NONE) {
             duplicates.settle(own, wallMillis);
         }
     }
@@ -168,14 +172,24 @@ public final class ReplicaMaintenance {
      */
     public int expire(long wallMillis, int limit, Consumer<Key> onDamage) {
         Actor own = agreed.own();
-        if (own == null || !catchUp.isVoting() || isRetired(own)) {
+        if (own == null || catchUp.vote() == Vote.NONE || isRetired(own)) {
             return 0;
         }
         int spent = rows.staging().isEmpty()
                 ? sweeps.history.sweep(own, events -> peers.confirmed(events).containsAll(events), limit, onDamage)
                 : 0;
-        long passedMillis = peers.passedMillis(wallMillis, rows.clock());
-        return spent + sweeps.expiry.sweep(own, wallMillis, passedMillis, limit, onDamage);
+        Isolation known = isolation;
+        long everywhere = peers.passedMillis(wallMillis, rows.clock(), _ -> false);
+        Passed passed = new Passed(
+                everywhere,
+                known.untilMillis() > everywhere ? peers.passedMillis(wallMillis, rows.clock(), known::areOutside) : 0,
+                known);
+        return spent + sweeps.expiry.sweep(own, wallMillis, passed, limit, onDamage);
+    }
+
+    /** This node and some others have been cut off from the rest. Any thread. */
+    public void isolated(Isolation newest) {
+        isolation = newest;
     }
 
     /** A consumer reads the log. Any thread. */

@@ -6,6 +6,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirement;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PartitionClock.ResumePoint;
+import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.store.RetiredActors;
 import io.dotkv.storage.replica.write.RowChange;
@@ -19,7 +20,7 @@ import java.util.Optional;
  * given here as they were before it, or, where it overwrites a row that was not read, as they will be; all others are
  * in the engine.
  *
- * @param voting whether the replica takes part in reads
+ * @param vote the reads in which the replica takes part
  * @param logRecords how many events are in the log
  * @param changes what the batch that is being written does to rows
  * @param retired the promises about retired actors, all durable
@@ -29,7 +30,7 @@ import java.util.Optional;
  */
 public record ReplicaView(
         DotSet clock,
-        boolean voting,
+        Vote vote,
         long logRecords,
         Map<Key, RowChange> changes,
         List<Retirement> retired,
@@ -38,13 +39,13 @@ public record ReplicaView(
         Optional<ResumePoint> resume) {
     /** What a replica that holds nothing shows. */
     static final ReplicaView NOTHING =
-            new ReplicaView(DotSet.EMPTY, false, 0, Map.of(), List.of(), DotSet.EMPTY, 0, Optional.empty());
+            new ReplicaView(DotSet.EMPTY, Vote.NONE, 0, Map.of(), List.of(), DotSet.EMPTY, 0, Optional.empty());
 
     /** What there is while no batch is being written. */
-    static ReplicaView of(EventLog log, boolean voting, RetiredActors retired, RowWriter rows, long placement) {
+    static ReplicaView of(EventLog log, Vote vote, RetiredActors retired, RowWriter rows, long placement) {
         return new ReplicaView(
                 log.clock(),
-                voting,
+                vote,
                 log.size(),
                 Map.of(),
                 retired.all(),
@@ -53,31 +54,43 @@ public record ReplicaView(
                 rows.answers().resumePoint());
     }
 
+    /** Whether it has the full vote. */
+    public boolean voting() {
+        return vote == Vote.FULL;
+    }
+
+    /** Whether it has at least the vote in its own region. */
+    public boolean votesLocally() {
+        return vote != Vote.NONE;
+    }
+
     /** What others are told of the replica with this name. */
     PartitionClock partitionClock(PartitionId partition, String name, long fence) {
         // A copy leaves up to one gap for each row. The resume point says more in a few bytes.
-        DotSet told = voting || resume.isEmpty()
+        DotSet told = voting() || resume.isEmpty()
                 ? clock
                 : clock.minus(resume.get().covered()).union(clock.base());
         return new PartitionClock(
                 partition,
                 told,
                 name,
-                voting,
+                voting(),
                 retired.stream().map(PartitionClock.Promise::of).toList(),
                 unnamed,
                 placement,
                 resume,
-                voting ? 0 : fence);
+                voting() ? 0 : fence,
+                true,
+                votesLocally());
     }
 
     /** The same of a replica that takes no part in reads. */
     ReplicaView withoutVote() {
-        return new ReplicaView(clock, false, logRecords, changes, retired, unnamed, placement, resume);
+        return new ReplicaView(clock, Vote.NONE, logRecords, changes, retired, unnamed, placement, resume);
     }
 
     /** The same while a batch is being written. */
     ReplicaView during(Map<Key, RowChange> batch) {
-        return new ReplicaView(clock, voting, logRecords, batch, retired, unnamed, placement, resume);
+        return new ReplicaView(clock, vote, logRecords, batch, retired, unnamed, placement, resume);
     }
 }

@@ -18,6 +18,7 @@ import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.StampedWrite;
+import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.View;
@@ -339,7 +340,7 @@ public final class Peer {
         PullAnswer.Sender sender = new PullAnswer.Sender(
                 node,
                 clock,
-                votes(),
+                votes() ? Vote.FULL : Vote.NONE,
                 replica.reading().retired(),
                 replica.reading().unnamed(),
                 replica.reading().placement());

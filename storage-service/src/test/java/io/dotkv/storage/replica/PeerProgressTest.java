@@ -7,6 +7,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PeerLag;
 import io.dotkv.storage.replica.store.EngineKeys;
@@ -14,6 +15,7 @@ import io.dotkv.storage.replica.store.PeerFormats;
 import io.dotkv.storage.simulated.HeapEngine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PeerProgressTest {
@@ -36,15 +38,48 @@ class PeerProgressTest {
             peers.reported(2, clock(10L * turn), turn * SECOND);
             peers.reportedTime(2, 1000L * turn);
         }
-        assertThat(peers.passedMillis(9000, clock(9).clock())).isZero();
-        assertThat(peers.passedMillis(9000, clock(29).clock())).isEqualTo(1000);
+        assertThat(peers.passedMillis(9000, clock(9).clock(), _ -> false)).isZero();
+        assertThat(peers.passedMillis(9000, clock(29).clock(), _ -> false)).isEqualTo(1000);
+    }
+
+    @Test
+    void withRegionsATimeMustHavePassedForAMajorityOfEach() {
+        inRegions();
+        for (int node : List.of(2, 3, 4)) {
+            peers.reported(node, clock(1), SECOND);
+            peers.reportedTime(node, 1000L * node);
+        }
+        assertThat(peers.passedMillis(9000, clock(1).clock(), _ -> false)).isZero();
+        assertThat(peers.passedMillis(9000, clock(1).clock(), region -> region.contains(4)))
+                .isEqualTo(3000);
+        peers.reported(5, clock(1), SECOND);
+        peers.reportedTime(5, 500);
+        assertThat(peers.passedMillis(9000, clock(1).clock(), _ -> false)).isEqualTo(500);
+    }
+
+    @Test
+    void anAttemptOfTheOwnRegionIsSettledByItsMajority() {
+        inRegions();
+        DotSet far = DotSet.upTo(new Actor(4, 1), 1);
+        peers.reported(
+                2,
+                new PartitionClock(new PartitionId(0), clock(1).clock().union(far), "near/1", true, List.of()),
+                SECOND);
+        assertThat(peers.isWithMajority(clock(1).clock())).isTrue();
+        assertThat(peers.isWithMajority(far)).isFalse();
+    }
+
+    private void inRegions() {
+        peers.others(List.of(2, 3, 4, 5, 6));
+        peers.regional(Optional.of(new HeldPartition.Regional(
+                new HeldPartition.Donors(List.of(2, 3), 2), List.of(2, 3), List.of(List.of(4, 5, 6)))));
     }
 
     @Test
     void theTimeOfAPeerWithoutAVoteDoesNotCount() {
         peers.reported(2, new PartitionClock(new PartitionId(0), DotSet.EMPTY, "new/1", false, List.of()), SECOND);
         peers.reportedTime(2, 1000);
-        assertThat(peers.passedMillis(9000, clock(9).clock())).isZero();
+        assertThat(peers.passedMillis(9000, clock(9).clock(), _ -> false)).isZero();
     }
 
     @Test

@@ -18,11 +18,13 @@ import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.kernel.types.Update;
+import io.dotkv.storage.api.Isolation;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.expiry.Passed;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -228,7 +230,9 @@ class PlainPutsTest {
                 case 2 -> both(Peer::settleDuplicates);
                 case 3, 4 -> assertBothAnswer(twin -> twin.replica.maintenance().strip(100));
                 default ->
-                    assertBothAnswer(twin -> twin.replica.expiry().sweep(twin.actor(), millis, millis, 100, _ -> {}));
+                    assertBothAnswer(twin -> twin.replica
+                            .expiry()
+                            .sweep(twin.actor(), millis, new Passed(millis, 0, Isolation.NONE), 100, _ -> {}));
             }
             both(twin -> twin.replica.maintenance().agreed(Retirements.NONE, twin.actor()));
             both(twin -> twin.replica.maintenance().peers().others(List.of()));

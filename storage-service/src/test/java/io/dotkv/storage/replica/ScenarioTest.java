@@ -10,6 +10,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.PullMessage;
+import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import java.util.ArrayList;
@@ -228,7 +229,7 @@ class ScenarioTest {
         try (Engine.Snapshot snapshot = ann.engine.snapshot()) {
             PullAnswer answer = new PullAnswer(
                             snapshot,
-                            new PullAnswer.Sender(1, moment, true, List.of(), DotSet.EMPTY, 1),
+                            new PullAnswer.Sender(1, moment, Vote.FULL, List.of(), DotSet.EMPTY, 1),
                             cyd.asking(),
                             1,
                             key -> {})

@@ -10,6 +10,7 @@ import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.cache.Caches;
@@ -45,7 +46,10 @@ public final class CommandCalls {
         if (!done.isEmpty()) {
             return CompletableFuture.completedFuture(Outcome.done(done));
         }
-        return switch (state.find(request.commands().getFirst().key(), request.placement(), true)) {
+        return switch (state.find(
+                request.commands().getFirst().key(),
+                request.placement(),
+                Vote.needed(request.mode().isLocal()))) {
             case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
             case StorageState.Found found -> {
                 CommandTask task = new CommandTask(found, request, shared, hasRoom.getAsBoolean());
@@ -77,7 +81,11 @@ public final class CommandCalls {
 
     private static @Nullable Reply latchAtOnce(StorageState state, Requests.Execute request, Command command) {
         if (state.actor() == null
-                || !(state.find(command.key(), request.placement(), true) instanceof StorageState.Found found)) {
+                || !(state.find(
+                                command.key(),
+                                request.placement(),
+                                Vote.needed(request.mode().isLocal()))
+                        instanceof StorageState.Found found)) {
             return null;
         }
         Latches latches = found.replica().commands().latches();
@@ -104,7 +112,11 @@ public final class CommandCalls {
             StorageState state, Requests.Execute request, Command command, CommandId id) {
         if (request.holder() != 0
                 || needsShard(command)
-                || !(state.find(command.key(), request.placement(), true) instanceof StorageState.Found found)) {
+                || !(state.find(
+                                command.key(),
+                                request.placement(),
+                                Vote.needed(request.mode().isLocal()))
+                        instanceof StorageState.Found found)) {
             return null;
         }
         CommandRunner runner = found.replica().commands();

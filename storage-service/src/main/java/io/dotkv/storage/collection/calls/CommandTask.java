@@ -14,6 +14,7 @@ import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.cache.Caches;
@@ -117,7 +118,11 @@ final class CommandTask implements Task {
         int steps = 0;
         while (done.size() < request.commands().size() && bytes < ANSWER_BYTES && steps < Requests.Execute.STEPS) {
             Command command = request.commands().get(done.size());
-            if (!(state.find(command.key(), request.placement(), true) instanceof StorageState.Found found)
+            if (!(state.find(
+                                    command.key(),
+                                    request.placement(),
+                                    Vote.needed(request.mode().isLocal()))
+                            instanceof StorageState.Found found)
                     || !(command.isLatchOperation() || found.shard().equals(first.shard()))) {
                 refusal = state.stale(request.placement());
                 break;

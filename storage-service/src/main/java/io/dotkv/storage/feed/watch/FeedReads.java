@@ -41,7 +41,7 @@ public final class FeedReads {
         FeedFilter filter = request.filter();
         for (Map.Entry<PartitionId, FeedPosition> each : request.positions().entrySet()) {
             Replica replica = replicas.apply(each.getKey());
-            if (replica == null || !replica.reading().voting() || budget.isSpent()) {
+            if (replica == null || !replica.reading().votesLocally() || budget.isSpent()) {
                 continue;
             }
             boolean isStates = filter.mode() == FeedFilter.Mode.STATES;

@@ -36,6 +36,7 @@ public final class CommandCodec {
                 .setMayBeRetry(request.mode().mayBeRetry())
                 .setAcceptsLag(request.mode().acceptsLag())
                 .setDeferred(request.mode().isDeferred())
+                .setLocal(request.mode().isLocal())
                 .setTakesPayloadArguments(true)
                 .setTimeoutMicros(TimeLimits.microsLeft(request.deadlineNanos(), nowNanos));
         for (Command command : request.commands()) {
@@ -60,7 +61,8 @@ public final class CommandCodec {
                 new Requests.Execute.Mode(
                         request.getMayBeRetry() ? Requests.Execute.Retries.THIS_ONE : Requests.Execute.Retries.ANYWHERE,
                         request.getAcceptsLag(),
-                        request.getDeferred()),
+                        request.getDeferred(),
+                        request.getLocal()),
                 deadlineNanos);
     }
 

@@ -100,6 +100,7 @@ public final class PullCodec {
                 .setClock(AlgebraCodec.encode(clock.clock()))
                 .setReplica(clock.replica())
                 .setVoting(clock.voting())
+                .setVotesLocally(clock.votesLocally() && !clock.voting())
                 .setPlacement(clock.placement())
                 .setFence(clock.fence())
                 .setJoinsRenewals(clock.joinsRenewals())
@@ -140,7 +141,8 @@ public final class PullCodec {
                 StorageRequestCodec.placement(clock.getPlacement()),
                 clock.hasResume() ? Optional.of(decode(clock.getResume())) : Optional.empty(),
                 clock.getFence(),
-                clock.getJoinsRenewals());
+                clock.getJoinsRenewals(),
+                clock.getVotesLocally());
     }
 
     private static PartitionClock.ResumePoint decode(ResumePoint point) throws MalformedException {
@@ -177,6 +179,7 @@ public final class PullCodec {
                         .setFull(end.full())
                         .setClock(AlgebraCodec.encode(end.clock()))
                         .setVoting(end.voting())
+                        .setVotesLocally(end.votesLocally() && !end.voting())
                         .setNodeNumber(end.node())
                         .setAsker(end.asker())
                         .setPlacement(end.placement()));
@@ -344,6 +347,7 @@ public final class PullCodec {
                 end.getVoting(),
                 StorageRequestCodec.positive("node_number", end.getNodeNumber()),
                 replicaId(end.getAsker()),
-                StorageRequestCodec.placement(end.getPlacement()));
+                StorageRequestCodec.placement(end.getPlacement()),
+                end.getVotesLocally());
     }
 }

@@ -6,6 +6,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.proto.storage.v1.ApplyRequest;
@@ -43,6 +44,7 @@ public final class StorageRequestCodec {
 
     public static ReadRequest encode(Requests.Read request, long nowNanos) {
         return ReadRequest.newBuilder()
+                .setLocal(request.isLocal())
                 .setPlacement(request.placement())
                 .setKey(AlgebraCodec.encode(request.key().bytes()))
                 .setTimeoutMicros(TimeLimits.microsLeft(request.deadlineNanos(), nowNanos))
@@ -51,11 +53,16 @@ public final class StorageRequestCodec {
 
     public static Requests.Read decode(ReadRequest request, long deadlineNanos) throws MalformedException {
         return new Requests.Read(
-                placement(request.getPlacement()), AlgebraCodec.decodeKey(request.getKey()), deadlineNanos);
+                placement(request.getPlacement()),
+                AlgebraCodec.decodeKey(request.getKey()),
+                deadlineNanos,
+                Row.EMPTY,
+                request.getLocal());
     }
 
     public static MutateRequest encode(Requests.Mutate request, long nowNanos) {
         MutateRequest.Builder message = MutateRequest.newBuilder()
+                .setLocal(request.isLocal())
                 .setPlacement(request.placement())
                 .setKey(AlgebraCodec.encode(request.key().bytes()))
                 .setRequestId(request.requestId())
@@ -86,7 +93,8 @@ public final class StorageRequestCodec {
                 AlgebraCodec.decodeKey(request.getKey()),
                 mutation(request),
                 id,
-                deadlineNanos);
+                deadlineNanos,
+                request.getLocal());
     }
 
     private static Mutation<DotSet> mutation(MutateRequest request) throws MalformedException {
@@ -143,6 +151,7 @@ public final class StorageRequestCodec {
 
     public static ScanRequest encode(Requests.Scan request) {
         return ScanRequest.newBuilder()
+                .setLocal(request.isLocal())
                 .setPlacement(request.placement())
                 .setAfter(AlgebraCodec.encode(request.after()))
                 .setPrefix(AlgebraCodec.encode(request.prefix()))
@@ -169,7 +178,8 @@ public final class StorageRequestCodec {
                 new ScanRange(
                         partOfKey("start", request.getStart()),
                         partOfKey("end", request.getEnd()),
-                        request.getReverse()));
+                        request.getReverse()),
+                request.getLocal());
     }
 
     public static AssumeRequest encode(Assignment assignment) {
@@ -183,7 +193,7 @@ public final class StorageRequestCodec {
                 .setPlacement(assignment.placement())
                 .setPartitions(assignment.partitions())
                 .addAllHeldPartitions(assignment.held().stream()
-                        .map(StorageRequestCodec::encode)
+                        .map(HeldPartitionCodec::encode)
                         .toList())
                 .addAllHandedOver(encode(assignment.handedOver()))
                 .addAllRetirements(RetirementCodec.encode(assignment.retirements()))
@@ -200,7 +210,7 @@ public final class StorageRequestCodec {
         try {
             int count = new Partitioning(request.getPartitions()).partitions();
             for (var message : request.getHeldPartitionsList()) {
-                HeldPartition partition = decode(message);
+                HeldPartition partition = HeldPartitionCodec.decode(message);
                 if (partition.partition().number() >= count) {
                     throw new MalformedException(
                             "of " + count + " partitions none has the number " + partition.partition());
@@ -225,26 +235,6 @@ public final class StorageRequestCodec {
         } catch (IllegalArgumentException e) {
             throw AlgebraCodec.malformed(e);
         }
-    }
-
-    private static io.dotkv.proto.storage.v1.HeldPartition encode(HeldPartition held) {
-        return io.dotkv.proto.storage.v1.HeldPartition.newBuilder()
-                .setPartition(held.partition().number())
-                .setPlacement(held.placement())
-                .setJoining(held.joining())
-                .addAllPeers(held.peers())
-                .addAllDonors(held.donors().nodes())
-                .setDonorsNeeded(held.donors().needed())
-                .build();
-    }
-
-    private static HeldPartition decode(io.dotkv.proto.storage.v1.HeldPartition held) throws MalformedException {
-        return new HeldPartition(
-                partition(held.getPartition()),
-                placement(held.getPlacement()),
-                held.getJoining(),
-                held.getPeersList(),
-                new HeldPartition.Donors(held.getDonorsList(), notNegative("donors_needed", held.getDonorsNeeded())));
     }
 
     static List<io.dotkv.proto.storage.v1.ReleasedPartition> encode(List<ReleasedPartition> released) {

@@ -16,7 +16,7 @@ import io.dotkv.wire.AlgebraCodec;
  * same rules as a message.
  *
  * <pre>
- * read    byte 1, varint placement, varint microseconds left, bytes key, held values
+ * read    byte 1, or 3 if it is local; varint placement, varint microseconds left, bytes key, held values
  * apply   byte 2, varint placement, varint microseconds left, bytes request id, delta
  * answer  row
  * </pre>
@@ -24,6 +24,7 @@ import io.dotkv.wire.AlgebraCodec;
 public final class PackedCodec {
     private static final int READ = 1;
     private static final int APPLY = 2;
+    private static final int LOCAL_READ = 3;
 
     /** With one leaf and three actors, beside the key and the request id. */
     private static final int USUAL_BYTES = 80;
@@ -33,7 +34,7 @@ public final class PackedCodec {
     public static PackedRecord encode(long id, Requests.Read read, long nowNanos) {
         RecordWriter record =
                 new RecordWriter(USUAL_BYTES / 2 + read.key().bytes().length());
-        record.body.writeByte(READ);
+        record.body.writeByte(read.isLocal() ? LOCAL_READ : READ);
         record.body.writeVarint(read.placement());
         record.body.writeVarint(TimeLimits.microsLeft(read.deadlineNanos(), nowNanos));
         record.body.writeBytes(read.key().bytes());
@@ -63,9 +64,10 @@ public final class PackedCodec {
         long deadlineNanos = limits.deadline(body.readVarint(), nowNanos);
         try {
             PackedCall call = switch (kind) {
-                case READ ->
+                case READ, LOCAL_READ ->
                     new PackedCall.OfRead(
-                            new Requests.Read(placement, new Key(body.readBytes()), deadlineNanos),
+                            new Requests.Read(
+                                    placement, new Key(body.readBytes()), deadlineNanos, Row.EMPTY, kind == LOCAL_READ),
                             HeldValues.read(body));
                 case APPLY -> {
                     String requestId = requestId(body);

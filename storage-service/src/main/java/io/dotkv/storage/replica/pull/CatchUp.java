@@ -1,13 +1,16 @@
 package io.dotkv.storage.replica.pull;
 
 import io.dotkv.kernel.DotSet;
+import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.PullMessage;
+import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.VoteMark;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Determines when a replica that may lack acknowledged writes has pulled from enough voters to vote again.
@@ -20,15 +23,27 @@ import java.util.Set;
  * also votes again when it has so pulled from all the others, whether they vote or not: it then has all that there is.
  * One whose others have gone for good votes with what it has.
  *
+ * <p>With regions, a local write is on a majority of one region only. So the same rule is applied to the replica's own
+ * region, and alone gives the {@linkplain Vote#LOCAL local vote}; the full vote needs both. If too many of a region
+ * have lost data at once, those that have kept their disks vote locally with what all of the region have together. The
+ * local vote is not stored, and is earned again after a restart.
+ *
  * <p>One thread.
  */
 public final class CatchUp {
+    /** Follows the name of a replica whose boot is not recorded. Answers to that name count for the local vote only. */
+    public static final String UNRECORDED = "+";
+
     private final String asker;
     private final VoteMark mark;
     private volatile Donors needed;
     private final Set<Integer> donors = new HashSet<>();
     private final Set<Integer> asked = new HashSet<>();
+    private final Set<Integer> localDonors = new HashSet<>();
+    private final Set<Integer> locallyAsked = new HashSet<>();
     private volatile boolean incomplete;
+    private boolean votesLocally;
+    private boolean regainsLocally;
     private boolean voting;
     private boolean regains;
     private boolean loses;
@@ -42,8 +57,15 @@ public final class CatchUp {
      * @param nodes the numbers of the nodes that count; empty when all do
      * @param placement the placement number that a sender must know at least: it then has what was acknowledged under
      *     older ones, and accepts no more of them
+     * @param local the donors of the writes of its region; null without regions
      */
-    public record Donors(int voters, int others, List<Integer> nodes, long placement) {
+    public record Donors(
+            int voters, int others, List<Integer> nodes, long placement, HeldPartition.@Nullable Donors local) {
+        /** Without regions. */
+        public Donors(int voters, int others, List<Integer> nodes, long placement) {
+            this(voters, others, nodes, placement, null);
+        }
+
         /** Donors on any nodes, whatever placement they know. */
         public Donors(int voters, int others) {
             this(voters, others, List.of(), 0);
@@ -74,6 +96,10 @@ public final class CatchUp {
         return voting;
     }
 
+    public Vote vote() {
+        return voting ? Vote.FULL : votesLocally ? Vote.LOCAL : Vote.NONE;
+    }
+
     /** Others are to be pulled from now. Any thread. */
     public void needs(Donors donors) {
         needed = donors;
@@ -88,13 +114,16 @@ public final class CatchUp {
     public void lose() {
         loses = needed.voters() > 0;
         regains = false;
+        regainsLocally = false;
         donors.clear();
         asked.clear();
+        localDonors.clear();
+        locallyAsked.clear();
     }
 
     /** Whether the vote is lost or comes back with the next write. */
     public boolean isVoteChanging() {
-        return regains || loses || isLeftAlone();
+        return regains || regainsLocally || loses || isLeftAlone();
     }
 
     private boolean isLeftAlone() {
@@ -118,12 +147,17 @@ public final class CatchUp {
     /** An answer has ended, and this is the clock then. It counts when it was to this life of the replica. */
     void ended(PullMessage.End end, DotSet clock) {
         Donors wanted = needed;
-        if (!end.asker().equals(asker)
+        boolean isRecorded = end.asker().equals(asker);
+        if (!(isRecorded || end.asker().equals(asker + UNRECORDED))
                 || voting
                 || loses
                 || regains
                 || !wanted.accepts(end)
                 || !clock.containsAll(end.clock())) {
+            return;
+        }
+        boolean hasLocalWrites = wanted.local == null || tookLocal(end, wanted.local, wanted.placement == 0);
+        if (!isRecorded) {
             return;
         }
         asked.add(end.node());
@@ -135,8 +169,26 @@ public final class CatchUp {
             donors.retainAll(wanted.nodes());
         }
         boolean isWhole = donors.size() >= wanted.voters();
-        regains = isWhole || (wanted.others() > 0 && asked.size() >= wanted.others());
+        regains = hasLocalWrites && (isWhole || (wanted.others() > 0 && asked.size() >= wanted.others()));
         incomplete = regains && !isWhole;
+    }
+
+    /**
+     * Counts an answer for the own region, and returns whether the replica has all local writes that are left.
+     *
+     * @param wasReplica false for a replica that joins, which no request asks before it has the full vote
+     */
+    private boolean tookLocal(PullMessage.End end, HeldPartition.Donors local, boolean wasReplica) {
+        locallyAsked.add(end.node());
+        if (end.votesLocally()) {
+            localDonors.add(end.node());
+        }
+        localDonors.retainAll(local.nodes());
+        boolean isWhole = localDonors.size() >= local.needed();
+        boolean hasAskedAll = locallyAsked.containsAll(local.nodes());
+        regainsLocally |=
+                !votesLocally && wasReplica && local.needed() > 0 && (isWhole || (hasAskedAll && !mark.isFetched()));
+        return isWhole || hasAskedAll;
     }
 
     /** Whether it votes, or is about to, although too few others voted: acknowledged writes may be lost. Any thread. */
@@ -147,6 +199,8 @@ public final class CatchUp {
     /** The state is durable. */
     public void written() {
         voting = (voting || regains) && !loses;
+        votesLocally = (votesLocally || regainsLocally) && !loses;
+        regainsLocally = false;
         regains = false;
         loses = false;
     }

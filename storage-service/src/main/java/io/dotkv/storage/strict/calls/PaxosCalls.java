@@ -12,6 +12,7 @@ import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.strict.BallotPromise;
 import io.dotkv.storage.api.strict.PartitionBallot;
 import io.dotkv.storage.api.strict.PaxosCall;
@@ -76,7 +77,8 @@ public final class PaxosCalls {
         if (own == null) {
             return CompletableFuture.completedFuture(Outcome.refused(state.withoutBoot()));
         }
-        return switch (state.find(call.key(), call.placement(), !(call.step() instanceof PaxosCall.Accept))) {
+        return switch (state.find(
+                call.key(), call.placement(), call.step() instanceof PaxosCall.Accept ? Vote.NONE : Vote.FULL)) {
             case StorageState.Found found -> call(found, own, call);
             case StorageState.NotTaken(Refusal refusal) -> {
                 boolean isDrained = call.step() instanceof PaxosCall.Drain
