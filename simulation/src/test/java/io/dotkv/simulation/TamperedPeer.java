@@ -1,5 +1,6 @@
 package io.dotkv.simulation;
 
+import io.dotkv.cluster.api.BootGrants;
 import io.dotkv.cluster.api.ClusterPeer;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.paxos.Accepted;
@@ -39,6 +40,11 @@ abstract class TamperedPeer implements ClusterPeer {
     @Override
     public CompletionStage<AcceptorAnswer> ask(AcceptorQuestion question) {
         return real.ask(question);
+    }
+
+    @Override
+    public CompletionStage<BootGrants.Answer> grantBoot(BootGrants.Request request) {
+        return real.grantBoot(request);
     }
 
     @Override

@@ -27,6 +27,9 @@ public interface Cluster {
      * Agrees with the other members on the next boot of this member's storage: a number that none of its processes ever
      * had or will have. May be asked again and again by the same process, and answers with the same number.
      *
+     * <p>With regions the number comes from the member's keepers, and is answered also if the register cannot record
+     * it. The process then asks with {@link BootRequest#toRecord} until the register has.
+     *
      * @return fails with {@link NotAgreedException} when no majority of the acceptors answers in time, or the boot is
      *     refused
      */
@@ -66,10 +69,22 @@ public interface Cluster {
      * @param life 64 random bits of the process, durable at its storage before it asks; never 0
      * @param storageId the id of its engine files
      * @param above the highest boot that its disk remembers, 0 for none
+     * @param unrecorded the boot that the process has from its keepers, and wants to have recorded; 0 if it wants a
+     *     boot
      */
-    record BootRequest(long life, String storageId, int above) {
+    record BootRequest(long life, String storageId, int above, int unrecorded) {
+        /** Of a process without a boot. */
+        public BootRequest(long life, String storageId, int above) {
+            this(life, storageId, above, 0);
+        }
+
+        /** The request of the same process to record its boot. */
+        public BootRequest toRecord(int boot) {
+            return new BootRequest(life, storageId, above, boot);
+        }
+
         public BootRequest {
-            if (above < 0 || above > Member.MAX_BOOT || life == 0) {
+            if (above < 0 || unrecorded < 0 || above > Member.MAX_BOOT || life == 0) {
                 throw new IllegalArgumentException(
                         "a boot is asked for by a process with a life other than 0, above 0 to " + Member.MAX_BOOT);
             }
@@ -82,8 +97,15 @@ public interface Cluster {
      * @param number the boot
      * @param formerLife the life of the process that had the boot before, 0 for none; a disk that does not know it is
      *     not the newest of this member
+     * @param isRecorded whether the register has it
+     * @param version of the agreed state that must be known before a boot is used that is not recorded
      */
-    record AgreedBoot(int number, long formerLife) {}
+    record AgreedBoot(int number, long formerLife, boolean isRecorded, long version) {
+        /** One that the register has. */
+        public AgreedBoot(int number, long formerLife) {
+            this(number, formerLife, true, 0);
+        }
+    }
 
     /**
      * A node that is a member no more, or is about to leave.

@@ -31,6 +31,9 @@ public interface ClusterPeer {
     /** Asks the acceptor of the register that runs there. */
     CompletionStage<AcceptorAnswer> ask(AcceptorQuestion question);
 
+    /** Asks the keeper that runs there for a boot from the caller's reserve. */
+    CompletionStage<BootGrants.Answer> grantBoot(BootGrants.Request request);
+
     /** Hands a change of what is agreed to the proposer that runs there. */
     CompletionStage<Decided> propose(Proposal proposal);
 

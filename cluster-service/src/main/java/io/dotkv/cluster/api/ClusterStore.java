@@ -18,7 +18,9 @@ public interface ClusterStore {
         /** The record of its acceptor, as large. */
         ACCEPTOR,
         /** The formats of the other members. A node can start without them. */
-        FORMATS
+        FORMATS,
+        /** The boots that it has given to other members of its region. It is missing until there are any. */
+        GRANTS
     }
 
     /**

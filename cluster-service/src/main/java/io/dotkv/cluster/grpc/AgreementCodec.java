@@ -68,22 +68,30 @@ final class AgreementCodec {
                 .setLife(request.life())
                 .setStorageId(request.storageId())
                 .setAbove(request.above())
+                .setUnrecorded(request.unrecorded())
                 .build();
     }
 
     static BootRequest decode(io.dotkv.proto.cluster.v1.BootRequest request) {
-        return new BootRequest(request.getLife(), WireText.storageId(request.getStorageId()), request.getAbove());
+        return new BootRequest(
+                request.getLife(),
+                WireText.storageId(request.getStorageId()),
+                request.getAbove(),
+                request.getUnrecorded());
     }
 
     static BootResponse encode(AgreedBoot boot) {
         return BootResponse.newBuilder()
                 .setBoot(boot.number())
                 .setFormerLife(boot.formerLife())
+                .setUnrecorded(!boot.isRecorded())
+                .setVersion(boot.version())
                 .build();
     }
 
     static AgreedBoot decode(BootResponse response) {
-        return new AgreedBoot(response.getBoot(), response.getFormerLife());
+        return new AgreedBoot(
+                response.getBoot(), response.getFormerLife(), !response.getUnrecorded(), response.getVersion());
     }
 
     static RemoveMemberResponse encode(Departed departed) {

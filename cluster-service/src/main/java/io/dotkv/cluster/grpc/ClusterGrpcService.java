@@ -30,6 +30,8 @@ import io.dotkv.proto.cluster.v1.GetLayoutRequest;
 import io.dotkv.proto.cluster.v1.GetLayoutResponse;
 import io.dotkv.proto.cluster.v1.GiveUpRegionRequest;
 import io.dotkv.proto.cluster.v1.GiveUpRegionResponse;
+import io.dotkv.proto.cluster.v1.GrantBootRequest;
+import io.dotkv.proto.cluster.v1.GrantBootResponse;
 import io.dotkv.proto.cluster.v1.LeaveForGoodRequest;
 import io.dotkv.proto.cluster.v1.LeaveForGoodResponse;
 import io.dotkv.proto.cluster.v1.PlanLayoutRequest;
@@ -246,6 +248,11 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
     @Override
     public void boot(BootRequest request, StreamObserver<BootResponse> out) {
         calls.unary(out, () -> cluster.boot(AgreementCodec.decode(request)), AgreementCodec::encode);
+    }
+
+    @Override
+    public void grantBoot(GrantBootRequest request, StreamObserver<GrantBootResponse> out) {
+        calls.unary(out, () -> peer.grantBoot(BootCodec.decode(request)), BootCodec::encode);
     }
 
     @Override

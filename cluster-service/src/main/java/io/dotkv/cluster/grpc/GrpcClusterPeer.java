@@ -1,5 +1,6 @@
 package io.dotkv.cluster.grpc;
 
+import io.dotkv.cluster.api.BootGrants;
 import io.dotkv.cluster.api.ClusterPeer;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.paxos.Accepted;
@@ -47,6 +48,11 @@ final class GrpcClusterPeer implements ClusterPeer {
     @Override
     public CompletionStage<AcceptorAnswer> ask(AcceptorQuestion question) {
         return call(ClusterServiceStub::askAcceptor, RegisterCodec.encode(question), RegisterCodec::decode);
+    }
+
+    @Override
+    public CompletionStage<BootGrants.Answer> grantBoot(BootGrants.Request request) {
+        return call(ClusterServiceStub::grantBoot, BootCodec.encode(request), BootCodec::decode);
     }
 
     @Override

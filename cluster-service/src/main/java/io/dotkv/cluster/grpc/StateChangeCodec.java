@@ -6,6 +6,7 @@ import io.dotkv.cluster.api.state.AcceptorChange;
 import io.dotkv.cluster.api.state.AcceptorId;
 import io.dotkv.cluster.api.state.AccessChange;
 import io.dotkv.cluster.api.state.AccessRecord;
+import io.dotkv.cluster.api.state.BootChange;
 import io.dotkv.cluster.api.state.LayoutChange;
 import io.dotkv.cluster.api.state.MemberChange;
 import io.dotkv.cluster.api.state.MemberRole;
@@ -51,6 +52,7 @@ final class StateChangeCodec {
                 ProposeRequest.newBuilder().setClusterId(proposal.clusterId()).setVersion(proposal.version());
         switch (proposal.change()) {
             case MemberChange change -> encode(change, request);
+            case BootChange change -> BootCodec.encode(change, request);
             case AcceptorChange change -> encode(change, request);
             case RetirementChange change -> encode(change, request);
             case RegionChange change -> RegionCodec.encode(change, request);
@@ -192,6 +194,8 @@ final class StateChangeCodec {
             case GIVE_UP_REGION -> new RegionChange.GiveUp(request.getGiveUpRegion());
             case SET_REGION -> RegionCodec.decode(request.getSetRegion());
             case SET_REGION_COUNTS -> RegionCodec.decode(request.getSetRegionCounts());
+            case RECORD_BOOT -> BootCodec.decode(request.getRecordBoot());
+            case RENEW_RESERVE -> BootCodec.decode(request.getRenewReserve());
             case NOTHING -> new StateChange.Nothing();
             case OPEN_RETIREMENT -> decode(request.getOpenRetirement());
             case ABORT_RETIREMENT -> decode(request.getAbortRetirement(), RetirementChange.Abort::new);

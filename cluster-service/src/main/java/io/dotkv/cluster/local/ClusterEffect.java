@@ -6,6 +6,7 @@ import io.dotkv.cluster.api.paxos.AcceptorRecord;
 import io.dotkv.cluster.bootstrap.BootstrapEffect;
 import io.dotkv.cluster.membership.MembershipEffect;
 import io.dotkv.cluster.register.RegisterEffect;
+import io.dotkv.cluster.register.boot.KeptGrants;
 import io.dotkv.gossip.api.Peer;
 import io.dotkv.kernel.NodeIdentity;
 import java.util.List;
@@ -23,6 +24,9 @@ sealed interface ClusterEffect {
 
     /** Make the acceptor's record durable. */
     record SaveAcceptor(AcceptorRecord record) implements ClusterEffect {}
+
+    /** Make the boots durable that were given to others. */
+    record SaveGrants(KeptGrants grants) implements ClusterEffect {}
 
     /** Something that the membership wants done. */
     record OfMembership(MembershipEffect.External effect) implements ClusterEffect {}
@@ -47,6 +51,7 @@ sealed interface ClusterEffect {
         return this instanceof Save
                 || this instanceof SaveFormats
                 || this instanceof SaveAgreed
-                || this instanceof SaveAcceptor;
+                || this instanceof SaveAcceptor
+                || this instanceof SaveGrants;
     }
 }

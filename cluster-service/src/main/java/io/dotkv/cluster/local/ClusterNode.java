@@ -1,5 +1,6 @@
 package io.dotkv.cluster.local;
 
+import io.dotkv.cluster.api.BootGrants;
 import io.dotkv.cluster.api.Cluster.BootRequest;
 import io.dotkv.cluster.api.ClusterPeer.FormAnswer;
 import io.dotkv.cluster.api.ClusterPeer.FormStep;
@@ -11,6 +12,7 @@ import io.dotkv.cluster.api.ClusterStatistics;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.state.AcceptorId;
 import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.cluster.bootstrap.Bootstrap;
 import io.dotkv.cluster.bootstrap.BootstrapEffect;
@@ -69,7 +71,7 @@ final class ClusterNode {
                 new ClusterFormation(settings, state.instance(), state.formation(), state.promises(), secureBytes);
         this.bootstrap = new Bootstrap(settings, table, formation, contacts, now);
         Optional<Accepted> agreed = start.agreed().or(() -> state.formation().map(RegisterNode::first));
-        this.register = new RegisterNode(agreed, start.acceptor(), start.life(), table, random.fork());
+        this.register = new RegisterNode(agreed, start.acceptor(), start.grants(), start.life(), table, random.fork());
         this.saved = new SavedState(table, bootstrap, register, agreed, start.acceptor());
         ofMembership(membership.start(register.agreement()), now);
     }
@@ -207,6 +209,19 @@ final class ClusterNode {
         table.get(node)
                 .filter(member -> !node.equals(settings.self()))
                 .ifPresent(member -> ofRegister(register.onVersion(version, member.clusterAddress(), now), now));
+    }
+
+    /** Answers a member that starts. If that one knows a newer state, this node fetches it for the next request. */
+    BootGrants.Answer onGrantRequest(BootGrants.Request request, Now now) {
+        admission().checkCluster(request.clusterId());
+        onVersion(request.member().node(), request.agreed(), now);
+        return register.onGrantRequest(request);
+    }
+
+    void onGrantAnswer(AcceptorId keeper, BootGrants.Answer answer, Now now) {
+        onVersion(keeper.node(), answer.agreed(), now);
+        register.onGrantAnswer(keeper, answer, now);
+        tickRegister(now);
     }
 
     /** Takes what a peer knows and tells it what is known after that. */

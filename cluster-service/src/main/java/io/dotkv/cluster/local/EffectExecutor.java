@@ -53,6 +53,8 @@ final class EffectExecutor {
                 ports.store().save(Document.AGREED, Bytes.wrap(RegisterFormat.encode(save.agreed())));
             case ClusterEffect.SaveAcceptor save ->
                 ports.store().save(Document.ACCEPTOR, Bytes.wrap(RegisterFormat.encode(save.record())));
+            case ClusterEffect.SaveGrants save ->
+                ports.store().save(Document.GRANTS, Bytes.wrap(save.grants().encode()));
             case ClusterEffect.OfMembership membership -> carry(membership.effect());
             case ClusterEffect.OfBootstrap bootstrap -> carry(bootstrap.effect());
             case ClusterEffect.OfRegister register -> carry(register.effect());
@@ -138,6 +140,12 @@ final class EffectExecutor {
                         .ifPresent(member -> loop.report(
                                 at(member).ask(question),
                                 (answer, now) -> node.ofRegister(node.register().onAnswer(answer, now), now)));
+            case RegisterEffect.AskKeeper(var request) ->
+                node.table()
+                        .get(request.keeper().node())
+                        .ifPresent(member -> loop.report(
+                                at(member).grantBoot(request),
+                                (answer, now) -> node.onGrantAnswer(request.keeper(), answer, now)));
             case RegisterEffect.HandOver hand ->
                 loop.report(
                         proposed(hand),

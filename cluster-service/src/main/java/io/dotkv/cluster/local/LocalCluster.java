@@ -1,5 +1,6 @@
 package io.dotkv.cluster.local;
 
+import io.dotkv.cluster.api.BootGrants;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterMessages;
 import io.dotkv.cluster.api.ClusterPeer;
@@ -31,6 +32,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -154,8 +156,8 @@ public final class LocalCluster implements Cluster, ClusterPeer, AutoCloseable {
 
     @Override
     public CompletionStage<AgreedBoot> boot(BootRequest request) {
-        return loop.call(now -> agreed(node.boot(request, BOOT_NANOS, now))
-                .thenApply(changed -> node.register().bootOf(settings.self()).orElseThrow()));
+        return loop.call(now -> agreed(node.boot(request, BOOT_NANOS, now), node.register()::keepersTrouble)
+                .thenApply(changed -> node.register().bootOf(request, changed.answer())));
     }
 
     @Override
@@ -198,12 +200,19 @@ public final class LocalCluster implements Cluster, ClusterPeer, AutoCloseable {
 
     /** Completes when that is agreed; fails when it is refused or not decided in time. */
     private CompletionStage<ProposalOutcome.Changed> agreed(long id) {
+        return agreed(id, Optional::empty);
+    }
+
+    /** @param further what else there is to say when it is not decided */
+    private CompletionStage<ProposalOutcome.Changed> agreed(long id, Supplier<Optional<String>> further) {
         return loop.outcome(id).thenApply(outcome -> switch (outcome) {
             case ProposalOutcome.Changed changed -> changed;
             case ProposalOutcome.Refused refused -> throw new NotAgreedException(refused, refused.sentence());
             case ProposalOutcome.Undecided undecided ->
                 throw new NotAgreedException(
-                        undecided, ClusterMessages.undecided(node.register().acceptorCount()));
+                        undecided,
+                        ClusterMessages.undecided(node.register().acceptorCount())
+                                + further.get().map(sentence -> ". " + sentence).orElse(""));
         });
     }
 
@@ -215,6 +224,11 @@ public final class LocalCluster implements Cluster, ClusterPeer, AutoCloseable {
     @Override
     public CompletionStage<AcceptorAnswer> ask(AcceptorQuestion question) {
         return loop.call(now -> completed(node.register().onQuestion(question)));
+    }
+
+    @Override
+    public CompletionStage<BootGrants.Answer> grantBoot(BootGrants.Request request) {
+        return loop.call(now -> completed(node.onGrantRequest(request, now)));
     }
 
     @Override

@@ -7,15 +7,16 @@ import io.dotkv.cluster.bootstrap.Bootstrap;
 import io.dotkv.cluster.membership.MemberTable;
 import io.dotkv.cluster.membership.Now;
 import io.dotkv.cluster.register.RegisterNode;
+import io.dotkv.cluster.register.boot.KeptGrants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Compares the state of a node with what is on its disk, to determine what must be saved. What this node answers for
- * (its own record, promises and formation, the chosen value, the acceptor's record) is compared with what was saved
- * last, so nothing of it can be missed; what only helps to find others again is saved once for the changes of a second,
- * since it costs as much as the table is long. One thread.
+ * (its own record, promises and formation, the chosen value, the acceptor's record, the boots given to others) is
+ * compared with what was saved last, so nothing of it can be missed; what only helps to find others again is saved once
+ * for the changes of a second, since it costs as much as the table is long. One thread.
  */
 final class SavedState {
     private static final long PAUSE_NANOS = 1_000_000_000;
@@ -27,6 +28,7 @@ final class SavedState {
     private SavedFormats formats;
     private Optional<Accepted> agreed;
     private AcceptorRecord acceptor;
+    private KeptGrants grants;
     private boolean isOutdated;
     private boolean isOutdatedInOthers;
     private long nextNanos;
@@ -48,6 +50,7 @@ final class SavedState {
         this.formats = SavedFormats.of(others());
         this.agreed = agreed;
         this.acceptor = acceptor;
+        this.grants = register.grants();
     }
 
     /** The members have changed in what this node answers for. */
@@ -84,6 +87,10 @@ final class SavedState {
         if (!register.acceptorRecord().equals(acceptor)) {
             acceptor = register.acceptorRecord();
             saves.add(new ClusterEffect.SaveAcceptor(acceptor));
+        }
+        if (!register.grants().equals(grants)) {
+            grants = register.grants();
+            saves.add(new ClusterEffect.SaveGrants(grants));
         }
         return saves;
     }

@@ -7,6 +7,7 @@ import io.dotkv.cluster.api.paxos.Accepted;
 import io.dotkv.cluster.api.paxos.AcceptorRecord;
 import io.dotkv.cluster.api.state.AcceptorId;
 import io.dotkv.cluster.bootstrap.Promises;
+import io.dotkv.cluster.register.boot.KeptGrants;
 import io.dotkv.cluster.register.format.RegisterFormat;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
@@ -45,9 +46,11 @@ final class StateLoader {
      * @param state what was saved, its incarnation already raised for this start
      * @param agreed the agreement that was saved, if any was
      * @param acceptor the record of its acceptor, on disk already
+     * @param grants the boots that it has given to others
      * @param life 64 random bits of this process
      */
-    record Start(DurableState state, Optional<Accepted> agreed, AcceptorRecord acceptor, long life) {}
+    record Start(
+            DurableState state, Optional<Accepted> agreed, AcceptorRecord acceptor, KeptGrants grants, long life) {}
 
     Start begin() throws IOException {
         Optional<Saved> members = ports.store().load(Document.MEMBERS);
@@ -62,10 +65,20 @@ final class StateLoader {
         Optional<Accepted> agreed = chosen.isEmpty()
                 ? Optional.empty()
                 : Optional.of(decoded(chosen.get(), RegisterFormat::decodeAccepted));
+        KeptGrants grants = grants();
         // The record first: an instance without one has forgotten what it promised.
         AcceptorRecord acceptor = acceptor(state.instance(), members.isPresent());
         ports.store().save(Document.MEMBERS, state.encode());
-        return new Start(state.with(formats()), agreed, acceptor, randomLong());
+        return new Start(state.with(formats()), agreed, acceptor, grants, randomLong());
+    }
+
+    private KeptGrants grants() throws IOException {
+        Optional<Saved> saved = ports.store().load(Document.GRANTS);
+        if (saved.isEmpty()) {
+            return KeptGrants.NONE;
+        }
+        KeptGrants grants = decoded(saved.get(), KeptGrants::decode);
+        return saved.get().isCopy() ? grants.ofCopy() : grants;
     }
 
     private SavedFormats formats() {

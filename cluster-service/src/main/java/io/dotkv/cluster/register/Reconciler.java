@@ -1,6 +1,5 @@
 package io.dotkv.cluster.register;
 
-import io.dotkv.cluster.api.Cluster.BootRequest;
 import io.dotkv.cluster.api.ClusterMessages;
 import io.dotkv.cluster.api.ClusterSettings;
 import io.dotkv.cluster.api.Health;
@@ -30,8 +29,7 @@ import java.util.Optional;
  * thread.
  */
 final class Reconciler {
-    private static final long TRY_NANOS = 5_000_000_000L;
-    private static final long PAUSE_NANOS = 500_000_000;
+
     private static final long UPKEEP_NANOS = 1_000_000_000;
     private static final long SETTLE_NANOS = 10_000_000_000L;
     private static final long AHEAD_NANOS = 1_500_000_000;
@@ -39,9 +37,10 @@ final class Reconciler {
     private final LocalRegister register;
     private final PendingProposals proposals;
     private final MemberTable table;
-    private final List<Boot> boots = new ArrayList<>();
+    private final OwnBoot boot;
+    private final ReserveUpkeep reserves;
     private final Retry joining = new Retry();
-    private final Retry booting = new Retry();
+
     private final Retry leaving = new Retry();
     private final Retry changing = new Retry();
     private final Retry naming = new Retry();
@@ -53,37 +52,17 @@ final class Reconciler {
     private boolean hasHandedOver;
     private boolean stopped;
 
-    /** A proposal that is under way, or to be made again at some time. */
-    private static final class Retry {
-        private long id;
-        private long askedNanos;
-        private long nextNanos;
-
-        boolean isDue(Now now) {
-            return id == 0 && now.nanos() >= nextNanos;
-        }
-
-        boolean ends(long decided) {
-            boolean isThis = id != 0 && id == decided;
-            if (isThis) {
-                id = 0;
-                nextNanos = askedNanos + PAUSE_NANOS;
-            }
-            return isThis;
-        }
-    }
-
-    private record Boot(long id, BootRequest request, long deadlineNanos) {}
-
-    Reconciler(LocalRegister register, PendingProposals proposals, MemberTable table) {
+    Reconciler(
+            LocalRegister register,
+            PendingProposals proposals,
+            MemberTable table,
+            OwnBoot boot,
+            ReserveUpkeep reserves) {
+        this.boot = boot;
+        this.reserves = reserves;
         this.register = register;
         this.proposals = proposals;
         this.table = table;
-    }
-
-    /** Wants a boot; what becomes of it is told at the deadline at the latest. */
-    void boot(long id, BootRequest request, long deadlineNanos) {
-        boots.add(new Boot(id, request, deadlineNanos));
     }
 
     /**
@@ -104,16 +83,17 @@ final class Reconciler {
             if (self.isEmpty() && hasMet) {
                 effects.addAll(join(state, own.region(), now));
             }
-            self.ifPresent(member -> effects.addAll(boot(member, now)));
+            self.ifPresent(member -> effects.addAll(boot.tick(member, state, hasMet, now)));
             self.ifPresent(member -> effects.addAll(change(member, own.role(), now)));
             self.ifPresent(member -> effects.addAll(name(member, state, own.region(), now)));
             self.ifPresent(member -> effects.addAll(leave(member, state, now)));
             if (hasMet) {
                 effects.addAll(keepAcceptors(state, now));
+                self.ifPresent(member -> effects.addAll(reserves.tick(member, state, now)));
             }
             effects.addAll(learn(now));
         }
-        effects.addAll(expire(now));
+        effects.addAll(boot.expire(now));
         return effects;
     }
 
@@ -133,9 +113,7 @@ final class Reconciler {
     }
 
     private List<RegisterEffect> propose(Retry retry, StateChange change, Now now) {
-        retry.id = proposals.nextId();
-        retry.askedNanos = now.nanos();
-        return proposals.add(retry.id, change, now.nanos() + TRY_NANOS, now);
+        return retry.propose(proposals, change, now);
     }
 
     /** Takes what became of a proposal of its own; gives back any other. */
@@ -151,7 +129,8 @@ final class Reconciler {
         }
         boolean isOwn = leaving.ends(decided.id())
                 || changing.ends(decided.id())
-                || booting.ends(decided.id())
+                || boot.ends(decided.id())
+                || reserves.ends(decided)
                 || upkeep.ends(decided.id())
                 || learning.ends(decided.id());
         return isOwn ? List.of() : List.of(decided);
@@ -225,42 +204,17 @@ final class Reconciler {
                 : List.of();
     }
 
-    private List<RegisterEffect> boot(RegisteredMember self, Now now) {
-        List<RegisterEffect> effects = new ArrayList<>();
-        boots.removeIf(boot -> boot.request.life() == self.life()
-                && effects.add(new RegisterEffect.Decided(boot.id, new ProposalOutcome.Changed(self.boot()))));
-        if (!boots.isEmpty() && booting.isDue(now)) {
-            BootRequest request = boots.getLast().request;
-            MemberChange.Boot change = new MemberChange.Boot(
-                    self.node(),
-                    self.instance(),
-                    self.boot(),
-                    request.life(),
-                    request.storageId(),
-                    Math.max(request.above(), table.own().boot()));
-            effects.addAll(propose(booting, change, now));
-        }
-        return effects;
-    }
-
-    private List<RegisterEffect> expire(Now now) {
-        List<RegisterEffect> effects = new ArrayList<>();
-        boots.removeIf(boot -> now.nanos() >= boot.deadlineNanos
-                && effects.add(new RegisterEffect.Decided(boot.id, new ProposalOutcome.Undecided(true))));
-        return effects;
-    }
-
     private List<RegisterEffect> keepAcceptors(ClusterState state, Now now) {
         if (metNanos == Long.MAX_VALUE) {
             // Who was alive before this node's start may be dead by now: an acceptor that is not there is worse than
             // none.
             metNanos = now.nanos();
-            upkeep.nextNanos = now.nanos() + SETTLE_NANOS;
+            upkeep.pauseUntil(now.nanos() + SETTLE_NANOS);
         }
         if (!upkeep.isDue(now)) {
             return List.of();
         }
-        upkeep.nextNanos = now.nanos() + UPKEEP_NANOS;
+        upkeep.pauseUntil(now.nanos() + UPKEEP_NANOS);
         List<AcceptorId> live = proposals.proposers();
         AcceptorId self = new AcceptorId(table.own().node(), table.own().instance());
         if (live.isEmpty() || !live.getFirst().equals(self)) {

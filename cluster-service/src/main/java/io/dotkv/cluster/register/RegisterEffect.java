@@ -1,6 +1,7 @@
 package io.dotkv.cluster.register;
 
 import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.BootGrants;
 import io.dotkv.cluster.api.ClusterPeer;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.ProposalOutcome;
@@ -17,6 +18,9 @@ public sealed interface RegisterEffect {
 
     /** Ask the acceptor and report its answer. */
     record Ask(AcceptorQuestion question) implements External {}
+
+    /** Ask the keeper and report its answer. */
+    record AskKeeper(BootGrants.Request request) implements External {}
 
     /** Hand the change to the proposer of that member and report what became of it, in every case. */
     record HandOver(Member proposer, ClusterPeer.Proposal proposal, long id, long timeoutNanos) implements External {}

@@ -1,6 +1,7 @@
 package io.dotkv.cluster.register;
 
 import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.BootGrants;
 import io.dotkv.cluster.api.Cluster.AgreedBoot;
 import io.dotkv.cluster.api.Cluster.BootRequest;
 import io.dotkv.cluster.api.ClusterPeer;
@@ -12,6 +13,7 @@ import io.dotkv.cluster.api.paxos.Accepted;
 import io.dotkv.cluster.api.paxos.AcceptorAnswer;
 import io.dotkv.cluster.api.paxos.AcceptorQuestion;
 import io.dotkv.cluster.api.paxos.AcceptorRecord;
+import io.dotkv.cluster.api.state.AcceptorId;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.DepartedMember;
 import io.dotkv.cluster.api.state.MemberChange;
@@ -19,6 +21,8 @@ import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.cluster.membership.MemberTable;
 import io.dotkv.cluster.membership.Now;
+import io.dotkv.cluster.register.boot.Keeper;
+import io.dotkv.cluster.register.boot.KeptGrants;
 import io.dotkv.cluster.register.paxos.Proposer;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.RandomSource;
@@ -29,9 +33,9 @@ import java.util.Optional;
 
 /**
  * This node's part of the cluster register. A state machine that maps events with their time to effects: see
- * {@code docs/internals/decisions/0008-cluster-register.md}. {@link #chosen} and {@link #acceptorRecord} are saved
- * whenever a call has changed them, before anything is sent or answered. Reads the member table, which belongs to the
- * membership. One thread.
+ * {@code docs/internals/decisions/0008-cluster-register.md}. {@link #chosen}, {@link #acceptorRecord} and
+ * {@link #grants} are saved whenever a call has changed them, before anything is sent or answered. Reads the member
+ * table, which belongs to the membership. One thread.
  */
 public final class RegisterNode {
     private static final long PROPOSAL_NANOS = 2_500_000_000L;
@@ -39,20 +43,31 @@ public final class RegisterNode {
     private final MemberTable table;
     private final LocalRegister register;
     private final PendingProposals proposals;
+    private final Keeper keeper;
+    private final OwnBoot boot;
     private final Reconciler reconciler;
     private boolean leavesAtOnce;
 
     /**
      * @param chosen the newest agreement that is known, if there is any
      * @param record the record of this node's acceptor, on disk already
+     * @param grants the boots that it has given to others
      * @param life 64 random bits of this process
      */
     public RegisterNode(
-            Optional<Accepted> chosen, AcceptorRecord record, long life, MemberTable table, RandomSource random) {
+            Optional<Accepted> chosen,
+            AcceptorRecord record,
+            KeptGrants grants,
+            long life,
+            MemberTable table,
+            RandomSource random) {
         this.table = table;
         this.register = new LocalRegister(chosen, record, life, random);
         this.proposals = new PendingProposals(register, table);
-        this.reconciler = new Reconciler(register, proposals, table);
+        this.keeper = new Keeper(record.self(), grants);
+        this.boot = new OwnBoot(register, proposals, table);
+        this.reconciler =
+                new Reconciler(register, proposals, table, boot, new ReserveUpkeep(register, proposals, keeper));
     }
 
     /** What a cluster has agreed on that has just formed. */
@@ -75,6 +90,11 @@ public final class RegisterNode {
         return register.acceptorRecord();
     }
 
+    /** The boots that this node has given to others as their keeper. */
+    public KeptGrants grants() {
+        return keeper.kept();
+    }
+
     /** The newest value, if it is newer than that version. */
     public Optional<Accepted> newerThan(long version) {
         return register.newerThan(version);
@@ -95,11 +115,19 @@ public final class RegisterNode {
         return register.state().map(state -> state.acceptors().present().size()).orElse(0);
     }
 
-    /** The boot that the member has, and the life that had the one before. */
-    public Optional<AgreedBoot> bootOf(NodeId node) {
-        return register.state()
-                .flatMap(state -> state.member(node))
-                .map(member -> new AgreedBoot(member.boot(), member.formerLife()));
+    /** The boot of a process whose wish was just fulfilled with that number. */
+    public AgreedBoot bootOf(BootRequest request, int number) {
+        return boot.agreed(
+                register.state()
+                        .flatMap(state -> state.member(table.own().node()))
+                        .orElseThrow(),
+                request,
+                number);
+    }
+
+    /** Why this node's keepers have given it no boot, if it has asked them. */
+    public Optional<String> keepersTrouble() {
+        return boot.trouble();
     }
 
     /** The cluster has formed, or what it was formed with has become known. */
@@ -132,6 +160,18 @@ public final class RegisterNode {
     /** An acceptor has answered a question of this node. */
     public List<RegisterEffect> onAnswer(AcceptorAnswer answer, Now now) {
         return settled(register.answered(answer, now));
+    }
+
+    /** Answers a member that starts, when {@link #grants} has been saved. */
+    public BootGrants.Answer onGrantRequest(BootGrants.Request request) {
+        return register.state()
+                .map(state -> keeper.answer(request, state, acceptorRecord().start()))
+                .orElse(new BootGrants.Answer(BootGrants.Grant.NONE, BootGrants.Grant.NONE, 0));
+    }
+
+    /** A keeper has answered this node. */
+    public void onGrantAnswer(AcceptorId from, BootGrants.Answer answer, Now now) {
+        boot.answered(from, answer, now);
     }
 
     /** A chosen value has been fetched. */
@@ -174,7 +214,7 @@ public final class RegisterNode {
 
     /** Wants a boot; when it is agreed, {@link #bootOf} has it. */
     public void boot(long id, BootRequest request, long deadlineNanos) {
-        reconciler.boot(id, request, deadlineNanos);
+        boot.want(id, request, deadlineNanos);
     }
 
     /**

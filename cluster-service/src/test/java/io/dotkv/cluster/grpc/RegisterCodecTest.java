@@ -2,9 +2,12 @@ package io.dotkv.cluster.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.dotkv.cluster.api.BootGrants;
+import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterPeer.Proposal;
 import io.dotkv.cluster.api.paxos.Accepted;
 import io.dotkv.cluster.api.paxos.AcceptorAnswer;
@@ -14,6 +17,7 @@ import io.dotkv.cluster.api.paxos.AcceptorStart;
 import io.dotkv.cluster.api.paxos.Ballot;
 import io.dotkv.cluster.api.state.AcceptorChange;
 import io.dotkv.cluster.api.state.AcceptorId;
+import io.dotkv.cluster.api.state.BootChange;
 import io.dotkv.cluster.api.state.LayoutChange;
 import io.dotkv.cluster.api.state.MemberChange;
 import io.dotkv.cluster.api.state.MemberRole;
@@ -99,6 +103,8 @@ class RegisterCodecTest {
                 new MemberChange.Join(NODE, "d1", Optional.empty()),
                 new MemberChange.Join(NODE, "d2", Optional.of("d1")),
                 new MemberChange.Boot(NODE, "d1", random.nextInt(9), random.nextLong(), "disk", random.nextInt(9)),
+                new BootChange.RecordBoot(NODE, "d1", 1 + random.nextInt(9), random.nextLong() | 1, "disk"),
+                new BootChange.RenewReserve(NODE, "d1", random.nextInt(9)),
                 new MemberChange.Leave(NODE, "d1"),
                 new MemberChange.Remove(NODE, "d1"),
                 new MemberChange.Leave(NODE, "d1", true),
@@ -144,6 +150,22 @@ class RegisterCodecTest {
                         .isEqualTo(proposal(change));
             }
         });
+    }
+
+    @Test
+    void whatIsSaidOfReservedBootsIsUnderstood() {
+        BootGrants.Request request =
+                new BootGrants.Request("ab".repeat(16), new AcceptorId(NODE, "d2"), D, new BootGrants.Grant(3, -9), 7);
+        BootGrants.Answer answer = new BootGrants.Answer(request.wanted(), new BootGrants.Grant(2, 8), 6);
+        Cluster.BootRequest toRecord = new Cluster.BootRequest(8, "disk", 2).toRecord(3);
+        Cluster.AgreedBoot unrecorded = new Cluster.AgreedBoot(3, 8, false, 7);
+        assertThat(BootCodec.decode(BootCodec.encode(request))).isEqualTo(request);
+        assertThat(BootCodec.decode(BootCodec.encode(answer))).isEqualTo(answer);
+        assertThat(AgreementCodec.decode(AgreementCodec.encode(toRecord))).isEqualTo(toRecord);
+        assertThat(AgreementCodec.decode(AgreementCodec.encode(unrecorded))).isEqualTo(unrecorded);
+        assertThatThrownBy(() -> BootCodec.decode(
+                        BootCodec.encode(request).toBuilder().clearWanted().build()))
+                .hasMessageContaining("are not 0");
     }
 
     @Test

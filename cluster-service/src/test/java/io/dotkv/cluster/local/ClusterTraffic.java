@@ -1,5 +1,6 @@
 package io.dotkv.cluster.local;
 
+import io.dotkv.cluster.api.BootGrants;
 import io.dotkv.cluster.api.ClusterPeer;
 import io.dotkv.cluster.api.ClusterTransport;
 import io.dotkv.cluster.api.Member;
@@ -245,6 +246,11 @@ public final class ClusterTraffic {
         @Override
         public CompletionStage<AcceptorAnswer> ask(AcceptorQuestion question) {
             return send(target -> target.ask(question), answer -> 0);
+        }
+
+        @Override
+        public CompletionStage<BootGrants.Answer> grantBoot(BootGrants.Request request) {
+            return send(target -> target.grantBoot(request), answer -> 0);
         }
 
         @Override

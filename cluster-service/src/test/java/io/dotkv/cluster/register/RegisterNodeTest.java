@@ -8,6 +8,7 @@ import io.dotkv.cluster.api.state.AcceptorId;
 import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.cluster.membership.MemberTable;
 import io.dotkv.cluster.membership.Now;
+import io.dotkv.cluster.register.boot.KeptGrants;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
 import java.util.List;
@@ -21,6 +22,7 @@ class RegisterNodeTest {
     private final RegisterNode register = new RegisterNode(
             Optional.empty(),
             AcceptorRecord.empty(new AcceptorId(A, "instance")),
+            KeptGrants.NONE,
             1,
             new MemberTable(A),
             new SeededRandom(1));

@@ -199,6 +199,7 @@ final class AccessTable {
                 ClusterServiceGrpc.getBootMethod(),
                 ClusterServiceGrpc.getProbeIndirectlyMethod(),
                 ClusterServiceGrpc.getAskAcceptorMethod(),
+                ClusterServiceGrpc.getGrantBootMethod(),
                 ClusterServiceGrpc.getProposeMethod(),
                 ClusterServiceGrpc.getGetAgreedMethod());
         fromNode(

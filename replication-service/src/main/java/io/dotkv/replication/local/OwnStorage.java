@@ -269,7 +269,7 @@ final class OwnStorage implements RowCheck.Mender {
             handoff.tick();
             hints.tick(bootstrap.boot());
             // What is not handed over yet may be of an earlier boot of this node.
-            retirements.tick(handoff.isDone());
+            retirements.tick(handoff.isDone(), bootstrap.boot());
             rebalance.tick();
         }
         ports.scheduler().schedule(this::tick, Convergence.TICK_NANOS);

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * first assignment waits until another member is alive, or for a grace period, since the others may know that the disk
  * is not the newest of this node.
  *
+ * <p>In a region that is cut off from the register, the boot comes from the node's keepers. The cluster is then asked
+ * again and again to record it, and the storage is told when it has.
+ *
  * <p>Each event returns the effects to carry out, in order. One thread at a time.
  */
 public final class StorageBootstrap {
@@ -57,6 +60,8 @@ public final class StorageBootstrap {
     private @Nullable BootRequest process;
     private @Nullable AgreedBoot boot;
     private boolean hasActor;
+    private boolean newIsRecorded = true;
+    private boolean isRecorded = true;
     private final Set<ReleasedPartition> handedOver = new LinkedHashSet<>();
     private boolean isToldOfHandOver = true;
     private long retryNanos = FIRST_RETRY_NANOS;
@@ -89,9 +94,9 @@ public final class StorageBootstrap {
         return placement > 0;
     }
 
-    /** The boot that the storage has in this process; 0 before it has one. */
+    /** The boot that the storage has in this process; 0 before it has one that the register has recorded. */
     int boot() {
-        return hasActor && boot != null ? boot.number() : 0;
+        return hasActor && boot != null && isRecorded ? boot.number() : 0;
     }
 
     /** Whether it works as far as it can at present: with a boot, or without one that cannot be agreed on just now. */
@@ -155,6 +160,7 @@ public final class StorageBootstrap {
         placement = newPlacement;
         known = newRetirements;
         format = newFormat;
+        isRecorded = newIsRecorded;
         retryNanos = FIRST_RETRY_NANOS;
         boolean hadProblem = !problem.isEmpty();
         problem = "";
@@ -166,6 +172,11 @@ public final class StorageBootstrap {
         List<Effect> effects = new ArrayList<>();
         if (ack.actor().isPresent()) {
             hasActor = true;
+            if (boot == null && hasRegions()) {
+                // The storage has outlived this layer, or its connection. Its boot may still wait for the record.
+                boot = new AgreedBoot(ack.actor().get().boot(), ack.life(), false, 0);
+                isRecorded = false;
+            }
             // Without a problem, the storage logs this itself.
             if (hadProblem) {
                 effects.add(new Effect.Log(
@@ -182,15 +193,30 @@ public final class StorageBootstrap {
     /** The cluster has agreed on a boot, for the process that asked for it. */
     List<Effect> booted(BootRequest request, AgreedBoot agreed, long nowNanos) {
         requestingBoot = false;
+        if (request.unrecorded() > 0) {
+            // The view tells of the record. The number of the answer may be higher than the one in use.
+            return List.of(pause());
+        }
+        List<Effect> effects = new ArrayList<>();
         if (process != null && process.life() == request.life()) {
             boot = agreed;
+            if (!agreed.isRecorded()) {
+                effects.add(new Effect.Log(
+                        "The cluster register does not answer, so this node takes the reserved boot " + agreed.number()
+                                + " from its keepers. It coordinates writes, but takes no part in strict keys until the register is back.",
+                        true));
+            }
         }
-        return proceed(nowNanos);
+        effects.addAll(proceed(nowNanos));
+        return effects;
     }
 
     /** The cluster could not be asked, or did not agree. */
     List<Effect> notBooted(String why) {
         requestingBoot = false;
+        if (hasActor && hasRegions()) {
+            return List.of(pause());
+        }
         return retry("The boot number of this node could not be agreed on: " + why
                 + ". It serves reads and replicates writes; it coordinates no writes meanwhile");
     }
@@ -207,8 +233,17 @@ public final class StorageBootstrap {
 
     private Effect pause() {
         Effect wake = new Effect.WakeIn(retryNanos);
-        retryNanos = Math.min(2 * retryNanos, LAST_RETRY_NANOS);
+        // The keepers of a region may come back at any moment.
+        retryNanos =
+                Math.min(2 * retryNanos, hasRegions() && isAssigned() ? LAST_SILENT_RETRY_NANOS : LAST_RETRY_NANOS);
         return wake;
+    }
+
+    private boolean hasRegions() {
+        return view != null
+                && view.agreement()
+                        .filter(agreement -> agreement.state().regions().isOn())
+                        .isPresent();
     }
 
     private List<Effect> proceed(long nowNanos) {
@@ -220,7 +255,8 @@ public final class StorageBootstrap {
         if (!isMember(current, agreement)) {
             return List.of();
         }
-        if (isSuperseded(agreement.state().member(current.self()).orElseThrow())) {
+        RegisteredMember self = agreement.state().member(current.self()).orElseThrow();
+        if (isSuperseded(self)) {
             return List.of(new Effect.Stop("Another process has replaced this one as node " + current.self()
                     + ", with a copy of its data folder. No acknowledged write is lost. Restart this "
                     + "process after the other is stopped, or move its folder away and choose another "
@@ -228,17 +264,20 @@ public final class StorageBootstrap {
         }
         if (!hasActor
                 && boot != null
-                && agreement.state().member(current.self()).orElseThrow().boot() < boot.number()) {
+                && (boot.isRecorded()
+                        ? self.boot() < boot.number()
+                        : agreement.state().version() < boot.version())) {
             // The version that comes with a boot is the floor of ballots, so it must not be from before the boot.
             return List.of();
         }
         Retirements retirements = retirements(agreement, current.self());
         boolean isKnown = isToldOfHandOver
+                && isRecorded == isRecorded(self)
                 && current.format() == format
                 && agreement.layout().version() == placement
                 && retirements.at(known.version()).equals(known);
         if (isKnown && (hasActor || boot == null)) {
-            return hasActor || requestingBoot || process == null ? List.of() : requestBoot(process);
+            return (hasActor && isRecorded) || requestingBoot || process == null ? List.of() : requestBoot(process);
         }
         hasMet = hasMet
                 || agreement.nodes().size() == 1
@@ -251,6 +290,7 @@ public final class StorageBootstrap {
         newPlacement = agreement.layout().version();
         newRetirements = retirements;
         newFormat = current.format();
+        newIsRecorded = isRecorded(self);
         isToldOfHandOver = true;
         return List.of(new Effect.Assign(assignment(current.self(), agreement)));
     }
@@ -273,9 +313,17 @@ public final class StorageBootstrap {
                 && member.life() != process.life();
     }
 
+    /** Whether no boot of this process waits for its record. */
+    private boolean isRecorded(RegisteredMember member) {
+        return boot == null
+                || process == null
+                || boot.isRecorded()
+                || member.hasRecorded(process.life(), boot.number());
+    }
+
     private List<Effect> requestBoot(BootRequest request) {
         requestingBoot = true;
-        return List.of(new Effect.RequestBoot(request));
+        return List.of(new Effect.RequestBoot(boot == null ? request : request.toRecord(boot.number())));
     }
 
     private boolean isOtherAlive(Member member) {
@@ -312,6 +360,7 @@ public final class StorageBootstrap {
                         .toList(),
                 List.copyOf(handedOver),
                 newRetirements,
-                newFormat);
+                newFormat,
+                newIsRecorded);
     }
 }

@@ -92,7 +92,7 @@ public final class HintedHandoff {
     /**
      * Called several times a second.
      *
-     * @param boot the boot that the own storage has in this process; 0 before it has one
+     * @param boot the recorded boot of the own storage in this process; 0 before it has one
      */
     public void tick(int boot) {
         Topology current = topology;
@@ -101,7 +101,7 @@ public final class HintedHandoff {
         }
         ClusterState state = current.agreement().state();
         Optional<RegisteredMember> self = state.member(current.all().getFirst().node());
-        if (self.isEmpty() || self.get().boot() != boot) {
+        if (self.isEmpty() || self.get().boot() < boot) {
             return;
         }
         if (closedBoot != boot) {

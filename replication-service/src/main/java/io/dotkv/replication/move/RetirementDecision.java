@@ -47,8 +47,9 @@ final class RetirementDecision {
      * What this node is to retire now, if anything.
      *
      * @param isOwnReady whether its own actors can be retired
+     * @param boot the recorded boot of the own storage; 0 before it has one
      */
-    static Optional<Target> target(ClusterView view, boolean isOwnReady) {
+    static Optional<Target> target(ClusterView view, boolean isOwnReady, int boot) {
         if (view.agreement().isEmpty()) {
             return Optional.empty();
         }
@@ -57,8 +58,12 @@ final class RetirementDecision {
         if (self.isEmpty()) {
             return Optional.empty();
         }
-        Optional<Target> own =
-                isOwnReady ? target(agreement, self.get().number(), self.get().boot()) : Optional.empty();
+        // A boot from the keepers can be below the number that a late request of the same process has put into the
+        // register.
+        int first = agreement.state().regions().isOn()
+                ? Math.min(boot, self.get().boot())
+                : self.get().boot();
+        Optional<Target> own = isOwnReady ? target(agreement, self.get().number(), first) : Optional.empty();
         if (own.isPresent() || !view.isFirstAlive()) {
             return own;
         }

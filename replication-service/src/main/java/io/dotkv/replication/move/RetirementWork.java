@@ -62,8 +62,9 @@ public final class RetirementWork {
      * Called now and then, several times a second.
      *
      * @param isOwnReady whether the actors of earlier boots of this node can be retired
+     * @param boot the recorded boot of the own storage; 0 before it has one
      */
-    public void tick(boolean isOwnReady) {
+    public void tick(boolean isOwnReady, int boot) {
         long nowNanos = nowNanos();
         if (isAsking && nowNanos - askedNanos > GIVE_UP_NANOS) {
             end(false);
@@ -72,7 +73,7 @@ public final class RetirementWork {
         if (isAsking || view == null || current == null || nowNanos - nextNanos < 0) {
             return;
         }
-        Optional<RetirementDecision.Target> target = RetirementDecision.target(view, isOwnReady);
+        Optional<RetirementDecision.Target> target = RetirementDecision.target(view, isOwnReady, boot);
         List<ReplicaClient> replicas = target.stream()
                 .flatMap(found -> found.nodes().stream())
                 .map(current::replica)

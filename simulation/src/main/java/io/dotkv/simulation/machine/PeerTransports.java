@@ -1,5 +1,6 @@
 package io.dotkv.simulation.machine;
 
+import io.dotkv.cluster.api.BootGrants;
 import io.dotkv.cluster.api.ClusterPeer;
 import io.dotkv.cluster.api.ClusterTransport;
 import io.dotkv.cluster.api.Member;
@@ -161,6 +162,11 @@ final class PeerTransports implements GossipTransport, ClusterTransport, PullPro
         @Override
         public CompletionStage<AcceptorAnswer> ask(AcceptorQuestion question) {
             return call("question to an acceptor", there -> there.cluster().ask(question));
+        }
+
+        @Override
+        public CompletionStage<BootGrants.Answer> grantBoot(BootGrants.Request request) {
+            return call("question to a keeper", there -> there.cluster().grantBoot(request));
         }
 
         @Override

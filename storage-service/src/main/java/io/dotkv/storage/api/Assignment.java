@@ -20,6 +20,8 @@ import java.util.List;
  * @param handedOver released partitions of which the replicas that are left have everything: their data is deleted
  * @param retirements what was agreed on about retired actors
  * @param format the lowest format of the members; unknown if one of them has announced none
+ * @param isRecorded false for a boot that the keepers of the node have given, until the cluster register has it: then
+ *     the storage coordinates writes, but takes no part in strict keys
  */
 public record Assignment(
         String clusterId,
@@ -32,10 +34,39 @@ public record Assignment(
         List<HeldPartition> held,
         List<ReleasedPartition> handedOver,
         Retirements retirements,
-        int format) {
+        int format,
+        boolean isRecorded) {
     public Assignment {
         held = List.copyOf(held);
         handedOver = List.copyOf(handedOver);
+    }
+
+    /** With a boot from the register, or none. */
+    public Assignment(
+            String clusterId,
+            NodeId node,
+            int nodeNumber,
+            int boot,
+            long formerLife,
+            long placement,
+            int partitions,
+            List<HeldPartition> held,
+            List<ReleasedPartition> handedOver,
+            Retirements retirements,
+            int format) {
+        this(
+                clusterId,
+                node,
+                nodeNumber,
+                boot,
+                formerLife,
+                placement,
+                partitions,
+                held,
+                handedOver,
+                retirements,
+                format,
+                true);
     }
 
     /** In a cluster whose format is not known. */

@@ -205,6 +205,13 @@ public final class StorageState {
                 "node " + assignment.node() + " has started and waits until the cluster has agreed on its boot");
     }
 
+    public Refusal withoutRecord() {
+        return refuse(
+                Refusal.Reason.NO_ACTOR,
+                "node " + assignment.node()
+                        + " has started without the cluster register, and takes no part in strict keys until the register has its boot");
+    }
+
     public Refusal superseded(Actor own) {
         return refuse(
                 Refusal.Reason.NO_ACTOR,

@@ -115,6 +115,11 @@ final class AssignedReplicas {
 
     private Outcome<AssignmentAck> takePlacement(StorageState before, Assignment assignment) {
         newest = assignment;
+        Actor actor = before.actor();
+        if (bootEpoch < 0 && actor != null && actor.boot() == assignment.boot() && assignment.isRecorded()) {
+            bootEpoch = assignment.retirements().version();
+            LOG.info("The cluster register has recorded the boot of actor {}.", actor);
+        }
         StorageState taken =
                 assignment.placement() <= before.placement() ? before : take(assignment, before.actor(), false);
         tellReplicas(taken, assignment);
@@ -127,7 +132,7 @@ final class AssignedReplicas {
             if (replica == null) {
                 continue;
             }
-            replica.bootedIn(bootEpoch);
+            tellBoot(replica, state.actor());
             replica.shareMemory(state.held().size());
             replica.maintenance().peers().announced(assignment.format());
             replica.maintenance().peers().others(partition.peers());
@@ -139,6 +144,14 @@ final class AssignedReplicas {
                 // The number takes effect with the next batch of the replica, which need not wait for a write.
                 change(state, replica, () -> {});
             }
+        }
+    }
+
+    private void tellBoot(Replica replica, @Nullable Actor actor) {
+        if (actor != null && bootEpoch < 0) {
+            replica.fencing().bootedUnrecorded(actor);
+        } else {
+            replica.bootedIn(bootEpoch);
         }
     }
 
@@ -196,7 +209,7 @@ final class AssignedReplicas {
         }
         identities.save(
                 identity.withBehind(false).knowing(assignment.formerLife()).withBoot(assignment.boot()));
-        bootEpoch = assignment.retirements().version();
+        bootEpoch = assignment.isRecorded() ? assignment.retirements().version() : -1;
         StorageState taken = take(assignment, new Actor(assignment.nodeNumber(), assignment.boot()), false);
         tell(taken);
         return Outcome.done(assumed(taken));

@@ -16,7 +16,6 @@ import io.dotkv.storage.api.RowPage;
 import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.api.strict.PartitionBallot;
 import io.dotkv.storage.assigned.ShardCall;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.ports.StoragePorts;
@@ -224,9 +223,7 @@ final class SnapshotReads {
             } else {
                 replica.maintenance().peers().reported(request.node(), theirs, clock.monotonicNanos());
                 replica.maintenance().peers().reportedTime(request.node(), request.wallMillis());
-                // The asker may have confirmed a proposal and lost it. That one is in this answer, or is never
-                // confirmed here.
-                replica.proposer().promise().raise(PartitionBallot.floor(theirs.fence()));
+                replica.fencing().raiseFor(request.node(), theirs);
                 if (!state.isSource(replica)) {
                     unavailable.add(new PullMessage.Unavailable(theirs.partition(), state.withoutBoot()));
                 } else if (request.isBrief(theirs.partition()) && lacksMuch(theirs, replica)) {

@@ -10,7 +10,6 @@ import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.RowListener;
 import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.api.strict.PartitionBallot;
 import io.dotkv.storage.collection.CollectionPorts;
 import io.dotkv.storage.collection.CommandRunner;
 import io.dotkv.storage.collection.ElementIndexes;
@@ -69,6 +68,7 @@ public final class Replica {
     private final ExpirySweep expiry;
     private final DurableParts parts;
     private final GroupProposer proposer;
+    private final ReplicaFence fence;
     private final ElementIndexes indexes;
     private final ReplicaMemory memory;
     private final CommandRunner commands;
@@ -77,9 +77,6 @@ public final class Replica {
     private volatile boolean forgotten;
     private volatile boolean clearable;
     private boolean mustSync;
-
-    /** The version of the agreed state in which this process got its boot; negative until then. */
-    private volatile long bootEpoch;
 
     /**
      * What a replica is in this life of its process.
@@ -114,6 +111,7 @@ public final class Replica {
         this.commands = new CommandRunner(collections, settings.keyLimits().valueBytes());
         this.expiry = new ExpirySweep(collections, commands.latches(), engine, store.keys());
         this.proposer = new GroupProposer(rows);
+        this.fence = new ReplicaFence(life.name(), proposer.promise());
         HistorySweep excess =
                 new HistorySweep(store, engine, rows, settings.history().partitionBytes());
         this.maintenance =
@@ -206,16 +204,17 @@ public final class Replica {
 
     /** The durable clock and what goes with it. Any thread. */
     public PartitionClock partitionClock() {
-        long epoch = bootEpoch;
-        // Before the boot it cannot fence its donors. Answers to another name do not count for the vote.
-        ReplicaView now = readers.now();
-        return now.partitionClock(partition, epoch < 0 ? life.name() + "?" : life.name(), Math.max(0, epoch));
+        return fence.clockOf(this);
     }
 
     /** The process got its boot in this version of the agreed state; negative if it has none yet. Any thread. */
     public void bootedIn(long epoch) {
-        proposer.promise().raise(PartitionBallot.floor(epoch));
-        bootEpoch = epoch;
+        fence.bootedIn(epoch);
+    }
+
+    /** What its fence follows from. */
+    public ReplicaFence fencing() {
+        return fence;
     }
 
     /**
@@ -223,9 +222,7 @@ public final class Replica {
      * its snapshot, so one of the two sees the other. Any thread.
      */
     public long fence() {
-        return bootEpoch < 0
-                ? Confirmation.UNKNOWN_FENCE
-                : proposer.promise().ballot().epoch();
+        return fence.present();
     }
 
     /** Its part in the protocol for strict keys. */
@@ -238,8 +235,9 @@ public final class Replica {
         return expiry.index().groups();
     }
 
-    /** Does the periodic work for strict keys. Called about once a second. */
+    /** Does the periodic work for strict keys and the fence. Called about once a second. */
     public void maintainGroups(Clock clock) {
+        fence.tick(clock.monotonicNanos());
         proposer.forgetOldReceipts(clock);
         proposer.waits().endDue(clock.monotonicNanos());
         if (!abandoned) {

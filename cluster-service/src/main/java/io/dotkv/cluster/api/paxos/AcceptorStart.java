@@ -12,7 +12,7 @@ import java.util.Comparator;
  */
 public record AcceptorStart(long number, long life) implements Comparable<AcceptorStart> {
     /** That of an instance that is new, the same for all. */
-    static final AcceptorStart FIRST = new AcceptorStart(1, 0);
+    public static final AcceptorStart FIRST = new AcceptorStart(1, 0);
 
     private static final Comparator<AcceptorStart> ORDER =
             Comparator.comparingLong(AcceptorStart::number).thenComparingLong(AcceptorStart::life);

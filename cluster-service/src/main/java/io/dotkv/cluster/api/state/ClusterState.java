@@ -247,10 +247,10 @@ public record ClusterState(
                 : members.stream().mapToInt(RegisteredMember::number).sorted().toArray();
     }
 
-    /** By number the newest boot of a member; of one that has departed, more than it ever had. */
+    /** By number the highest boot that a member can have; of one that has departed, more than it ever had. */
     IntUnaryOperator boots() {
         Map<Integer, Integer> boots = new TreeMap<>();
-        members.forEach(member -> boots.put(member.number(), member.boot()));
+        members.forEach(member -> boots.put(member.number(), member.highestBoot()));
         return number -> boots.getOrDefault(number, Retirement.EVERY_BOOT - 1);
     }
 

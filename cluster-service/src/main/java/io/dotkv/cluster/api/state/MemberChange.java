@@ -3,7 +3,6 @@ package io.dotkv.cluster.api.state;
 import io.dotkv.kernel.NodeId;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** A change of the members, or of one member. */
 public sealed interface MemberChange extends StateChange {
@@ -30,7 +29,7 @@ public sealed interface MemberChange extends StateChange {
         public Outcome apply(ClusterState state) {
             Optional<DepartedMember> gone = state.departure(node, instance);
             if (gone.isPresent()) {
-                return departed(gone.get());
+                return Members.departed(gone.get());
             }
             Optional<RegisteredMember> member = state.member(node);
             if (member.isEmpty() && state.isStillPlaced(node)) {
@@ -71,7 +70,7 @@ public sealed interface MemberChange extends StateChange {
 
     /**
      * A process takes the next boot of its node, and whichever process had the one before has it no more. Answers with
-     * the number.
+     * the number. That is above the member's {@link BootReserve}, and a new reserve follows it.
      *
      * @param after the boot that the node had when this process began to ask; a wish of an earlier process that comes
      *     late does not take the boot away from a later one
@@ -83,7 +82,7 @@ public sealed interface MemberChange extends StateChange {
             implements MemberChange {
         @Override
         public Outcome apply(ClusterState state) {
-            return ofMember(state, node, instance, member -> {
+            return Members.of(state, node, instance, member -> {
                 if (member.boot() > 0 && member.life() == life) {
                     return new Outcome.Changed(state, member.boot());
                 }
@@ -96,8 +95,9 @@ public sealed interface MemberChange extends StateChange {
                 if (above >= MOST_BOOTS || after >= MOST_BOOTS) {
                     return new Outcome.Refused(Refusal.UNFIT, "no node has ever had a boot " + above);
                 }
-                int boot = Math.addExact(Math.max(after, above), 1);
-                return new Outcome.Changed(state.with(member.withBoot(boot, life, storageId)), boot);
+                int boot = Math.addExact(Math.max(member.highestBoot(), above), 1);
+                RegisteredMember booted = member.withBoot(boot, life, storageId).withReserve(BootReserve.NONE);
+                return new Outcome.Changed(state.with(BootChange.RenewReserve.withNewReserve(state, booted)), boot);
             });
         }
     }
@@ -110,7 +110,7 @@ public sealed interface MemberChange extends StateChange {
 
         @Override
         public Outcome apply(ClusterState state) {
-            return ofMember(state, node, instance, member -> {
+            return Members.of(state, node, instance, member -> {
                 MemberRole before = member.configured();
                 MemberRole changed = new MemberRole(
                         role.zone().equals(before.zone()) ? member.role().zone() : role.zone(),
@@ -138,7 +138,7 @@ public sealed interface MemberChange extends StateChange {
 
         @Override
         public Outcome apply(ClusterState state) {
-            return ofMember(
+            return Members.of(
                     state,
                     node,
                     instance,
@@ -153,7 +153,7 @@ public sealed interface MemberChange extends StateChange {
     record SetLeaving(NodeId node, String instance, boolean isLeaving) implements MemberChange {
         @Override
         public Outcome apply(ClusterState state) {
-            return ofMember(
+            return Members.of(
                     state,
                     node,
                     instance,
@@ -170,7 +170,7 @@ public sealed interface MemberChange extends StateChange {
     record SetFallback(NodeId node, String instance, long after, boolean isFallback) implements MemberChange {
         @Override
         public Outcome apply(ClusterState state) {
-            return ofMember(state, node, instance, member -> {
+            return Members.of(state, node, instance, member -> {
                 boolean isDone = isFallback ? member.fallback() > after : !member.isFallback();
                 if (isDone) {
                     return new Outcome.Changed(state, 0);
@@ -228,7 +228,7 @@ public sealed interface MemberChange extends StateChange {
         if (state.departure(node, instance).isPresent()) {
             return new Outcome.Changed(state, 0);
         }
-        return ofMember(state, node, instance, member -> {
+        return Members.of(state, node, instance, member -> {
             if (state.members().size() == 1) {
                 return new Outcome.Refused(Refusal.LAST, node + " is the last member of the cluster");
             }
@@ -242,32 +242,5 @@ public sealed interface MemberChange extends StateChange {
                                     + "restarted under its name with an empty data folder. To continue with the "
                                     + "replicas that are left, " + FORCE);
         });
-    }
-
-    private static Outcome ofMember(
-            ClusterState state, NodeId node, String instance, Function<RegisteredMember, Outcome> then) {
-        Optional<DepartedMember> gone = state.departure(node, instance);
-        if (gone.isPresent()) {
-            return departed(gone.get());
-        }
-        Optional<RegisteredMember> member = state.member(node);
-        if (member.isEmpty()) {
-            return new Outcome.Refused(Refusal.NOT_A_MEMBER, node + " is no member of the cluster; it joins first");
-        }
-        if (!member.get().instance().equals(instance)) {
-            return new Outcome.Refused(
-                    Refusal.OTHER_INSTANCE,
-                    node + " has instance " + member.get().instance() + " now, not " + instance);
-        }
-        return then.apply(member.get());
-    }
-
-    private static Outcome departed(DepartedMember gone) {
-        String what = gone.how() == DepartedMember.How.LEFT ? "left the cluster" : "was removed from the cluster";
-        return new Outcome.Refused(
-                Refusal.DEPARTED,
-                "node " + gone.node() + " with instance " + gone.instance() + " " + what
-                        + " and cannot come back; to join as a new node, move its data folder away and "
-                        + "choose another name");
     }
 }

@@ -17,6 +17,7 @@ import io.dotkv.kernel.NodeId;
  * @param configured the zone and capacity that its options had last; the role differs if an operator has set another
  * @param fallback the version of the state since which it may keep writes for replicas on other members; 0 when it does
  *     not
+ * @param reserve the boots that it can take without the register
  */
 public record RegisteredMember(
         NodeId node,
@@ -28,7 +29,8 @@ public record RegisteredMember(
         String storageId,
         MemberRole role,
         MemberRole configured,
-        long fallback) {
+        long fallback,
+        BootReserve reserve) {
     public RegisteredMember {
         if (number < 1 || boot < 0) {
             throw new IllegalArgumentException("member " + node + " has number " + number + " and boot " + boot);
@@ -40,7 +42,8 @@ public record RegisteredMember(
 
     /** A member that has no boot yet. */
     static RegisteredMember joined(NodeId node, int number, String instance) {
-        return new RegisteredMember(node, number, instance, 0, 0, 0, "", MemberRole.USUAL, MemberRole.USUAL, 0);
+        return new RegisteredMember(
+                node, number, instance, 0, 0, 0, "", MemberRole.USUAL, MemberRole.USUAL, 0, BootReserve.NONE);
     }
 
     /** Which acceptor it can be. */
@@ -49,7 +52,8 @@ public record RegisteredMember(
     }
 
     RegisteredMember withInstance(String newInstance) {
-        return new RegisteredMember(node, number, newInstance, boot, life, formerLife, storageId, role, configured, 0);
+        return new RegisteredMember(
+                node, number, newInstance, boot, life, formerLife, storageId, role, configured, 0, reserve);
     }
 
     /** With so many boots left out that may have been given, and forgotten. */
@@ -64,21 +68,48 @@ public record RegisteredMember(
                 storageId,
                 role,
                 configured,
-                fallback);
+                fallback,
+                reserve);
     }
 
     RegisteredMember withBoot(int newBoot, long newLife, String newStorageId) {
         return new RegisteredMember(
-                node, number, instance, newBoot, newLife, life, newStorageId, role, configured, fallback);
+                node,
+                number,
+                instance,
+                newBoot,
+                newLife,
+                newLife == life ? formerLife : life,
+                newStorageId,
+                role,
+                configured,
+                fallback,
+                reserve);
+    }
+
+    public RegisteredMember withReserve(BootReserve newReserve) {
+        return new RegisteredMember(
+                node, number, instance, boot, life, formerLife, storageId, role, configured, fallback, newReserve);
+    }
+
+    /** The highest boot that any of its processes can have: one from its keepers may not be recorded yet. */
+    public int highestBoot() {
+        return Math.max(boot, reserve.last());
+    }
+
+    /** Whether the register has the boot of a process. A late request of that process may have left a higher number. */
+    public boolean hasRecorded(long processLife, int processBoot) {
+        return life == processLife && boot >= processBoot;
     }
 
     public RegisteredMember withRole(MemberRole newRole) {
         return new RegisteredMember(
-                node, number, instance, boot, life, formerLife, storageId, newRole, configured, fallback);
+                node, number, instance, boot, life, formerLife, storageId, newRole, configured, fallback, reserve);
     }
 
     public RegisteredMember withConfigured(MemberRole options) {
-        return new RegisteredMember(node, number, instance, boot, life, formerLife, storageId, role, options, fallback);
+        return new RegisteredMember(
+                node, number, instance, boot, life, formerLife, storageId, role, options, fallback, reserve);
     }
 
     /** Whether it may keep writes for replicas on other members. */
@@ -87,6 +118,7 @@ public record RegisteredMember(
     }
 
     public RegisteredMember withFallback(long since) {
-        return new RegisteredMember(node, number, instance, boot, life, formerLife, storageId, role, configured, since);
+        return new RegisteredMember(
+                node, number, instance, boot, life, formerLife, storageId, role, configured, since, reserve);
     }
 }

@@ -7,6 +7,7 @@ package io.dotkv.cluster.api.state;
  */
 public sealed interface StateChange
         permits MemberChange,
+                BootChange,
                 AcceptorChange,
                 LayoutChange,
                 RegionChange,

@@ -61,6 +61,7 @@ import java.util.function.BiConsumer;
  *           varint replicas wanted, varint roles, per role that is not the usual one: varint number, text zone, varint capacity, byte leaving,
  *           byte moves paused, varint bytes per second, varint fallbacks, per fallback: varint number, varint since,
  *           varint configured roles, per one that differs from the role of its member: as above,
+ *           only with regions, per member: varint first reserved boot, acceptors keepers, varint version,
  *           varint revision of the access policy, its bytes,
  *           varint revision of the settings, their bytes as {@link SettingsFormat} says,
  *           the regions as {@link RegionsFormat} says
@@ -256,6 +257,9 @@ public final class RegisterFormat {
         if (version > NO_CONFIGURED_ROLES) {
             writeMap(writer, configured(state), RegisterFields::writeNumber, RegisteredMemberFormat::writeRole);
         }
+        if (version > NO_REGIONS) {
+            RegisteredMemberFormat.writeReserves(writer, state.members());
+        }
         if (version > NO_ACCESS_POLICY) {
             writer.writeVarint(state.access().revision());
             writer.writeBytes(state.access().policy());
@@ -341,12 +345,13 @@ public final class RegisterFormat {
                     .map(member -> member.withFallback(fallbacks.getOrDefault(member.number(), 0L)))
                     .toList();
         }
+        members = readConfigured(reader, version, members);
         return new ClusterState(
                 stateVersion,
                 clusterId,
                 clusterKey,
                 nextNumber,
-                readConfigured(reader, version, members),
+                version > NO_REGIONS ? RegisteredMemberFormat.readReserves(reader, members) : members,
                 departures,
                 layout,
                 acceptors,

@@ -9,12 +9,15 @@ import static io.dotkv.cluster.register.format.RegisterFields.writeFlag;
 import static io.dotkv.cluster.register.format.RegisterFields.writeId;
 import static io.dotkv.cluster.register.format.RegisterFields.writeText;
 
+import io.dotkv.cluster.api.state.BootReserve;
 import io.dotkv.cluster.api.state.DepartedMember;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The encoding of members, their roles and their departures, as {@link RegisterFormat} lays it out. */
 final class RegisteredMemberFormat {
@@ -51,7 +54,34 @@ final class RegisteredMemberFormat {
                 readId(reader),
                 MemberRole.USUAL,
                 MemberRole.USUAL,
-                0);
+                0,
+                BootReserve.NONE);
+    }
+
+    static void writeReserves(ByteWriter writer, List<RegisteredMember> members) {
+        for (RegisteredMember member : members) {
+            BootReserve reserve = member.reserve();
+            writer.writeVarint(reserve.first());
+            RegisterFields.writeList(writer, reserve.keepers(), RegisterFields::writeAcceptor);
+            writer.writeVarint(reserve.version());
+        }
+    }
+
+    /** The members with the reserves that follow. */
+    static List<RegisteredMember> readReserves(ByteReader reader, List<RegisteredMember> members)
+            throws MalformedException {
+        List<RegisteredMember> read = new ArrayList<>();
+        for (RegisteredMember member : members) {
+            read.add(member.withReserve(readReserve(reader)));
+        }
+        return read;
+    }
+
+    private static BootReserve readReserve(ByteReader reader) throws MalformedException {
+        return new BootReserve(
+                readNumber(reader),
+                RegisterFields.readList(reader, BootReserve.MOST_KEEPERS, RegisterFields::readAcceptor),
+                reader.readVarint());
     }
 
     static void writeDeparture(ByteWriter writer, DepartedMember departure) {

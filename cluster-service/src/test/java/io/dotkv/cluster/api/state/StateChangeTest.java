@@ -122,7 +122,17 @@ class StateChangeTest {
         RegisteredMember member = after(ABC, boot("b", 0, 7)).member(node("b")).orElseThrow();
         assertThat(member)
                 .isEqualTo(new RegisteredMember(
-                        node("b"), 2, "b-1", 1, 7, 0, "storage of b", MemberRole.USUAL, MemberRole.USUAL, 0));
+                        node("b"),
+                        2,
+                        "b-1",
+                        1,
+                        7,
+                        0,
+                        "storage of b",
+                        MemberRole.USUAL,
+                        MemberRole.USUAL,
+                        0,
+                        BootReserve.NONE));
     }
 
     @Test

@@ -32,14 +32,24 @@ public final class States {
 
     /** The first state of a cluster of those founders. */
     public static ClusterState formedBy(String... names) {
+        return ClusterState.first(formation(names));
+    }
+
+    /** The same with regions, which are the first two letters of the names. */
+    public static ClusterState formedIn(String... names) {
+        return ClusterState.first(formation(names)
+                .in(Arrays.stream(names).map(name -> name.substring(0, 2)).toList(), RegionReplicas.NONE));
+    }
+
+    private static Formation formation(String... names) {
         List<NodeId> founders = Arrays.stream(names).map(NodeId::new).toList();
-        return ClusterState.first(new Formation(
+        return new Formation(
                 "ab".repeat(16),
                 Bytes.wrap(new byte[32]),
                 founders,
                 Arrays.stream(names).map(name -> name + "-1").toList(),
                 4,
-                3));
+                3);
     }
 
     /** The same with counts such as {@code eu=3,us=3}. The first two letters of a founder's name are its region. */

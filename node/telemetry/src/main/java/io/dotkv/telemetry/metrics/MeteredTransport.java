@@ -1,5 +1,6 @@
 package io.dotkv.telemetry.metrics;
 
+import io.dotkv.cluster.api.BootGrants;
 import io.dotkv.cluster.api.ClusterPeer;
 import io.dotkv.cluster.api.ClusterTransport;
 import io.dotkv.cluster.api.Member;
@@ -62,6 +63,11 @@ final class MeteredTransport implements ClusterTransport {
         @Override
         public CompletionStage<AcceptorAnswer> ask(AcceptorQuestion question) {
             return measure("ask_acceptor", () -> peer.ask(question));
+        }
+
+        @Override
+        public CompletionStage<BootGrants.Answer> grantBoot(BootGrants.Request request) {
+            return measure("grant_boot", () -> peer.grantBoot(request));
         }
 
         @Override

@@ -8,8 +8,11 @@ import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Retirement;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.invariant.Invariant;
+import io.dotkv.simulation.machine.NodeProcess;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
@@ -17,6 +20,20 @@ import java.util.stream.IntStream;
  * actors, however often nodes were started.
  */
 public final class ClocksCarryLiveActors implements Invariant {
+    private final Map<Integer, Integer> newest = new TreeMap<>();
+
+    @Override
+    public void assumed(NodeProcess process, Actor actor, Verdict verdict) {
+        newest.put(actor.node(), actor.boot());
+    }
+
+    /** With regions, a late request can leave a higher number in the register than the one that the process has. */
+    private int bootOf(RegisteredMember member, ClusterState state) {
+        return state.regions().isOn()
+                ? Math.min(member.boot(), newest.getOrDefault(member.number(), member.boot()))
+                : member.boot();
+    }
+
     @Override
     public String sentence() {
         return "In the end clocks name no earlier boot.";
@@ -30,7 +47,7 @@ public final class ClocksCarryLiveActors implements Invariant {
                 checkFloors(view, state, verdict);
                 for (RegisteredMember member : state.members()) {
                     if (member.boot() > 0) {
-                        live.add(new Actor(member.number(), member.boot()));
+                        live.add(new Actor(member.number(), bootOf(member, state)));
                     }
                 }
             });
@@ -43,7 +60,7 @@ public final class ClocksCarryLiveActors implements Invariant {
         }
     }
 
-    private static void checkFloors(ClusterView view, ClusterState state, Verdict verdict) {
+    private void checkFloors(ClusterView view, ClusterState state, Verdict verdict) {
         if (!state.retirements().pending().isEmpty()) {
             verdict.violated("actors are still being retired at " + view.self() + ": "
                     + state.retirements().pending());
@@ -54,7 +71,7 @@ public final class ClocksCarryLiveActors implements Invariant {
             }
             int boot = state.members().stream()
                     .filter(member -> member.number() == number)
-                    .mapToInt(RegisteredMember::boot)
+                    .mapToInt(member -> bootOf(member, state))
                     .findFirst()
                     .orElse(Retirement.EVERY_BOOT);
             if (state.retirements().floorOf(number) < boot) {

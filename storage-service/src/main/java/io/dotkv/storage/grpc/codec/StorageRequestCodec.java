@@ -189,6 +189,7 @@ public final class StorageRequestCodec {
                 .setNodeNumber(assignment.nodeNumber())
                 .setBoot(assignment.boot())
                 .setFormat(assignment.format())
+                .setUnrecorded(!assignment.isRecorded())
                 .setFormerLife(assignment.formerLife())
                 .setPlacement(assignment.placement())
                 .setPartitions(assignment.partitions())
@@ -231,7 +232,8 @@ public final class StorageRequestCodec {
                     held,
                     decode(request.getHandedOverList()),
                     RetirementCodec.decode(request.getAgreementVersion(), request.getRetirementsList()),
-                    notNegative("format", request.getFormat()));
+                    notNegative("format", request.getFormat()),
+                    !request.getUnrecorded());
         } catch (IllegalArgumentException e) {
             throw AlgebraCodec.malformed(e);
         }

@@ -94,6 +94,10 @@ public final class PaxosCalls {
     }
 
     private CompletionStage<Outcome<PaxosReply>> call(StorageState.Found found, Actor own, PaxosCall call) {
+        if (!found.replica().fencing().isBootRecorded()) {
+            return CompletableFuture.completedFuture(
+                    Outcome.refused(found.state().withoutRecord()));
+        }
         GroupProposer proposer = found.replica().proposer();
         Clock clock = found.shard().clock();
         proposer.promise().raise(call.ballot());
