@@ -181,7 +181,7 @@ size_node() {
   export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-$arenas} MALLOC_MMAP_THRESHOLD_=${MALLOC_MMAP_THRESHOLD_:-262144}
 }
 
-# The nodes of a demo share the machine.
+# The nodes of a demo share the machine. With regions there are six or nine, so each gets the least.
 size_demo() {
   local total contained memory
   [ -z "${DOTKV_MEMORY_MIB:-}" ] || return 0
@@ -189,5 +189,6 @@ size_demo() {
   memory=$((total / 4))
   [ "$memory" -le 1024 ] || memory=1024
   [ "$memory" -ge 512 ] || memory=512
+  case " $* " in *' --regions '* | *' --regions='*) memory=512 ;; esac
   export DOTKV_MEMORY_MIB=$memory
 }

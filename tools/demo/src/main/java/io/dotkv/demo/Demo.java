@@ -33,7 +33,9 @@ import org.jspecify.annotations.Nullable;
  * by a thread of its own, because one that is paused does not answer.
  */
 final class Demo {
+    /** For up to three nodes. More take longer, because they share the processors. */
     private static final long START_SECONDS = 120;
+
     private static final long STOP_SECONDS = 10;
     private static final Duration LOOK = Duration.ofMillis(300);
 
@@ -62,13 +64,14 @@ final class Demo {
      */
     boolean start(List<DemoNode> founders, Duration delay) throws IOException, InterruptedException {
         Map<SupervisedNode, Child> started = launch(founders, delay);
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
+        long seconds = START_SECONDS * Math.ceilDiv(founders.size(), 3);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         for (Map.Entry<SupervisedNode, Child> entry : started.entrySet()) {
             DemoNode node = entry.getKey().plan();
             Child child = entry.getValue();
             if (!Readiness.await(child, node.listen(), deadline)) {
                 String what = child.isAlive()
-                        ? " did not serve within " + START_SECONDS + " s."
+                        ? " did not serve within " + seconds + " s."
                         : " did not start: it " + child.ending() + ".";
                 console.say(child.name() + what + " The end of its log, " + node.log() + ":");
                 console.err().println(child.tail());

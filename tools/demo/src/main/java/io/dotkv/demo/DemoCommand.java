@@ -44,9 +44,6 @@ public final class DemoCommand extends ConsoleCommand {
     /** A probe of the failure detector waits for 500 ms. */
     private static final Duration LONGEST_DELAY = Duration.ofMillis(400);
 
-    /** Six or nine nodes must fit on a laptop. */
-    private static final String MEMORY_MIB_WITH_REGIONS = "512";
-
     @Option(
             names = "--data",
             paramLabel = "DIR",
@@ -141,17 +138,6 @@ public final class DemoCommand extends ConsoleCommand {
         return regions == null ? nodes : nodes * regions;
     }
 
-    private List<String> nodeOptions() {
-        List<String> options = new ArrayList<>();
-        if (strictDatabase != null) {
-            options.addAll(List.of(STRICT_OPTION, strictDatabase));
-        }
-        if (regions != null && System.getenv("DOTKV_MEMORY_MIB") == null) {
-            options.addAll(List.of("--memory-mib", MEMORY_MIB_WITH_REGIONS));
-        }
-        return options;
-    }
-
     private DemoNode placed(DemoNode node) {
         return regions == null
                 ? node
@@ -191,7 +177,8 @@ public final class DemoCommand extends ConsoleCommand {
                 .map(this::placed)
                 .map(node -> with(with(node, "--metrics", metricsPort), "--redis", firstRedis))
                 .toList();
-        Demo demo = new Demo(console, program, folder, nodeOptions());
+        Demo demo = new Demo(
+                console, program, folder, strictDatabase == null ? List.of() : List.of(STRICT_OPTION, strictDatabase));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(demo, folder), "demo-end"));
         console.out()
                 .println("Starting " + total() + (total() == 1 ? " node" : " nodes")
