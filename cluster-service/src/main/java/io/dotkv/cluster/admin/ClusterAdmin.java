@@ -11,6 +11,7 @@ import io.dotkv.cluster.api.PeerRefusedException.Reason;
 import io.dotkv.cluster.api.ProposalOutcome;
 import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.cluster.api.layout.RegionReplicas;
+import io.dotkv.cluster.api.state.AcceptorChange;
 import io.dotkv.cluster.api.state.LayoutChange;
 import io.dotkv.cluster.api.state.MemberChange;
 import io.dotkv.cluster.api.state.MemberRole;
@@ -138,11 +139,19 @@ public final class ClusterAdmin {
                         view -> {
                             GiveUpPlan plan = GiveUpPlan.of(view, region);
                             return isConfirmed && !plan.isGivenUp()
-                                    ? cluster.agreeOn(agreementOf(view).clusterId(), change)
-                                            .thenApply(done -> plan.done())
+                                    ? giveUp(agreementOf(view).clusterId(), change, plan)
                                     : CompletableFuture.completedStage(plan);
                         },
                         planner);
+    }
+
+    /** Survivors without a majority are all needed until their handover has ended, so it is not left to the upkeep. */
+    private CompletionStage<GiveUpPlan> giveUp(String clusterId, RegionChange change, GiveUpPlan plan) {
+        return cluster.agreeOn(clusterId, change)
+                .thenCompose(done -> plan.isWithoutMajority()
+                        ? cluster.agreeOn(clusterId, new AcceptorChange.EndHandover())
+                                .handle((ended, failure) -> plan.done())
+                        : CompletableFuture.completedStage(plan.done()));
     }
 
     /**

@@ -30,7 +30,9 @@ final class Holdings {
                 placement.version(),
                 placement.isJoining(self),
                 those(placement.holders(), isPeer),
-                donors(placement.current(), member -> member != self),
+                donors(
+                        placement.current(),
+                        member -> member != self && !state.regions().isGivenUp(member)),
                 state.regions().isOn()
                         ? Optional.of(regional(placement, state.regions().of(self), state.regions(), isPeer))
                         : Optional.empty());

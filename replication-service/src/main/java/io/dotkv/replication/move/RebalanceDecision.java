@@ -7,6 +7,7 @@ import io.dotkv.cluster.api.state.LayoutChange;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.PartitionClock;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -51,12 +52,14 @@ final class RebalanceDecision {
      * @param clocks of each partition that moves, what its replicas have answered, by node number
      * @param isAlive whether a member is believed to be there
      * @param local what a move changes for each region
+     * @param isMember whether a number is that of a member
      */
     Optional<LayoutChange> next(
             NumberedLayout layout,
             Map<PartitionId, Map<Integer, PartitionClock>> clocks,
             IntPredicate isAlive,
-            Function<Placement, List<LocalMove>> local) {
+            Function<Placement, List<LocalMove>> local,
+            IntPredicate isMember) {
         had.keySet()
                 .removeIf(source ->
                         layout.placementOf(source.partition().number()).version() != source.placement());
@@ -67,11 +70,11 @@ final class RebalanceDecision {
                 case STABLE -> false;
                 case JOINING ->
                     haveJoined(placement, answers)
-                            && areNotTooFew(partition, placement, answers)
+                            && areNotTooFew(partition, placement, answers, enough(placement, isMember))
                             && local.apply(placement).stream()
                                     .allMatch(move -> areNotTooFew(partition, placement, answers, move));
                 case LEAVING, RETURNING ->
-                    isFenced(placement, answers, isAlive)
+                    isFenced(placement, answers, isAlive, enough(placement, isMember))
                             && local.apply(placement).stream().allMatch(move -> isFenced(placement, answers, move))
                             && isCopied(partition, placement, answers, leaving(placement), placement.next());
             };
@@ -110,14 +113,14 @@ final class RebalanceDecision {
     }
 
     /** Whether fewer replicas than before have everything, or there are not to be fewer. */
-    private boolean areNotTooFew(PartitionId partition, Placement placement, Map<Integer, PartitionClock> answers) {
+    private boolean areNotTooFew(
+            PartitionId partition, Placement placement, Map<Integer, PartitionClock> answers, int enough) {
         int[] current = placement.current();
         int[] voters = Arrays.stream(current)
                 .filter(member -> votes(answers.get(member), placement))
                 .toArray();
         return placement.next().length >= current.length
-                || (voters.length >= enough(current.length)
-                        && isCopied(partition, placement, answers, voters, placement.next()));
+                || (voters.length >= enough && isCopied(partition, placement, answers, voters, placement.next()));
     }
 
     /** The same for the local writes of one region. */
@@ -140,13 +143,15 @@ final class RebalanceDecision {
                 >= move.enough();
     }
 
-    /** So many replicas have one in common with each quorum. */
-    private static int enough(int replicas) {
-        return replicas - Consistency.QUORUM.required(replicas) + 1;
+    /** So many current replicas have one in common with each quorum, or are all that a lost region has left. */
+    private static int enough(Placement placement, IntPredicate isMember) {
+        return Topology.donors(placement.current().length, (int)
+                Arrays.stream(placement.current()).filter(isMember).count());
     }
 
     /** Whether no read of an older placement can reach its level any more. */
-    private static boolean isFenced(Placement placement, Map<Integer, PartitionClock> answers, IntPredicate isAlive) {
+    private static boolean isFenced(
+            Placement placement, Map<Integer, PartitionClock> answers, IntPredicate isAlive, int enough) {
         int refusing = 0;
         for (int member : placement.current()) {
             PartitionClock clock = answers.get(member);
@@ -156,7 +161,7 @@ final class RebalanceDecision {
                 return false;
             }
         }
-        return refusing >= enough(placement.current().length);
+        return refusing >= enough;
     }
 
     private static int[] leaving(Placement placement) {

@@ -282,7 +282,11 @@ public final class RebalanceWork {
                 .toList();
         Optional<LayoutChange> change = hopeless.isEmpty()
                 ? decision.next(
-                        state.layout(), clocks, current.living()::get, placement -> LocalMove.of(placement, state))
+                        state.layout(),
+                        clocks,
+                        current.living()::get,
+                        placement -> LocalMove.of(placement, state),
+                        state::hasNumber)
                 : Optional.of(new LayoutChange.Abort(state.layout().version(), hopeless));
         change.ifPresent(next -> propose(state, next));
     }

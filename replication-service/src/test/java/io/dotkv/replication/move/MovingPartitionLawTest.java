@@ -283,7 +283,12 @@ class MovingPartitionLawTest {
             replicas.stream()
                     .filter(replica -> replica.isHeld && replica.isUp && random.nextInt(8) > 0)
                     .forEach(replica -> answers.put(replica.member, told(replica)));
-            decision.next(layout, Map.of(ONLY, answers), number -> replicas.get(number - 1).isUp, _ -> List.of())
+            decision.next(
+                            layout,
+                            Map.of(ONLY, answers),
+                            number -> replicas.get(number - 1).isUp,
+                            _ -> List.of(),
+                            _ -> true)
                     .ifPresent(change -> layouts.add(
                             layout.withAdvanced(((LayoutChange.Advance) change).partitions(), number -> 1)));
         }

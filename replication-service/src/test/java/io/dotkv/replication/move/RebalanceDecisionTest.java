@@ -57,7 +57,7 @@ class RebalanceDecisionTest {
     private Optional<LayoutChange> next(Phase phase, int[] current, int[] target) {
         Placement placement = new Placement(VERSION, phase, current, target, Collections.emptySortedMap());
         NumberedLayout layout = new NumberedLayout(VERSION, 3, new Placement[] {placement});
-        return decision.next(layout, Map.of(ONLY, answers), isAlive, _ -> List.of());
+        return decision.next(layout, Map.of(ONLY, answers), isAlive, _ -> List.of(), _ -> true);
     }
 
     @ParameterizedTest
@@ -214,7 +214,8 @@ class RebalanceDecisionTest {
         PartitionId other = new PartitionId(1);
         NumberedLayout layout = new NumberedLayout(VERSION, 1, new Placement[] {joining, joining});
         PartitionClock votes = new PartitionClock(other, SOME, "x/y", true, List.of(), DotSet.EMPTY, VERSION);
-        assertThat(decision.next(layout, Map.of(ONLY, Map.of(), other, Map.of(2, votes)), isAlive, _ -> List.of()))
+        assertThat(decision.next(
+                        layout, Map.of(ONLY, Map.of(), other, Map.of(2, votes)), isAlive, _ -> List.of(), _ -> true))
                 .contains(new LayoutChange.Advance(VERSION, List.of(other)));
     }
 }

@@ -123,7 +123,10 @@ public final class QuorumsIntersect implements Invariant {
                         .filter(SimulatedNode::isMember)
                         .flatMap(node -> node.clockOf(partition))
                         .ifPresent(clock -> replicas.put(number, clock)));
-        checked.forEach(scope -> check(partition, scope, recent, replicas, verdict));
+        // A region that is given up takes its local writes with it.
+        checked.stream()
+                .filter(scope -> !regions.givenUp().contains(scope))
+                .forEach(scope -> check(partition, scope, recent, replicas, verdict));
     }
 
     private void check(

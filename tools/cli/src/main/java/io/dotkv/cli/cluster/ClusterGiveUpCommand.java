@@ -53,7 +53,12 @@ final class ClusterGiveUpCommand extends WriteCommand {
                 return ExitCode.OK;
             }
             ReplicaClocks arrived = all.without(loss.nodes());
-            GiveUpReport.lines(region, loss, arrived.catchingUp()).forEach(console.out()::println);
+            GiveUpReport.lines(
+                            region,
+                            loss,
+                            arrived.catchingUp(),
+                            RegionOverview.withLinks(cluster.regions(), db).links())
+                    .forEach(console.out()::println);
             console.out().flush();
             if (!yes) {
                 console.say("Nothing was changed. To give up " + region + " for ever, repeat the command with --yes.");

@@ -1,22 +1,30 @@
 package io.dotkv.cli.cluster;
 
 import io.dotkv.cli.api.DisplayText;
+import io.dotkv.client.admin.cluster.RegionLink;
 import io.dotkv.client.admin.cluster.RegionLoss;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /** Tells an operator what the loss of a region means. */
 final class GiveUpReport {
     private GiveUpReport() {}
 
-    /** @param catchingUp the surviving nodes that have a replica without a vote */
-    static List<String> lines(String region, RegionLoss loss, List<String> catchingUp) {
+    /**
+     * The sentences of the report.
+     *
+     * @param catchingUp the surviving nodes that have a replica without a vote
+     * @param links between all regions; empty if the node has not told them
+     */
+    static List<String> lines(String region, RegionLoss loss, List<String> catchingUp, List<RegionLink> links) {
         List<String> lines = new ArrayList<>();
         lines.add(
                 "Nodes removed for ever: " + (loss.nodes().isEmpty() ? "none" : String.join(", ", loss.nodes())) + ".");
         lines.add(DisplayText.count(loss.partitions(), "partition loses its", "partitions lose their") + " replicas in "
                 + region + ".");
-        lines.add("Writes at LOCAL_QUORUM and ONE in " + region + " that have not arrived are lost.");
+        lines.add("Writes at LOCAL_QUORUM and ONE in " + region + " that have not arrived are lost. "
+                + lag(region, links));
         lines.add(
                 loss.partitionsAtRisk() == 0
                         ? "Strict writes and writes at QUORUM are safe."
@@ -38,5 +46,16 @@ final class GiveUpReport {
                     + " still runs, do not give up this side there too: the two would stay separate clusters.");
         }
         return lines;
+    }
+
+    /** A write is kept if any surviving region has it, so the smallest lag counts. */
+    private static String lag(String region, List<RegionLink> links) {
+        return links.stream()
+                .filter(link -> link.from().equals(region))
+                .flatMap(link -> link.lag().stream())
+                .min(Comparator.naturalOrder())
+                .map(lag ->
+                        "The lag is " + RegionOverview.words(lag) + ": any write of that last time can be among them.")
+                .orElse("The lag is not known.");
     }
 }

@@ -93,7 +93,7 @@ record RegionOverview(RegionInfo regions, List<RegionLink> links) {
         return !link.from().equals(here()) && isCutOff(link.to()) ? "not known" : "down";
     }
 
-    private static String words(Duration lag) {
+    static String words(Duration lag) {
         return lag.toSeconds() < 2 ? lag.toMillis() + " ms" : DisplayText.span(lag.toMillis());
     }
 
