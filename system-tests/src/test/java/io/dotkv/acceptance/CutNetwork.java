@@ -105,6 +105,18 @@ final class CutNetwork implements AutoCloseable {
         }
     }
 
+    /** Nothing passes between these nodes and the others any more. */
+    void cutOff(List<RunningNode> side) {
+        for (int from = 0; from < size; from++) {
+            for (int to = 0; to < size; to++) {
+                if (side.contains(nodes.get(from)) != side.contains(nodes.get(to))) {
+                    links[from][to].silenceThere();
+                    links[from][to].silenceBack();
+                }
+            }
+        }
+    }
+
     void heal() {
         forEachLink(SilentLink::heal);
     }

@@ -86,6 +86,12 @@ final class RunningNode implements AutoCloseable {
         return this;
     }
 
+    /** From now on it starts with these options, too. */
+    RunningNode with(String... options) {
+        arguments.addAll(List.of(options));
+        return this;
+    }
+
     /** From now on it starts with a Redis port. */
     RunningNode withRedis() {
         redisPort = freePort();

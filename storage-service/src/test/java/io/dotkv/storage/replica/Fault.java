@@ -42,8 +42,6 @@ enum Fault {
     PRUNED_MEANS_NOTHING_TO_SEND,
     /** A full answer says nothing about keys that the sender does not have. */
     FULL_ANSWER_SKIPS_ABSENT_KEYS,
-    /** A leaf without its payload is taken by a replica that has lost its dot since it asked. */
-    BARE_LEAVES_ARE_TAKEN_AS_WHOLE,
     /** An absent row is exported without a context. */
     ABSENT_EXPORTED_AS_UNKNOWN,
     /** Earlier actors are retired when one replica has answered. */

@@ -1,7 +1,10 @@
 package io.dotkv.storage.replica;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PullMessage;
@@ -69,8 +72,18 @@ final class ModelPulls {
             lose(session.asking, message);
         } else {
             session.asking.absorb(delivered(session.asking, message));
+            checkWhole(session.asking, message);
         }
         return Optional.of(session.asking);
+    }
+
+    /** No leaf is stored as it has travelled without its payload. */
+    private static void checkWhole(Host asking, PullMessage message) {
+        if (message instanceof PullMessage.Rows rows && !rows.bare().isEmpty()) {
+            rows.deltas()
+                    .forEach(delta -> assertThat(asking.peer.present(delta.key()))
+                            .noneMatch(leaf -> leaf.time().equals(HybridTime.ZERO)));
+        }
     }
 
     private PullMessage delivered(Host asking, PullMessage message) {
@@ -114,8 +127,7 @@ final class ModelPulls {
 
     private List<PullMessage> answer(Host asked, PartitionClock theirs) {
         asked.peer.batching(random.nextInt(2) == 0 ? 1 : 300);
-        asked.peer.omittingKnown(
-                fault == Fault.BARE_LEAVES_ARE_TAKEN_AS_WHOLE || (fault == Fault.NONE && answers++ % 3 > 0));
+        asked.peer.omittingKnown(fault == Fault.NONE && answers++ % 3 > 0);
         DotSet pruned =
                 fault == Fault.PRUNED_MEANS_NOTHING_TO_SEND ? Host.STORE.pruned(asked.peer.engine) : DotSet.EMPTY;
         PartitionClock taken = new PartitionClock(
@@ -134,7 +146,6 @@ final class ModelPulls {
             case PRUNED_MEANS_NOTHING_TO_SEND -> messages.addAll(clockAlone(end));
             case CLOCK_TAKEN_BEFORE_THE_ROWS -> messages.addAll(0, end.full() ? clockAlone(end) : List.of());
             case FULL_ANSWER_SKIPS_ABSENT_KEYS -> messages.replaceAll(ModelPulls::withoutAbsence);
-            case BARE_LEAVES_ARE_TAKEN_AS_WHOLE -> messages.replaceAll(ModelPulls::withoutMarks);
             default -> {}
         }
         return messages;
@@ -154,13 +165,6 @@ final class ModelPulls {
                         end.node(),
                         end.asker(),
                         end.placement()));
-    }
-
-    private static PullMessage withoutMarks(PullMessage message) {
-        return message instanceof PullMessage.Rows rows
-                ? new PullMessage.Rows(
-                        rows.partition(), rows.answer(), rows.deltas(), rows.whole(), rows.base(), rows.names())
-                : message;
     }
 
     private static PullMessage withoutAbsence(PullMessage message) {

@@ -1,0 +1,89 @@
+package io.dotkv.acceptance;
+
+import io.dotkv.proto.cluster.v1.Health;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Counters, sets, streams and sessions are written in two regions of three nodes, while the link between them is silent
+ * and nodes are killed. Both regions go on, also with nodes that start inside the cut. Afterwards they are equal, no
+ * acknowledged write is lost, and no delete is undone. With {@code -Ddotkv.figures=full} there are six cuts, and in
+ * every second one a whole region is killed.
+ */
+@Tag("acceptance")
+@EnabledOnOs(OS.LINUX)
+final class RegionDrillTest {
+    private static final boolean IS_LONG = Program.SOAK || "full".equals(System.getProperty("dotkv.figures"));
+    private static final int ROUNDS = Integer.getInteger("dotkv.drill.rounds", IS_LONG ? 6 : 1);
+    private static final int SIZE = 3;
+
+    @Test
+    void bothRegionsWriteThroughACutAndKillsAndAreEqualAfterwards(@TempDir Path folder) {
+        long seed = Long.getLong("dotkv.seed", System.nanoTime());
+        System.out.println("The drill of two regions has -Ddotkv.seed=" + seed);
+        Random random = new Random(seed);
+        try (CutNetwork network = new CutNetwork(folder, 2 * SIZE, RegionDrillTest::start)) {
+            List<RunningNode> eu = network.nodes().subList(0, SIZE);
+            List<RunningNode> us = network.nodes().subList(SIZE, 2 * SIZE);
+            network.nodes().forEach(RegionDrillTest::awaitBoot);
+            RegionLedger ledger = new RegionLedger();
+            List<Workload> workloads = List.of(new RegionCalls(ledger, eu), new RegionCalls(ledger, us));
+            for (int round = 0; round < ROUNDS; round++) {
+                List<RunningNode> first = random.nextBoolean() ? eu : us;
+                List<RunningNode> second = first.equals(eu) ? us : eu;
+                List<RunningNode> inCut = round % 2 == 1 ? first : List.of(first.get(random.nextInt(SIZE)));
+                try (Clients clients = new Clients(workloads, random)) {
+                    clients.awaitProgress();
+                    ledger.shareAfter(() -> converge(network));
+                    cut(network, first, second);
+                    clients.awaitProgress();
+                    restartInCut(inCut, clients);
+                    RunningNode atEnd = second.get(random.nextInt(SIZE));
+                    atEnd.kill();
+                    clients.awaitProgress();
+                    network.heal();
+                    awaitBoot(atEnd.start());
+                    clients.awaitProgress();
+                }
+                converge(network);
+                workloads.forEach(Workload::check);
+                ledger.checkEqual(eu.getFirst(), us.getFirst());
+            }
+        }
+    }
+
+    private static void start(RunningNode node) {
+        String region = Integer.parseInt(node.name().substring(1)) <= SIZE ? "eu" : "us";
+        node.with("--region", region, "--partitions", "4", "--memory-mib", "512")
+                .withRedis()
+                .start();
+    }
+
+    private static void cut(CutNetwork network, List<RunningNode> one, List<RunningNode> other) {
+        network.cutOff(one);
+        Calls.await(
+                "the cut is noticed",
+                () -> other.stream().noneMatch(far -> one.getFirst().sees(far.name(), Health.ALIVE)));
+    }
+
+    private static void restartInCut(List<RunningNode> nodes, Clients clients) {
+        nodes.forEach(RunningNode::kill);
+        nodes.forEach(RunningNode::start);
+        nodes.forEach(RegionDrillTest::awaitBoot);
+        clients.awaitProgress();
+    }
+
+    private static void awaitBoot(RunningNode node) {
+        Calls.await(node.awaitServing().name() + " has its boot", node::hasBoot);
+    }
+
+    private static void converge(CutNetwork network) {
+        var _ = network.node(1).command("cluster", "converge", "--wait", "--timeout", "3m");
+    }
+}

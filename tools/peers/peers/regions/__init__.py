@@ -1,0 +1,1 @@
+"""Measures two regions of three nodes on one machine."""
