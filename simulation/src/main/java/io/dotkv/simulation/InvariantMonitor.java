@@ -10,6 +10,7 @@ import io.dotkv.simulation.invariant.data.AcknowledgedWritesSurvive;
 import io.dotkv.simulation.invariant.data.DeletesStay;
 import io.dotkv.simulation.invariant.data.DigestsAreEqual;
 import io.dotkv.simulation.invariant.data.DotsAreIssuedOnce;
+import io.dotkv.simulation.invariant.data.LagIsNeverTooLow;
 import io.dotkv.simulation.invariant.data.MonotonicReadsGoForward;
 import io.dotkv.simulation.invariant.data.NotAppliedNeverAppears;
 import io.dotkv.simulation.invariant.data.QuorumReadsSeeAcknowledgedWrites;
@@ -57,6 +58,7 @@ final class InvariantMonitor {
                 new SessionsGoForward(history),
                 new MonotonicReadsGoForward(
                         history, replicas, shape.losses(), !shape.regions().isNone()),
+                new LagIsNeverTooLow(history),
                 new RequestsEnd(),
                 new LocalRequestsStayLocal(
                         shape.regions().holding(), 2 * shape.regions().delayNanos()),

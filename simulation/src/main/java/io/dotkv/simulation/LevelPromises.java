@@ -23,8 +23,13 @@ record LevelPromises(RunProfile shape, Optional<ClusterState> agreed) {
         return level.required(Math.min(shape.replicas(), shape.nodes()));
     }
 
-    /** On how many disks an acknowledged write is. */
-    int copies(Consistency level, AppliedWrite write) {
+    /**
+     * On how many disks a write is that a node of this region has acknowledged. Those of a lost region count as one.
+     */
+    int copies(Consistency level, String region, AppliedWrite write) {
+        if (shape.regions().mayLose(region) && !isMajorityOfAll(level)) {
+            return 1;
+        }
         return hasRegions() && isLocal(level)
                 ? write.acknowledgedBy().size() + write.fallbacks().size()
                 : required(level);
@@ -49,6 +54,9 @@ record LevelPromises(RunProfile shape, Optional<ClusterState> agreed) {
 
     /** A region with one replica has nothing left after the loss of a disk. */
     private boolean survivesLosses(String region) {
+        if (shape.regions().mayLose(region)) {
+            return false;
+        }
         return shape.losses() == 0
                 || agreed.filter(state -> state.regions()
                                         .home(state.layout().placementOf(0).readers(), region)

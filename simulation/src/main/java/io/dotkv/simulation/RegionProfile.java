@@ -5,6 +5,7 @@ import io.dotkv.simulation.machine.SimulatedLinks;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -14,13 +15,15 @@ import java.util.stream.Stream;
  * @param delayNanos how long a message takes on the shortest link. Those to a third region take half as long again
  * @param faults the average time between two faults of a kind, for those that come
  * @param isCalmInside whether nothing fails but the links, so that each local request must succeed at once
+ * @param loss the region that an operator gives up during the run
  */
-record RegionProfile(List<Site> sites, long delayNanos, Map<RegionFault, Long> faults, boolean isCalmInside) {
+record RegionProfile(
+        List<Site> sites, long delayNanos, Map<RegionFault, Long> faults, boolean isCalmInside, Optional<Loss> loss) {
     static final RegionProfile NONE = new RegionProfile(List.of(), 0);
 
     /** Without faults that come by themselves. */
     RegionProfile(List<Site> sites, long delayNanos) {
-        this(sites, delayNanos, Map.of(), false);
+        this(sites, delayNanos, Map.of(), false, Optional.empty());
     }
 
     /**
@@ -30,6 +33,18 @@ record RegionProfile(List<Site> sites, long delayNanos, Map<RegionFault, Long> f
      * @param isLate whether its nodes are started after the cluster has formed
      */
     record Site(String name, int nodes, int replicas, boolean isLate) {}
+
+    /**
+     * A region that is cut off and given up.
+     *
+     * @param isMutual whether it also gives up the other region
+     */
+    record Loss(String region, boolean isMutual) {}
+
+    /** Whether the local writes of a region may be lost with it. */
+    boolean mayLose(String region) {
+        return loss.filter(lost -> lost.region.equals(region)).isPresent();
+    }
 
     /** Regions with as many nodes as replicas, from counts such as {@code eu=3,us=3}. */
     static RegionProfile of(String counts, long delayNanos) {
@@ -106,7 +121,10 @@ record RegionProfile(List<Site> sites, long delayNanos, Map<RegionFault, Long> f
                 + sites.stream()
                         .map(site -> site.nodes + (site.isLate ? " late in " : " in ") + site.name)
                         .toList() + ", " + delayNanos / World.MILLI + " ms apart"
-                + (isCalmInside ? ", calm inside: " : ": ") + faults;
+                + (isCalmInside ? ", calm inside: " : ": ") + faults
+                + loss.map(lost ->
+                                ", " + lost.region + " is given up" + (lost.isMutual ? ", and gives up the other" : ""))
+                        .orElse("");
     }
 
     /** Gives each link its delay. */

@@ -5,7 +5,10 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.simulation.machine.NetworkProfile;
 import io.dotkv.simulation.machine.SimulatedDisk;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
@@ -24,8 +27,15 @@ final class RegionalRuns {
     static RunProfile from(RunProfile plain, RandomSource random, RunOptions options) {
         boolean isCalm = random.nextInt(4) == 0;
         RegionProfile sites = sites(random, isCalm);
-        RegionProfile regions =
-                new RegionProfile(sites.sites(), sites.delayNanos(), faults(plain, isCalm, options), isCalm);
+        Optional<RegionProfile.Loss> loss = isCalm ? Optional.empty() : loss(random, sites);
+        Map<RegionFault, Long> faults = faults(plain, isCalm, options);
+        Map<Fault, Long> inside = new TreeMap<>(isCalm ? Map.of() : plain.faults());
+        if (loss.isPresent()) {
+            // The loss of a region is all that the guarantees allow.
+            inside.keySet().removeIf(Fault::losesData);
+            faults.keySet().removeAll(List.of(RegionFault.RESTORED_DISK, RegionFault.COUNT));
+        }
+        RegionProfile regions = new RegionProfile(sites.sites(), sites.delayNanos(), faults, isCalm, loss);
         return new RunProfile(
                 regions.nodes(false),
                 Math.min(plain.partitions(), 1 + random.nextInt(2)),
@@ -36,7 +46,7 @@ final class RegionalRuns {
                 (8 + random.nextInt(23)) * World.SECOND,
                 isCalm || plain.calmStart(),
                 isCalm ? NEAR : plain.weather(),
-                isCalm ? Map.of() : plain.faults(),
+                inside,
                 plain.maxDriftPpm(),
                 isCalm ? FAST : plain.disk(),
                 plain.storage(),
@@ -61,6 +71,17 @@ final class RegionalRuns {
             case 9 -> of.apply("eu=3,us=3").with(new RegionProfile.Site("us", 1, 0, true));
             default -> of.apply("eu=3").with(new RegionProfile.Site("us", 2 + random.nextInt(2), 0, true));
         };
+    }
+
+    /** In some runs a region is given up, if it has replicas but no majority of them. */
+    private static Optional<RegionProfile.Loss> loss(RandomSource random, RegionProfile sites) {
+        String region = sites.names().get(random.nextInt(sites.names().size()));
+        int replicas = sites.counts().of(region);
+        boolean isPossible = replicas > 0 && 2 * replicas <= sites.counts().total() && sites.nodes(true) == 0;
+        boolean isMutual = sites.names().size() == 2 && random.nextInt(3) == 0;
+        return isPossible && random.nextInt(4) == 0
+                ? Optional.of(new RegionProfile.Loss(region, isMutual))
+                : Optional.empty();
     }
 
     private static Map<RegionFault, Long> faults(RunProfile plain, boolean isCalm, RunOptions options) {

@@ -20,6 +20,7 @@ import io.dotkv.simulation.workload.StrictClients;
 import io.dotkv.storage.api.feed.FeedFilter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -83,14 +84,20 @@ public final class Run {
                 place());
     }
 
-    /** A region with one replica would lose its local writes with a disk. */
+    /** A region with one replica would lose its local writes with a disk, and so does one that is given up. */
     private ClientPlace place() {
         RegionProfile regions = shape.regions();
         List<String> local = regions.names().stream()
-                .filter(region -> shape.losses() == 0 || regions.lastingNodesIn(region) > 1)
+                .filter(region ->
+                        shape.losses() == 0 || (regions.lastingNodesIn(region) > 1 && !regions.mayLose(region)))
                 .toList();
         return new ClientPlace(
-                world.nodes(), regions.holding(), local, regions.isCalmInside() ? 2 * regions.delayNanos() : 0);
+                world.nodes(),
+                regions.holding().stream()
+                        .filter(region -> !regions.mayLose(region))
+                        .toList(),
+                local,
+                regions.isCalmInside() ? 2 * regions.delayNanos() : 0);
     }
 
     /** Runs a seed. */
@@ -149,14 +156,22 @@ public final class Run {
             // A node that is ready may still be opening its connections.
             driver.pass(2 * World.SECOND);
         }
+        if (!shape.regions().isNone()) {
+            new LagReader(world).begin();
+        }
         clients.forEach(SimulatedClient::begin);
         others.forEach(CheckedClients::begin);
     }
 
     private void disturb() {
         new Nemesis(world).begin();
+        Optional<RegionLossOperator> loss = shape.regions().loss().map(lost -> new RegionLossOperator(world, lost));
+        loss.ifPresent(RegionLossOperator::begin);
         driver.pass(shape.faultNanos());
         world.calmDown();
+        if (loss.isPresent() && !driver.until(loss.get()::isOver, 2 * FORMING_NANOS)) {
+            world.defect("the survivors cannot give up the lost region");
+        }
         workThroughMoves();
         clients.forEach(SimulatedClient::end);
         others.forEach(CheckedClients::end);

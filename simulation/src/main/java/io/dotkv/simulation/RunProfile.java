@@ -113,7 +113,7 @@ public record RunProfile(
 
     /** How many replicas may lose what they have, or go with it, before the others have it. */
     int losses() {
-        return members.mayLoseData() || losesDisks() ? 1 : 0;
+        return members.mayLoseData() || losesDisks() || regions.loss().isPresent() ? 1 : 0;
     }
 
     /** Whether disks may lose what they were told to keep. */

@@ -185,7 +185,7 @@ final class SimulatedClient {
         NodeNetwork.Handler<T> handler =
                 there -> request.apply(there.replication(), there.clock().monotonicNanos() + timeoutNanos);
         List<SimulatedNode> near = home.isEmpty() || random.nextInt(6) == 0 ? world.nodes() : world.nodesIn(home);
-        SimulatedNode node = near.get(random.nextInt(near.size()));
+        SimulatedNode node = SimulatedNode.anyCalled(near, world.nodes(), random);
         region = node.region();
         return world.network()
                 .call(endpoint, node.host().address(), what, timeoutNanos + timeoutNanos / 4, false, handler);

@@ -107,7 +107,8 @@ final class SimulatedWrite {
                 key,
                 body,
                 required,
-                applied.map(write -> promises.copies(level, write)).orElse(required),
+                applied.map(write -> promises.copies(level, client.region(), write))
+                        .orElse(required),
                 applied.map(write -> promises.seenIn(level, client.region(), write))
                         .orElse(List.of()),
                 world.time().monotonicNanos(),

@@ -313,10 +313,21 @@ public final class World implements SimulationContext {
 
     @Override
     public void viewed(SimulatedNode node, ClusterView view) {
+        if (isOfOtherSide(view)) {
+            return;
+        }
         view.agreement().map(Agreement::state).ifPresent(this::note);
         departures.add(view);
         history.discardedEvents().learn(view);
         invariants.tell((invariant, verdict) -> invariant.viewed(node, view, verdict));
+    }
+
+    /** A region that is given up, and has given up the survivors, is another cluster. */
+    private boolean isOfOtherSide(ClusterView view) {
+        return shape.regions().loss().isPresent()
+                && view.agreement().stream()
+                        .flatMap(known -> known.state().regions().givenUp().stream())
+                        .anyMatch(region -> !shape.regions().mayLose(region));
     }
 
     private void note(ClusterState state) {

@@ -87,6 +87,17 @@ final class CoordinationFaults {
         }));
     }
 
+    /** Each write waits for a majority of all replicas, also a local one. */
+    static FaultHooks coordinatorWaitsForAll() {
+        return ofReplication(replication -> new TamperedReplication(replication, new Tampering() {
+            @Override
+            public CompletionStage<Result<AppliedWrite>> write(Replication real, Operation.Write write) {
+                return real.write(new Operation.Write(
+                        write.key(), write.mutation(), Consistency.QUORUM, write.requestId(), write.deadlineNanos()));
+            }
+        }));
+    }
+
     /** What is unknown is reported as not applied. */
     static FaultHooks coordinatorIsTooSure() {
         return ofReplication(replication -> new TamperedReplication(replication, new Tampering() {

@@ -80,6 +80,18 @@ class RunTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void everythingHoldsWithRegions(RunOptions.Workload workload) {
+        Turns.assumeDue("regions " + workload);
+        RunOptions options = RunOptions.defaults().withRegions().withDataLoss().with(workload);
+        for (long seed = 1; seed <= Soak.size(1, 40); seed++) {
+            assertThat(WatchedRun.of(seed, options).violations())
+                    .as("dotkv sim --regions --data-loss --workload %s --seed %d", workload, seed)
+                    .isEmpty();
+        }
+    }
+
     @Test
     void everythingHoldsWhileLargeCollectionsAreDeleted() {
         LongStream.iterate(2_000_000, seed -> seed + 1)

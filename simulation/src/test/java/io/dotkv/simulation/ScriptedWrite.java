@@ -49,7 +49,7 @@ final class ScriptedWrite {
                 fallbacks = applied.fallbacks().size();
                 copies = world.shape().regions().isNone()
                         ? level.required(3)
-                        : world.promises().copies(level, applied);
+                        : world.promises().copies(level, region, applied);
                 regions = world.promises().seenIn(level, region, applied);
                 finish(Ending.APPLIED, applied.dot(), world);
             }

@@ -4,6 +4,7 @@ import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.RegionLag;
 import io.dotkv.simulation.history.AnsweredRequest;
 import io.dotkv.simulation.history.ClientRead;
 import io.dotkv.simulation.history.ClientWrite;
@@ -40,6 +41,9 @@ public interface Invariant {
 
     /** A node has answered a request, in a run in which nothing fails but the links between regions. */
     default void answeredInCalm(AnsweredRequest request, Verdict verdict) {}
+
+    /** A node reports this lag, at this true time. */
+    default void reported(SimulatedNode node, RegionLag lag, long nowNanos, Verdict verdict) {}
 
     /** A node has not answered a request in time. */
     default void late(String request, Verdict verdict) {}

@@ -90,6 +90,9 @@ final class PeerTransports implements GossipTransport, ClusterTransport, PullPro
                 .map(network::listenerAt)
                 .ifPresent(there -> network.send(from, there, textOf(message), true, () -> {
                     if (!there.services().identities().cluster().get().contradicts(meant)) {
+                        if (message instanceof LinkMessage.Deltas) {
+                            network.links().relayed(from.host(), there.host());
+                        }
                         there.services().links().receive(sender, message);
                     }
                 }));

@@ -155,7 +155,6 @@ final class SimulatedConnection {
 
         private void arrive(Message message) {
             network.trace().event(to.host().name(), message.what + " from " + from.host());
-            network.links().arrived(from.host(), to.host(), message.what);
             message.arrival.run();
         }
 

@@ -21,6 +21,7 @@ public final class SimulatedLinks {
     private final List<Link[]> links = new ArrayList<>();
 
     private @Nullable Consumer<Host> onNextWrite;
+    private int isolated = -1;
 
     private static final class Link {
         long delayNanos;
@@ -57,15 +58,20 @@ public final class SimulatedLinks {
         link.cuts = Math.max(0, link.cuts - 1);
     }
 
+    /** Cuts all links of a region, also when the network is calm, until this is called with no name. */
+    public void isolate(String region) {
+        isolated = regions.indexOf(region);
+    }
+
     /** The listener is told, once, the next host that a write reaches over a link. */
     public void onNextWrite(Consumer<Host> listener) {
         onNextWrite = listener;
     }
 
-    /** A message of the data path has arrived. */
-    void arrived(Host from, Host to, String what) {
+    /** Writes have reached a host that is to pass them on. */
+    void relayed(Host from, Host to) {
         Consumer<Host> listener = onNextWrite;
-        if (listener != null && between(from, to) != null && what.startsWith("apply") && !what.endsWith("answered")) {
+        if (listener != null && between(from, to) != null) {
             onNextWrite = null;
             listener.accept(to);
         }
@@ -81,7 +87,10 @@ public final class SimulatedLinks {
 
     boolean isOpen(Host from, Host to) {
         Link link = between(from, to);
-        return link == null || link.cuts == 0;
+        return link == null
+                || (link.cuts == 0
+                        && places.getOrDefault(from, -1) != isolated
+                        && places.getOrDefault(to, -1) != isolated);
     }
 
     long delayNanos(Host from, Host to) {

@@ -51,6 +51,7 @@ public final class SimulatedNode {
     private String instance = "";
     private boolean hadNoCluster = true;
     private String region = "";
+    private boolean hasClients = true;
 
     public SimulatedNode(
             NodeId id, SimulationContext context, SimulatedDisk disk, SimulatedClock clock, RandomSource random) {
@@ -73,6 +74,17 @@ public final class SimulatedNode {
 
     public void placeIn(String other) {
         region = other;
+    }
+
+    /** No client calls it from now on. */
+    public void loseClients() {
+        hasClients = false;
+    }
+
+    /** A node for a client to call: one of these that {@linkplain #loseClients has clients}, or else one of all. */
+    public static SimulatedNode anyCalled(List<SimulatedNode> near, List<SimulatedNode> all, RandomSource chooser) {
+        SimulatedNode node = near.get(chooser.nextInt(near.size()));
+        return node.hasClients ? node : anyCalled(all, all, chooser);
     }
 
     public Host host() {

@@ -1,6 +1,7 @@
 package io.dotkv.simulation.machine;
 
 import io.dotkv.kernel.NodeIdentity;
+import io.dotkv.kernel.Row;
 import io.dotkv.simulation.history.TraceText;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.MutationListener;
@@ -41,7 +42,10 @@ final class SimulatedStorage implements Storage {
     public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
         return switch (call) {
             case Requests.Read it ->
-                send("read " + TraceText.of(it.key()), it, there -> new Requests.Read(it.placement(), it.key(), there));
+                send(
+                        "read " + TraceText.of(it.key()),
+                        it,
+                        there -> new Requests.Read(it.placement(), it.key(), there, Row.EMPTY, it.isLocal()));
             case Requests.Apply it ->
                 send(
                         "apply " + TraceText.of(it.delta()),
@@ -71,7 +75,8 @@ final class SimulatedStorage implements Storage {
                                 it.limit(),
                                 it.partitions(),
                                 there,
-                                it.range()));
+                                it.range(),
+                                it.isLocal()));
             case Requests.Digest it ->
                 send(
                         "digest",
@@ -153,7 +158,12 @@ final class SimulatedStorage implements Storage {
         String what = "mutate " + TraceText.of(request.key());
         line.<Confirmation>send(what, request.deadlineNanos(), listener::ended, call -> {
             Requests.Mutate there = new Requests.Mutate(
-                    request.placement(), request.key(), request.mutation(), request.requestId(), call.deadlineNanos());
+                    request.placement(),
+                    request.key(),
+                    request.mutation(),
+                    request.requestId(),
+                    call.deadlineNanos(),
+                    request.isLocal());
             call.storage().mutate(there, new Answering(call, what, listener));
         });
     }

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * Which nodes some clients call, and at which level.
  *
- * @param regions those that have replicas when the cluster forms; none without regions
+ * @param regions those that have replicas when the cluster forms, and are not given up; none without regions
  * @param local the regions whose nodes are called at LOCAL_QUORUM. All others are called at QUORUM
  * @param calmRoundTripNanos that of the shortest link, if nothing fails but the links; 0 in other runs
  */

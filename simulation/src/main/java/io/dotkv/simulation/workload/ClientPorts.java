@@ -59,7 +59,7 @@ public record ClientPorts(
             long timeoutNanos,
             BiFunction<SimulatedNode, Long, CompletionStage<T>> call,
             Consumer<Optional<T>> taker) {
-        SimulatedNode node = place.called().get(random.nextInt(place.called().size()));
+        SimulatedNode node = SimulatedNode.anyCalled(place.called(), nodes, random);
         long deadlineNanos = node.clock().monotonicNanos() + timeoutNanos;
         var _ = world.network()
                 .call(

@@ -139,7 +139,7 @@ public final class QuorumsIntersect implements Invariant {
         for (Placement read : recent) {
             int[] asked = within(scope, read.readers());
             Map<Integer, PartitionClock> voters = serving(read, asked, replicas);
-            voters.values().removeIf(clock -> !clock.voting());
+            voters.values().removeIf(clock -> !(scope.equals(ALL) ? clock.voting() : clock.votesLocally()));
             int quorum = asked.length / 2 + 1;
             if (voters.size() >= quorum && (scope.equals(ALL) || quorum > history.losses())) {
                 for (Set<Integer> readers : Sets.combinations(voters.keySet(), quorum)) {
