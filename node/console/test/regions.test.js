@@ -51,7 +51,7 @@ test("the overview draws the regions with their lag, and cuts a link", async () 
   await see(page, "eu → us: 85 ms");
   await see(page, "Region us");
   await press(page, "Cut the link between eu and us");
-  await see(page, "The region eu is alone: it does not reach us.");
+  await see(page, "The region eu is alone: it does not reach the region us.");
   await see(page, "Lag from eu to us: 7 s.");
   await see(page, "Heal");
   await assertAccessible(page);

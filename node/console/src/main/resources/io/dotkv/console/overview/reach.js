@@ -106,7 +106,7 @@ export function regionVerdict(cluster, layout, links) {
     : "So do QUORUM and strict keys. EACH_QUORUM and ALL are refused.";
   return {
     tone: "warn",
-    sentence: `${here ? `The region ${here}` : cluster.answeredBy}${alone} does not reach ${names(lost.map(({ name }) => name))}.`,
+    sentence: `${here ? `The region ${here}` : cluster.answeredBy}${alone} does not reach the region${lost.length > 1 ? "s" : ""} ${names(lost.map(({ name }) => name))}.`,
     advice: `Local reads and writes, restarts, expiry and backups go on. ${refused}`,
   };
 }

@@ -123,7 +123,7 @@ final class RegionVerdict {
             return new AvailabilityReport(all).verdict() + failing;
         }
         String who = here.isEmpty() ? regions.answeredBy() : "The region " + here;
-        String far = AvailabilityReport.names(unreached);
+        String far = (unreached.size() == 1 ? "the region " : "the regions ") + AvailabilityReport.names(unreached);
         String local = servesLocally()
                 ? " Local reads and writes, restarts, expiry and backups go on."
                 : unreached.contains(home()) ? " It holds no replicas, so local requests fail too." : "";

@@ -82,7 +82,7 @@ final class RegionOverviewTest {
                 verdict(report("eu=3,us=3", SIX), "us1 us2 us3"))) {
             assertThat(cut.sentences())
                     .startsWith(
-                            "The region eu is alone: it does not reach us. Local reads and writes, restarts, expiry and backups go on. "
+                            "The region eu is alone: it does not reach the region us. Local reads and writes, restarts, expiry and backups go on. "
                                     + "QUORUM, EACH_QUORUM, strict keys, consumer groups, and changes of members and users are refused.");
             assertThat(cut.status().serves()).isFalse();
             assertThat(cut.addTo(new Fields())).containsEntry("alone", true).containsEntry("servesLocally", true);
@@ -93,7 +93,7 @@ final class RegionOverviewTest {
     void aThirdRegionKeepsTheMajority() {
         RegionVerdict cut = verdict(report("eu=3,us=3,ap=1", SIX + " ap1", down("eu", "us")), "");
         assertThat(cut.sentences())
-                .startsWith("The region eu does not reach us.")
+                .startsWith("The region eu does not reach the region us.")
                 .contains("A majority of all replicas is left");
         assertThat(cut.status().serves()).isTrue();
         assertThat(cut.status().isWhole()).isFalse();
