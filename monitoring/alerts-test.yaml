@@ -55,6 +55,15 @@ tests:
       - expr: count by (job) (ALERTS{alertname="DotkvPeerUnreachable",alertstate="firing"})
         eval_time: 1h
         exp_samples: [{labels: '{job="dotkv-bad"}', value: 1}]
+  - name: DotkvRegionLagging
+    interval: 1m
+    input_series:
+      - {series: 'dotkv_region_lag_seconds{from="eu",to="us",job="dotkv-good"}', values: 0.1x90}
+      - {series: 'dotkv_region_lag_seconds{from="eu",to="us",job="dotkv-bad"}', values: 0+60x90}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="DotkvRegionLagging",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{job="dotkv-bad"}', value: 1}]
   - name: DotkvRequestsFailing
     interval: 1m
     input_series:

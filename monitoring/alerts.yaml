@@ -46,6 +46,13 @@ groups:
         annotations:
           summary: "A node of {{ $labels.job }} cannot reach the storage of {{ $labels.peer }}."
           runbook: docs/operate/troubleshoot.md#dotkvpeerunreachable
+      - alert: DotkvRegionLagging
+        expr: max by (job, from, to) (dotkv_region_lag_seconds) > 30
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The writes of region {{ $labels.from }} of {{ $labels.job }} reach {{ $labels.to }} late, or never."
+          runbook: docs/operate/troubleshoot.md#dotkvregionlagging
       - alert: DotkvRequestsFailing
         expr: |
           sum by (job, instance) (rate(dotkv_request_failures_total{reason=~

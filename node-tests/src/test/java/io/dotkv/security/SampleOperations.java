@@ -13,6 +13,7 @@ import io.dotkv.replication.api.BatchOperation;
 import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ContextToken;
+import io.dotkv.replication.api.CountCopies;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.FeedOperation;
 import io.dotkv.replication.api.FunctionCatalog;
@@ -32,6 +33,7 @@ import io.dotkv.storage.api.strict.Transaction;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -57,6 +59,7 @@ final class SampleOperations {
                         List.<Operation<?>>of(
                                 new FeedOperation.ListGroups(new ListRequest(Bytes.EMPTY, "", 1, 0)),
                                 new AdminOperation.GetRegionLag(),
+                                new CountCopies(new TreeMap<>(), 1, 0),
                                 new CommitCommands(new StagedWrites(), Consistency.ONE, 1, 0, 0),
                                 new Operation.Session()))
                 .flatMap(List::stream)

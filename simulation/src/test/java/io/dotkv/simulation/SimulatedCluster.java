@@ -344,6 +344,13 @@ public final class SimulatedCluster implements AutoCloseable {
         return world.time().monotonicNanos();
     }
 
+    /** Commands write these keys, so the invariants do not know their events. */
+    public void commanded(String... keys) {
+        for (String key : keys) {
+            world.history().commanded(Key.of(key));
+        }
+    }
+
     /** How many writes were given events. */
     public int issued() {
         return world.history().issued();

@@ -322,7 +322,7 @@ final class Layers {
                 channels.links(ports, settings.replication()),
                 settings.replication());
         replication = local;
-        metrics.observeReplication(local::status, local::streams);
+        metrics.observeReplication(local::status, local::streams, local.admin()::regionLags);
         metrics.observeCaches(local.evictions());
         if (settings.metrics().hasCanary()) {
             assembly.onStart(

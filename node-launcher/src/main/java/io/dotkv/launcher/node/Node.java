@@ -98,7 +98,7 @@ final class Node {
                     security,
                     layers.services(),
                     layers.observers());
-            HttpServices.addTo(server, settings);
+            HttpServices.addTo(server, settings, layers.replication());
             this.redis = settings.redis().map(_ -> new RedisServices(settings, ports, layers, server));
             redis.ifPresent(port -> port.observeBy(metrics));
         } catch (IOException | RuntimeException e) {

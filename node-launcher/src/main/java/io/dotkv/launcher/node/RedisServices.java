@@ -102,7 +102,8 @@ final class RedisServices {
                 () -> Node.isServing(layers.replication()) && isReady(),
                 keysOf(
                         layers.storage(),
-                        Objects.requireNonNull(layers.replication()).evictions()::evictedKeys));
+                        Objects.requireNonNull(layers.replication()).evictions()::evictedKeys),
+                Objects.requireNonNull(layers.replication()).admin()::regionLags);
         DataCommands.addTo(sessions, lines, layers.bus().bookmarks(), layers::replicas);
         ScriptCommands.addTo(commands, ScriptLimits.of(settings.memory().scriptBytes()), scripts, choice.runsScripts());
         new PubSubCommands(layers.bus(), settings.memory().inboxBytes()).addTo(commands);

@@ -30,9 +30,11 @@ import io.netty.channel.ServerChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -62,7 +64,8 @@ public final class NodeServer {
     private static final Logger LOG = LoggerFactory.getLogger(NodeServer.class);
 
     private final HealthStatusManager health = new HealthStatusManager();
-    private final HttpResponder http = new HealthRoute(this::isServing).responder();
+    private volatile Supplier<OptionalLong> lagNanos = OptionalLong::empty;
+    private final HttpResponder http = new HealthRoute(this::isServing, () -> lagNanos.get()).responder();
     private final ConnectionGate gate;
     private final GuardedMethods methods;
     private final EventLoops loops;
@@ -162,6 +165,11 @@ public final class NodeServer {
     /** Gives a route the HTTP requests of the port that no earlier route takes. */
     public void serve(HttpRoute route) {
         http.add(route);
+    }
+
+    /** Sets what {@code /health?max_lag} compares with. */
+    public void followLag(Supplier<OptionalLong> incomingNanos) {
+        lagNanos = incomingNanos;
     }
 
     public GuardedMethods methods() {

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,6 +91,22 @@ class StrangersTest {
         HttpResponse<String> response = http(method, "/");
         assertThat(response.statusCode()).isEqualTo(404);
         assertThat(response.body()).contains("speaks gRPC", "grpcurl -plaintext");
+    }
+
+    @Test
+    void healthWithALimitNeedsAKnownLagWithinIt() throws Exception {
+        server.setServing(true);
+        assertThat(http("GET", "/health?max_lag=5s").body())
+                .isEqualTo("LAGGING\nThe lag of this region is not known.\n");
+        server.followLag(() -> OptionalLong.of(3_000_000_000L));
+        assertThat(http("GET", "/health?max_lag=5s").statusCode()).isEqualTo(200);
+        assertThat(http("GET", "/health?max_lag=2500ms").statusCode()).isEqualTo(503);
+        assertThat(http("GET", "/health").statusCode()).isEqualTo(200);
+        for (String query : List.of("max_lag=", "max_lag=0", "max_lag=-1s", "max_lag=soon", "maxlag=5s")) {
+            assertThat(http("GET", "/health?" + query).statusCode()).as(query).isEqualTo(400);
+        }
+        server.leaveService();
+        assertThat(http("GET", "/health?max_lag=5s").body()).isEqualTo("NOT_SERVING\n");
     }
 
     @Test

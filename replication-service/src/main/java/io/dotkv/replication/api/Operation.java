@@ -28,6 +28,7 @@ public sealed interface Operation<R>
                 Operation.Invalid,
                 RunCommands,
                 CommitCommands,
+                CountCopies,
                 BatchOperation,
                 StrictOperation,
                 LockOperation,

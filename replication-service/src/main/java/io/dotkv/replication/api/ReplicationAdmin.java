@@ -34,4 +34,7 @@ public interface ReplicationAdmin {
 
     /** Tells what each replica has of a key, and why. */
     CompletionStage<Result<KeyExplanation>> explain(Key key);
+
+    /** Tells how many replicas have some events. */
+    CompletionStage<Result<Integer>> count(CountCopies operation);
 }

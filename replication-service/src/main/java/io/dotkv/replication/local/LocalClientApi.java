@@ -9,6 +9,7 @@ import io.dotkv.replication.api.BackupOperation;
 import io.dotkv.replication.api.BatchOperation;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.CommitCommands;
+import io.dotkv.replication.api.CountCopies;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.FeedOperation;
 import io.dotkv.replication.api.LockOperation;
@@ -87,6 +88,7 @@ public final class LocalClientApi implements ClientApi {
                     FeedOperation<?> _ -> Result.refused(RESERVED);
             case RunCommands commands -> layer.run(commands);
             case CommitCommands commit -> layer.commit(commit);
+            case CountCopies count -> layer.admin().count(count);
             case StrictOperation<?> onGroup -> strict.begin(caller, onGroup);
             case LockOperation<?> lock -> locks.begin(lock);
             case BackupOperation<?> backup -> backups.begin(backup);

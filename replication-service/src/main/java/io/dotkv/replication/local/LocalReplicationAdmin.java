@@ -5,6 +5,7 @@ import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.ConvergenceGoal;
 import io.dotkv.replication.api.ConvergenceReport;
+import io.dotkv.replication.api.CountCopies;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.KeyExplanation;
 import io.dotkv.replication.api.PullPrompt;
@@ -16,6 +17,7 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.converge.PendingConvergence;
 import io.dotkv.replication.coordinate.RequestAdmission;
 import io.dotkv.replication.explain.PendingExplanation;
+import io.dotkv.replication.link.PendingCount;
 import io.dotkv.replication.link.RegionLinks;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.KeyText;
@@ -34,6 +36,10 @@ final class LocalReplicationAdmin implements ReplicationAdmin {
     /** So many operators are answered at once. */
     private static final int MAX_CALLS = 64;
 
+    /** So many counts of copies run at once. They wait for other regions, and so take no room from requests. */
+    private static final int MAX_COUNTS = 1024;
+
+    private final RequestAdmission counts = new RequestAdmission(MAX_COUNTS, Long.MAX_VALUE);
     private final RequestAdmission admission = new RequestAdmission(MAX_CALLS, Long.MAX_VALUE);
     private final ReplicationPorts ports;
     private final PullPrompt prompt;
@@ -116,6 +122,21 @@ final class LocalReplicationAdmin implements ReplicationAdmin {
                         .start(ports.scheduler())
                         .whenComplete((result, failure) -> leave())
                         .thenApply(Result.Done::new);
+    }
+
+    @Override
+    public CompletionStage<Result<Integer>> count(CountCopies operation) {
+        Topology current = topology;
+        if (current == null) {
+            return Result.refused(FailureMessages.noCluster("The count of copies"));
+        } else if (!counts.enter(0)) {
+            return Result.refused(FailureMessages.overloaded("The count of copies", "too many counts"));
+        }
+        return PendingCount.start(operation, current, ports).thenApply(copies -> {
+            counts.leave(0);
+            counts.done();
+            return new Result.Done<>(copies);
+        });
     }
 
     private static Failure refusal(String subject, @Nullable Topology current) {

@@ -12,6 +12,7 @@ import io.dotkv.redis.session.Session;
 import io.dotkv.redis.tracking.TrackingTable;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.api.RegionLag;
 import io.dotkv.storage.api.DatabaseSize;
 import java.math.BigInteger;
 import java.security.SecureRandom;
@@ -106,7 +107,7 @@ final class InfoCommand implements Handler.Local {
         sections.put("Memory", () -> memory(session));
         sections.put("Persistence", () -> List.of("loading:" + (node.isServing().getAsBoolean() ? 0 : 1)));
         sections.put("Stats", () -> counters.stats(tracking.size()));
-        sections.put("Replication", () -> List.of("role:master", "connected_slaves:0"));
+        sections.put("Replication", this::replication);
         sections.put("Commandstats", counters::commandStats);
         sections.put("Errorstats", counters::errorStats);
         sections.put("Latencystats", counters::latencyStats);
@@ -124,6 +125,20 @@ final class InfoCommand implements Handler.Local {
                 "total_blocking_keys_on_nokey:" + lines.awaitedKeys(true),
                 "tracking_clients:" + tracking.size().clients(),
                 "pubsub_clients:" + Collections.frequency(waiting, Waiting.SUBSCRIBED));
+    }
+
+    /** An unknown lag is -1. */
+    private List<String> replication() {
+        List<String> lines = new ArrayList<>(List.of("role:master", "connected_slaves:0"));
+        List<RegionLag> lags = node.lags().get();
+        for (int index = 0; index < lags.size(); index++) {
+            RegionLag lag = lags.get(index);
+            long millis =
+                    lag.lagNanos().isPresent() ? Math.ceilDiv(lag.lagNanos().getAsLong(), 1_000_000) : -1;
+            lines.add("region_link" + index + ":from=" + lag.from() + ",to=" + lag.to() + ",state="
+                    + (lag.isUp() ? "up" : "down") + ",lag_ms=" + millis);
+        }
+        return lines;
     }
 
     private List<String> server() {

@@ -1,5 +1,6 @@
 package io.dotkv.redis.connection;
 
+import io.dotkv.replication.api.RegionLag;
 import io.dotkv.storage.api.DatabaseSize;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -14,9 +15,16 @@ import java.util.function.Supplier;
  * @param version of DotKV
  * @param port on which the Redis port listens
  * @param isServing whether it takes commands on keys
+ * @param lags those between regions; none without regions
  */
 public record NodeFacts(
-        String name, String version, IntSupplier port, int maxConnections, BooleanSupplier isServing, Keys keys) {
+        String name,
+        String version,
+        IntSupplier port,
+        int maxConnections,
+        BooleanSupplier isServing,
+        Keys keys,
+        Supplier<List<RegionLag>> lags) {
 
     /** The version of Redis whose commands and replies are meant. Libraries choose their commands by it. */
     static final String REDIS_VERSION = "7.2.4";

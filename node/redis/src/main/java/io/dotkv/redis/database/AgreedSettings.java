@@ -2,6 +2,7 @@ package io.dotkv.redis.database;
 
 import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.storage.api.Partitioning;
 import org.jspecify.annotations.Nullable;
 
 /** What a node knows of its cluster's settings. Any thread. */
@@ -29,6 +30,11 @@ public interface AgreedSettings {
 
     /** Why this node cannot tell yet whether a database other than 0 is the strict one; null if it can. */
     default @Nullable Failure doubtAbout(int database) {
+        return null;
+    }
+
+    /** How keys are divided into partitions, if the cluster has regions; null if it has none. */
+    default @Nullable Partitioning regionalPartitioning() {
         return null;
     }
 }

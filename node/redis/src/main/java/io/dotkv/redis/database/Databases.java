@@ -155,7 +155,7 @@ public final class Databases {
     }
 
     public synchronized Requester newRequester(Scheduler scheduler) {
-        return new Requester(api, scheduler, random.fork(), strictNumber());
+        return new Requester(api, scheduler, random.fork(), strictNumber(), settings.agreed());
     }
 
     /** Serves those who wait for what a caller has added. Null if there is nothing to wait for. */

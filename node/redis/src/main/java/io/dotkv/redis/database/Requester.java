@@ -13,6 +13,7 @@ import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
+import io.dotkv.storage.api.Partitioning;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -34,6 +35,8 @@ public final class Requester {
     private final Scheduler scheduler;
     private final RandomSource random;
     private final RandomSource ids;
+    private final AgreedSettings agreed;
+    private @Nullable ClientWrites writes;
     private volatile @Nullable RequestContext context;
     private @Nullable LinkedHashSet<Place> fed;
     private volatile @Nullable BiConsumer<Operation<?>, Object> onDone;
@@ -49,7 +52,8 @@ public final class Requester {
     /** A key of a database. */
     record Place(int database, Bytes key) {}
 
-    Requester(ClientApi api, Scheduler scheduler, RandomSource random, int strictNumber) {
+    Requester(ClientApi api, Scheduler scheduler, RandomSource random, int strictNumber, AgreedSettings agreed) {
+        this.agreed = agreed;
         this.strictNumber = strictNumber;
         this.api = api;
         this.scheduler = scheduler;
@@ -84,10 +88,10 @@ public final class Requester {
     }
 
     /** Takes the present strict number, between commands. False if a number that it has used has changed its keys. */
-    public boolean follow(int agreed) {
+    public boolean follow(int number) {
         int before = strictNumber;
-        strictNumber = agreed;
-        return before == agreed || !(hasUsed(before) || hasUsed(agreed));
+        strictNumber = number;
+        return before == number || !(hasUsed(before) || hasUsed(number));
     }
 
     private boolean hasUsed(int database) {
@@ -122,6 +126,14 @@ public final class Requester {
             running = running.whenComplete((result, _) -> {
                 if (result instanceof Result.Done<R>(R value)) {
                     listener.accept(operation, value);
+                }
+            });
+        }
+        Partitioning partitioning = agreed.regionalPartitioning();
+        if (partitioning != null) {
+            running = running.whenComplete((result, _) -> {
+                if (result instanceof Result.Done<R>(R value)) {
+                    writes().done(operation, value, partitioning);
                 }
             });
         }
@@ -211,6 +223,17 @@ public final class Requester {
 
     void confirmedBy(int replicas) {
         copies = replicas;
+        if (replicas == 0 && agreed.regionalPartitioning() != null) {
+            writes().wroteStrictKey();
+        }
+    }
+
+    /** What it has written while the cluster has had regions. Any thread. */
+    public synchronized ClientWrites writes() {
+        if (writes == null) {
+            writes = new ClientWrites();
+        }
+        return writes;
     }
 
     synchronized CommandId newId() {

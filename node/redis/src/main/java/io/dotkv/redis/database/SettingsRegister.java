@@ -16,6 +16,7 @@ import io.dotkv.replication.api.Evictions;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.UpgradeGate;
+import io.dotkv.storage.api.Partitioning;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +50,7 @@ public final class SettingsRegister implements AgreedSettings {
     private volatile SettingsRecord newest = SettingsRecord.NONE;
     private volatile @Nullable ClusterView view;
     private volatile boolean isOptionTold;
+    private volatile @Nullable Partitioning regionalPartitioning;
     private volatile CompletionStage<Void> oldPoliciesEnded = CompletableFuture.completedFuture(null);
 
     /** @param option the strict database that this node was started with */
@@ -63,6 +65,9 @@ public final class SettingsRegister implements AgreedSettings {
         var _ = cluster.watch(seen -> seen.agreement().ifPresent(agreed -> {
             boolean isFirst = view == null;
             take(agreed.state().settings());
+            if (agreed.state().regions().isOn()) {
+                regionalPartitioning = new Partitioning(agreed.layout().partitions());
+            }
             view = seen;
             if (isFirst) {
                 scheduler.execute(this::tellOption);
@@ -100,6 +105,11 @@ public final class SettingsRegister implements AgreedSettings {
     /** Completes when no node can begin an eviction under a policy that the {@link #current} settings have replaced. */
     public CompletionStage<Void> oldPoliciesEnded() {
         return oldPoliciesEnded;
+    }
+
+    @Override
+    public @Nullable Partitioning regionalPartitioning() {
+        return regionalPartitioning;
     }
 
     private void warnOfOutdatedOption() {

@@ -13,7 +13,6 @@ import io.dotkv.redis.database.Requester;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
-import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.Sessions;
 import io.dotkv.redis.stream.StreamCommands;
@@ -34,8 +33,7 @@ public final class DataCommands {
     public static void addTo(Sessions sessions, WaitingLines lines, PeerBookmarks bookmarks, IntSupplier replicas) {
         CommandTable table = sessions.commands();
         table.add(CommandSpec.local("select", 2, DataCommands::select, Flag.NO_MULTI, Flag.NO_SCRIPT));
-        table.add(CommandSpec.local(
-                "wait", 3, Handler.immediate((session, request) -> copies(session, request, replicas.getAsInt()))));
+        table.add(WaitCommand.spec(replicas));
         TransactionCommands.addTo(table);
         PopCommands.addTo(sessions, lines);
         StreamCommands.addTo(table);
@@ -75,16 +73,5 @@ public final class DataCommands {
             session.databases().requireUpgraded("Database " + number);
         }
         return (int) number;
-    }
-
-    /**
-     * A write is answered when its level is reached, so there is nothing to wait for. One copy stands for the primary.
-     */
-    private static Reply copies(Session session, Request request, int replicas) {
-        Argument.integer(request.words().get(1));
-        long timeout = Argument.integer(
-                request.words().get(2), Long.MIN_VALUE, "ERR timeout is not an integer or out of range");
-        CommandException.unless(timeout >= 0, "ERR timeout is negative");
-        return Reply.of(Math.max(0, session.caller().copiesAmong(replicas) - 1));
     }
 }

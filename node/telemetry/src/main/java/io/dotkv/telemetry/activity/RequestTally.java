@@ -9,6 +9,7 @@ import io.dotkv.replication.api.BackupOperation;
 import io.dotkv.replication.api.BatchOperation;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.CommitCommands;
+import io.dotkv.replication.api.CountCopies;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.FeedOperation;
 import io.dotkv.replication.api.LockOperation;
@@ -68,7 +69,8 @@ public final class RequestTally {
             case Operation.Write _, Operation.Read _, RunCommands _, Operation.ReadContent _, Operation.Scan _ -> true;
             case LockOperation.ListLocks _, FeedOperation.ListGroups _, FeedOperation.Follow _ -> false;
             case StrictOperation<?> _, LockOperation<?> _, FeedOperation<?> _, Operation.Invalid<?> _ -> true;
-            case Operation.Explain _, Operation.Session _, Operation.Authorize _, CommitCommands _ -> false;
+            case Operation.Explain _, Operation.Session _, Operation.Authorize _, CommitCommands _, CountCopies _ ->
+                false;
             case BatchOperation<?> _, AdminOperation<?> _, BackupOperation<?> _ -> false;
         };
     }

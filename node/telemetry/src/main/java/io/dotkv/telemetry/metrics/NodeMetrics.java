@@ -8,6 +8,7 @@ import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.gossip.api.GossipStatistics;
 import io.dotkv.proto.security.v1.Protection;
 import io.dotkv.replication.api.Evictions;
+import io.dotkv.replication.api.RegionLag;
 import io.dotkv.replication.api.ReplicationStatus;
 import io.dotkv.replication.api.ReplicationStatus.GroupStatus;
 import io.dotkv.replication.api.ReplicationStatus.StreamStatus;
@@ -115,8 +116,10 @@ public final class NodeMetrics implements AutoCloseable {
         }
     }
 
-    public void observeReplication(Supplier<ReplicationStatus> status, Supplier<List<StreamStatus>> streams) {
+    public void observeReplication(
+            Supplier<ReplicationStatus> status, Supplier<List<StreamStatus>> streams, Supplier<List<RegionLag>> lags) {
         ReplicationMetrics.define(metrics, status, streams);
+        metrics.observe("regions", lags::get, ReplicationMetrics::regions);
     }
 
     /** Observes the databases that have a limit or a policy. */

@@ -1,6 +1,7 @@
 package io.dotkv.telemetry.metrics;
 
 import com.google.common.collect.Maps;
+import io.dotkv.replication.api.RegionLag;
 import io.dotkv.replication.api.ReplicationStatus;
 import io.dotkv.replication.api.ReplicationStatus.PeerStatus;
 import io.dotkv.replication.api.ReplicationStatus.StreamStatus;
@@ -84,5 +85,21 @@ final class ReplicationMetrics {
                         "",
                         "Calls that wait for an answer of the peer.",
                         StreamStatus::unanswered);
+    }
+
+    static void regions(SnapshotMetrics<List<RegionLag>> of) {
+        of.<RegionLag>labelled(
+                        lag -> Metrics.labels(Metrics.label("from", lag.from()), Metrics.label("to", lag.to())),
+                        all -> all)
+                .gauge(
+                        "dotkv.region.lag",
+                        "s",
+                        "Age of the oldest write of one region that no majority in another has confirmed.",
+                        it -> it.lagNanos().isPresent() ? it.lagNanos().getAsLong() / 1e9 : Double.POSITIVE_INFINITY)
+                .gauge(
+                        "dotkv.region.link_up",
+                        "",
+                        "1 while the heartbeats of one region arrive in another.",
+                        it -> it.isUp() ? 1 : 0);
     }
 }

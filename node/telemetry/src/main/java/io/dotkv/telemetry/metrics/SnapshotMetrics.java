@@ -72,6 +72,11 @@ final class SnapshotMetrics<T> {
                 .collect(Collectors.toMap(item -> Metrics.label(label, item.getKey()), Map.Entry::getValue)));
     }
 
+    /** Series whose labels follow from their items. */
+    <I> Each<I> labelled(Function<I, Attributes> labels, Function<T, List<I>> items) {
+        return new Each<>(snapshot -> Maps.uniqueIndex(items.apply(snapshot), labels::apply));
+    }
+
     /** Series whose label is the index in a list. */
     <I> Each<I> byIndex(String label, Function<T, List<I>> items) {
         return by(

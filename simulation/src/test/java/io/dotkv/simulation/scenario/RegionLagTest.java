@@ -1,0 +1,118 @@
+package io.dotkv.simulation.scenario;
+
+import static io.dotkv.simulation.SimulatedCluster.MILLI;
+import static io.dotkv.simulation.SimulatedCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.replication.api.RegionLag;
+import io.dotkv.simulation.ScriptedNode;
+import io.dotkv.simulation.SimulatedCluster;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What the nodes report of the lag from eu to us. */
+@Tag("simulation")
+class RegionLagTest {
+
+    @Test
+    void theLagGrowsWithTheOldestWriteInACutAndEndsWithIt() {
+        try (SimulatedCluster c = SimulatedCluster.ofRegions("eu=3,us=3")) {
+            assertIdle(c);
+            c.region("us").cutOff();
+            c.pass(6 * SECOND);
+
+            assertThat(lagAt(c.node("eu2")).lagNanos()).hasValue(0);
+            assertThat(lagAt(c.node("us2")).lagNanos().orElseThrow()).isBetween(6 * SECOND, 8 * SECOND);
+            assertThat(c.node("us2").replication().links().incomingLagNanos().orElseThrow())
+                    .isGreaterThan(6 * SECOND);
+            assertThat(c.nodes()).noneMatch(node -> lagAt(node).isUp());
+
+            c.node("eu3").locally().put("k", "v");
+            long writtenNanos = c.nowNanos();
+            assertNeverTooLow(c, writtenNanos, 6 * SECOND);
+            assertThat(lagAt(c.node("eu1")).lagNanos().orElseThrow()).isBetween(5 * SECOND, 6100 * MILLI);
+
+            c.heal();
+            assertNeverTooLow(c, writtenNanos, 8 * SECOND);
+            assertIdle(c);
+        }
+    }
+
+    @Test
+    void aRestartForgetsNoLagAndThatOfAWholeRegionLeavesItUnknown() {
+        try (SimulatedCluster c = SimulatedCluster.ofRegions("eu=3,us=3,ap=1")) {
+            c.region("us").cutOff();
+            c.node("eu1").locally().put("k", "v");
+            long writtenNanos = c.nowNanos();
+            c.node("eu1").kill();
+            c.node("eu1").start();
+            assertNeverTooLow(c, writtenNanos, 6 * SECOND);
+
+            assertThat(lagAt(c.node("eu1")).lagNanos().orElseThrow()).isBetween(6 * SECOND, 8 * SECOND);
+
+            c.region("ap").kill();
+            c.region("eu").kill();
+            c.region("eu").start();
+            c.region("ap").start();
+            c.pass(3 * SECOND);
+
+            assertThat(lagAt(c.node("eu1")).lagNanos()).isEmpty();
+
+            c.heal();
+            // The nodes of us take a while to notice that its connections lead to processes that have ended.
+            assertNeverTooLow(c, writtenNanos, 15 * SECOND);
+            assertIdle(c);
+        }
+    }
+
+    @Test
+    void clocksBoundTheLagWhileAMemberIsDown() {
+        try (SimulatedCluster c = SimulatedCluster.ofRegions("eu=3,us=3")) {
+            c.node("eu1").kill();
+
+            for (int write = 0; write < 60; write++) {
+                c.node("eu2").locally().put("k", "v" + write);
+                c.pass(250 * MILLI);
+                assertThat(lagAt(c.node("us1")).atMostNanos().orElseThrow()).isLessThan(5 * SECOND);
+            }
+        }
+    }
+
+    /** No node reports a bound below the age of the write of k, as long as no majority in us has it. */
+    private static void assertNeverTooLow(SimulatedCluster c, long writtenNanos, long forNanos) {
+        for (long endNanos = c.nowNanos() + forNanos; c.nowNanos() < endNanos; c.pass(100 * MILLI)) {
+            long having = c.region("us").nodes().stream()
+                    .filter(node -> !node.has("k").isEmpty())
+                    .count();
+            for (ScriptedNode node : having >= 2 ? List.<ScriptedNode>of() : c.nodes()) {
+                assertThat(lagsAt(node))
+                        .as("at %s", node.name())
+                        .allMatch(lag -> lag.atMostNanos().orElse(Long.MAX_VALUE) >= c.nowNanos() - writtenNanos);
+            }
+        }
+    }
+
+    private static void assertIdle(SimulatedCluster c) {
+        for (ScriptedNode node : c.nodes()) {
+            assertThat(node.replication().admin().regionLags())
+                    .as("at %s", node.name())
+                    .isNotEmpty()
+                    .allMatch(lag -> lag.isUp()
+                            && lag.lagNanos().equals(OptionalLong.of(0))
+                            && lag.atMostNanos().orElseThrow() < 1200 * MILLI);
+        }
+    }
+
+    private static RegionLag lagAt(ScriptedNode node) {
+        return lagsAt(node).getFirst();
+    }
+
+    /** Empty until the node knows its cluster. */
+    private static List<RegionLag> lagsAt(ScriptedNode node) {
+        return node.replication().admin().regionLags().stream()
+                .filter(lag -> lag.from().equals("eu") && lag.to().equals("us"))
+                .toList();
+    }
+}
