@@ -160,7 +160,7 @@ final class AccessTable {
                 StorageServiceGrpc.getMendMethod(),
                 StorageServiceGrpc.getKeepHintMethod(),
                 StorageServiceGrpc.getNextHintsMethod(),
-                StorageServiceGrpc.getFenceHintsMethod(),
+                StorageServiceGrpc.getFenceHintsMethod(), StorageServiceGrpc.getNoteIsolationMethod(),
                 StorageServiceGrpc.getGetFullnessMethod(),
                 StorageServiceGrpc.getChooseVictimsMethod(),
                 StorageServiceGrpc.getExchangeMethod(),

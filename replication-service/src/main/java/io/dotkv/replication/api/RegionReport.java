@@ -1,5 +1,6 @@
 package io.dotkv.replication.api;
 
+import io.dotkv.kernel.NodeId;
 import java.util.List;
 
 /**
@@ -8,13 +9,14 @@ import java.util.List;
  * @param heardRegions the other regions whose heartbeats arrive at the node
  * @param ownLags for each other region, the lag of the writes that this process has coordinated
  * @param bounds for each pair of regions, the best bound for its lag that the node knows
+ * @param silences the members with which the node has no contact at present
  */
-public record RegionReport(List<String> heardRegions, List<OwnLag> ownLags, List<Bound> bounds) {
+public record RegionReport(List<String> heardRegions, List<OwnLag> ownLags, List<Bound> bounds, List<Silence> silences) {
 
     public RegionReport {
         heardRegions = List.copyOf(heardRegions);
         ownLags = List.copyOf(ownLags);
-        bounds = List.copyOf(bounds);
+        bounds = List.copyOf(bounds); silences = List.copyOf(silences);
     }
 
     /**
@@ -23,6 +25,9 @@ public record RegionReport(List<String> heardRegions, List<OwnLag> ownLags, List
      */
     public record OwnLag(String to, long lagNanos, long trackedNanos) {}
 
-    /** A majority in one region has every write of another that is older than this. */
+    /** The node has neither reached nor heard a member for so long. */
+public record Silence(NodeId member, long forNanos) {}
+
+/** A majority in one region has every write of another that is older than this. */
     public record Bound(String from, String to, long atMostNanos) {}
 }

@@ -1,5 +1,12 @@
 package io.dotkv.replication.backup;
 
+import io.dotkv.kernel.DotSet;
+import io.dotkv.replication.coordinate.JoinedRow;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.storage.api.strict.Proposal;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.replication.coordinate.PendingRead;
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.PartitionId;
@@ -45,14 +52,29 @@ public final class Backups {
 
     /** Describes this cluster. */
     public CompletionStage<Result<Source>> describe(long deadlineNanos) {
-        return Result.then(keys.read(Locks.TOKEN_OFFSET, deadlineNanos), offset -> {
+        return Result.then(tokenOffset(deadlineNanos), offset -> {
             Agreement agreement = Objects.requireNonNull(port.topology().get()).agreement();
             long versions = (agreement.state().version() + SPARE_EPOCHS) * Group.VERSIONS_OF_EPOCH;
             return Result.done(new Source(
                     agreement.clusterId(),
                     agreement.layout().partitions(),
-                    offset.group().number() + versions));
-        });
+                    offset + versions)); }); }
+
+    /** Only a restore changes the offset. So a region that is alone can take it from its own replicas. */
+    private CompletionStage<Result<Long>> tokenOffset(long deadlineNanos) {
+        Topology topology = port.topology().get();
+        if (topology == null || !topology.hasRegions() || topology.hasMajority(topology.partitionOf(Locks.TOKEN_OFFSET)) || !port.admission().enter(0)) {
+            return Result.then(keys.read(Locks.TOKEN_OFFSET, deadlineNanos), offset -> Result.done(offset.group().number()));
+        }
+        return new PendingRead(new Operation.Read(Locks.TOKEN_OFFSET, Consistency.LOCAL_QUORUM, deadlineNanos), DotSet.EMPTY, topology, port).start(result -> result.flatMap(Backups::offsetIn));
+    }
+
+    private static Result<Long> offsetIn(JoinedRow joined) {
+        try {
+            return new Result.Done<>(Proposal.newest(List.of(joined.row())).map(newest -> newest.group().number()).orElse(0L));
+        } catch (MalformedException e) {
+            return new Result.NotApplied<>(FailureMessages.unknownType("The backup", String.valueOf(e.getMessage())));
+        }
     }
 
     /**
@@ -68,7 +90,7 @@ public final class Backups {
                 topology -> partition < 0 || partition >= topology.layout().partitions()
                         ? Result.refused(new Failure(
                                 Failure.Reason.INVALID_REQUEST, "The cluster has no partition " + partition + "."))
-                        : new SnapshotReader(port, topology, new PartitionId(partition), attempt, taker).start());
+                        : SnapshotReader.read(port, topology, new PartitionId(partition), attempt, taker));
     }
 
     /** Notes a complete backup of this cluster. Returns whether it is the newest. */

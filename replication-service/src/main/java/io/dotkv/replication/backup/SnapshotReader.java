@@ -1,5 +1,9 @@
 package io.dotkv.replication.backup;
 
+import com.google.common.collect.Multiset;
+import io.dotkv.kernel.NodeId;
+import com.google.common.collect.TreeMultiset;
+import java.util.stream.Collectors;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -39,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  * union contains each write that was acknowledged at {@code QUORUM}. It then waits until one replica has the union, and
  * pulls all rows from it. The clock of the snapshot is checked again, because the replica can lose data in between.
  *
+ * <p>With regions it needs a majority in each. Without that, it reads the own region alone, and the snapshot says so.
+ *
  * <p>One step at a time; answers come on any thread.
  */
 public final class SnapshotReader {
@@ -49,6 +55,7 @@ public final class SnapshotReader {
     private final Topology topology;
     private final PartitionId partition;
     private final List<ReplicaClient> replicas;
+private final Consistency level;
     private final Function<List<KeyedRow>, CompletionStage<?>> taker;
     private final long startMillis;
     private volatile @Nullable PullMessage last;
@@ -57,24 +64,37 @@ public final class SnapshotReader {
 
     private record Voter(ReplicaClient replica, DotSet clock) {}
 
-    SnapshotReader(
-            RequestPorts port,
-            Topology topology,
-            PartitionId partition,
-            int attempt,
-            Function<List<KeyedRow>, CompletionStage<?>> taker) {
+    private SnapshotReader( RequestPorts port, Topology topology, PartitionId partition, int attempt, Consistency level, Function<List<KeyedRow>, CompletionStage<?>> taker) {
         this.port = port;
         this.topology = topology;
         this.partition = partition;
-        this.taker = taker;
+        this.taker = taker; this.level = level;
         this.startMillis = port.clock().wallMillis();
-        this.replicas = new ArrayList<>(Arrays.asList(topology.preferred(partition))
-                .subList(0, topology.layout().readersOf(partition).size()));
+        List<NodeId> readers = topology.readersOf(partition, level);
+        this.replicas = Arrays.stream(topology.preferred(partition)).filter(replica -> readers.contains(replica.node())).collect(Collectors.toCollection(ArrayList::new));
         Collections.rotate(replicas, attempt);
     }
 
-    CompletionStage<Result<Snapshot>> start() {
-        return voters().thenCompose(voters -> voters.size() < Consistency.QUORUM.required(replicas.size())
+    /** @param attempt selects the preferred replica */
+    static CompletionStage<Result<Snapshot>> read(RequestPorts port, Topology topology, PartitionId partition, int attempt, Function<List<KeyedRow>, CompletionStage<?>> taker) {
+        SnapshotReader all = new SnapshotReader(port, topology, partition, attempt, Consistency.QUORUM, taker);
+        return all.start().thenCompose(result -> result instanceof Result.Done || !topology.hasRegions() || all.last != null
+                ? CompletableFuture.completedFuture(result)
+                : new SnapshotReader(port, topology, partition, attempt, Consistency.LOCAL_QUORUM, taker).start());
+    }
+
+    private boolean areEnough(List<Voter> voters) {
+        Multiset<String> byRegion = TreeMultiset.create();
+        replicas.forEach(replica -> byRegion.add(replica.region()));
+        return byRegion.entrySet().stream().allMatch(region -> voters.stream().filter(voter -> voter.replica.region().equals(region.getElement())).count() >= Consistency.QUORUM.required(region.getCount()));
+    }
+
+    private boolean isLocal() {
+        return level == Consistency.LOCAL_QUORUM;
+    }
+
+    private CompletionStage<Result<Snapshot>> start() {
+        return voters().thenCompose(voters -> !areEnough(voters)
                 ? unavailable("only " + voters.size() + " of its " + replicas.size() + " replicas answer and vote")
                 : choose(voters, voters.stream().map(Voter::clock).reduce(DotSet.EMPTY, DotSet::union), POLLS));
     }
@@ -94,7 +114,7 @@ public final class SnapshotReader {
                 .call(new Requests.Clocks(Set.of(partition)))
                 .thenApply(outcome -> outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)
                         ? clocks.stream()
-                                .filter(clock -> clock.voting() && clock.placement() <= topology.placement())
+                                .filter(clock -> (isLocal() ? clock.votesLocally() : clock.voting()) && clock.placement() <= topology.placement())
                                 .map(clock -> new Voter(replica, clock.clock()))
                         : Stream.empty());
     }
@@ -125,10 +145,10 @@ public final class SnapshotReader {
                     }
                     return last instanceof PullMessage.End end
                                     && end.full()
-                                    && end.voting()
+                                    && (isLocal() ? end.votesLocally() : end.voting())
                                     && end.clock().containsAll(required)
                             ? Result.done(new Snapshot(
-                                    replica.node(), startMillis, end.clock(), hasLargeCollections, format.get()))
+                                    replica.node(), startMillis, end.clock(), hasLargeCollections, format.get(), isLocal() ? replica.region() : ""))
                             : unavailable(replica.node() + " has sent no complete snapshot");
                 });
     }

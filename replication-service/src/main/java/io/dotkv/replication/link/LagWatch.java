@@ -1,5 +1,12 @@
 package io.dotkv.replication.link;
 
+import java.util.Optional;
+import com.google.common.collect.Sets;
+import io.dotkv.kernel.NodeId;
+import java.util.Set;
+import java.util.SortedMap;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.Isolation;
 import io.dotkv.replication.api.RegionLag;
 import io.dotkv.replication.api.RegionReport;
 import io.dotkv.replication.api.ReplicationPorts;
@@ -23,7 +30,8 @@ final class LagWatch {
     private final Heartbeats heartbeats;
     private final FarSender sender;
     private final ReplicationPorts ports;
-    private final LagTable table = new LagTable();
+    private final Contacts contacts = new Contacts();
+private final LagTable table = new LagTable();
     private final Map<String, Destination> destinations = new TreeMap<>();
 
     /** @param sinceNanos since then, the region has a replica for each write of this process */
@@ -47,6 +55,8 @@ final class LagWatch {
 
     /** Called several times a second. */
     synchronized void tick() {
+        Topology topology = peers.topology();
+        contacts.look(Sets.difference(numbers().keySet(), Set.of(peers.map().self())), node -> topology.replica(node).isReachable(), heartbeats.all(), nowNanos());
         List<String> regions = peers.map().destinations();
         destinations.keySet().retainAll(regions);
         regions.forEach(region -> destinations.computeIfAbsent(
@@ -66,6 +76,18 @@ final class LagWatch {
                 destination.audit.step(peers.topology(), STAND_IN_NANOS);
             }
         });
+    }
+
+    /** See {@link Contacts#isolation}. */
+    synchronized Optional<Isolation> isolation() {
+        LagTable.Survey survey = survey();
+        return Contacts.isolation(numbers(), survey.heard(), survey.nowNanos(), ports.clock().wallMillis());
+    }
+
+    private SortedMap<NodeId, Integer> numbers() {
+        SortedMap<NodeId, Integer> numbers = new TreeMap<>();
+        peers.topology().agreement().state().members().forEach(member -> numbers.put(member.node(), member.number()));
+        return numbers;
     }
 
     private synchronized void audited(String region, long markNanos) {
@@ -99,7 +121,7 @@ final class LagWatch {
                 .map(each -> new RegionReport.OwnLag(
                         each.getKey(), sender.lagNanos(each.getKey(), nowNanos), nowNanos - each.getValue().sinceNanos))
                 .toList();
-        return new RegionReport(heardRegions, ownLags, table.bounds(nowNanos));
+        return new RegionReport(heardRegions, ownLags, table.bounds(nowNanos), contacts.silences(nowNanos));
     }
 
     private long nowNanos() {

@@ -1,5 +1,6 @@
 package io.dotkv.replication.link;
 
+import io.dotkv.storage.api.Requests;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.LinkMessage;
@@ -78,6 +79,10 @@ public final class RegionLinks implements LinkReceiver {
             RegionReport report = current.lags.report(nowNanos);
             for (NodeId member : current.peers.all()) {
                 current.peers.send(member, current.heartbeats.beatFor(member, report, nowNanos));
+            }
+            ReplicaClient first = current.peers.topology().all().getFirst();
+            if (first.isOwn()) {
+                current.lags.isolation().ifPresent(known -> ReplicaClient.onEnd(first.storage().call(new Requests.NoteIsolation(known)), _ -> {}));
             }
             if (current.peers.sendHints()) {
                 onLacking.run();

@@ -17,7 +17,7 @@ public sealed interface StorageCall<R>
                 Requests.Absorb,
                 Requests.Damaged,
                 Requests.NextHints,
-                Requests.FenceHints,
+                Requests.FenceHints, Requests.NoteIsolation,
                 Requests.Usage,
                 Requests.Fullness,
                 Requests.ChooseVictims,

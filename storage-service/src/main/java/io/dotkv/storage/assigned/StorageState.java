@@ -1,5 +1,6 @@
 package io.dotkv.storage.assigned;
 
+import io.dotkv.storage.api.Isolation;
 import com.google.common.util.concurrent.AtomicLongMap;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.DotSet;
@@ -150,7 +151,10 @@ public final class StorageState {
                 .toList();
     }
 
-    public Refusal refuse(Refusal.Reason reason, String detail) {
+    /** Tells all replicas. Returns true. */
+public boolean note(Isolation isolation) { held.forEach(replica -> replica.maintenance().isolated(isolation)); return true; }
+
+public Refusal refuse(Refusal.Reason reason, String detail) {
         refusals.incrementAndGet(reason);
         return new Refusal(reason, placement(), detail);
     }

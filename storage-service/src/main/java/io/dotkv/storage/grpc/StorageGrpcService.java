@@ -1,5 +1,7 @@
 package io.dotkv.storage.grpc;
 
+import io.dotkv.storage.grpc.codec.IsolationCodec;
+import io.dotkv.proto.storage.v1.NoteIsolationResponse;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.AbsorbResponse;
 import io.dotkv.proto.storage.v1.Absorbed;
@@ -155,7 +157,7 @@ public final class StorageGrpcService implements BindableService {
                 .addMethod(rpc(
                         StorageServiceGrpc.getFenceHintsMethod(),
                         HintCodec::decode,
-                        kept -> FenceHintsResponse.newBuilder().setKept(kept).build()))
+                        kept -> FenceHintsResponse.newBuilder().setKept(kept).build())).addMethod(rpc(StorageServiceGrpc.getNoteIsolationMethod(), IsolationCodec::decode, _ -> NoteIsolationResponse.getDefaultInstance()))
                 .addMethod(rpc(
                         StorageServiceGrpc.getGetFullnessMethod(),
                         _ -> new Requests.Fullness(),

@@ -108,6 +108,7 @@ final class LinkCodec {
                         .setFromRegion(bound.from())
                         .setToRegion(bound.to())
                         .setAtMostNanos(bound.atMostNanos()));
+report.silences().forEach(silence -> encoded.addSilencesBuilder().setNode(silence.member().name()).setForNanos(silence.forNanos()));
         return encoded.build();
     }
 
@@ -121,7 +122,7 @@ final class LinkCodec {
                 report.getBoundsList().stream()
                         .map(bound -> new RegionReport.Bound(
                                 bound.getFromRegion(), bound.getToRegion(), age(bound.getAtMostNanos())))
-                        .toList());
+                        .toList(), report.getSilencesList().stream().map(silence -> new RegionReport.Silence(new NodeId(silence.getNode()), age(silence.getForNanos()))).toList());
     }
 
     private static long age(long nanos) {

@@ -47,6 +47,11 @@ class BackupProgress implements BackupListener, AutoCloseable {
         progress.say("the backup is complete, but the cluster's metrics do not know of it: " + failure.getMessage());
     }
 
+    @Override
+    public synchronized void ofOneRegion(String region) {
+        progress.say("the backup has what the region " + DisplayText.line(region) + " has acknowledged. Other regions could not be asked, so it may lack their newest writes.");
+    }
+
     private void show() {
         if (progress.isDue()) {
             progress.show(

@@ -18,6 +18,9 @@ public interface BackupListener {
     /** The backup is checked, and its first rows are about to be written into this cluster. */
     default void restoring(Backup backup, String clusterId) {}
 
+    /** Other regions could not be asked, so the backup is sure to have only what this region has acknowledged. */
+    default void ofOneRegion(String region) {}
+
     /** The backup is complete, but the cluster could not be told of it for its metrics. */
     default void notRecorded(DotKvException failure) {}
 }
