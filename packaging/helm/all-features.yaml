@@ -5,6 +5,7 @@ tls:
   certManager:
     issuerRef: {name: authority, kind: Issuer}
     extraDnsNames: ["*.example.com"]
+region: {name: eu}
 zones: {nodeLabel: topology.kubernetes.io/zone}
 storage: {className: fast}
 options: ["--log-format=json", "--audit-writes=$(a): \"b\""]

@@ -19,6 +19,15 @@ cluster:
   # Replicas of each partition. Change them later with "dotkv cluster replicas".
   replicas: 3
 
+# For a cluster that spans several Kubernetes clusters, each of which runs one region.
+region:
+  # The --region of all pods. It cannot change while they hold data.
+  name: ""
+  # HOST:PORT of nodes in other regions. With them the pods join that cluster, and form none.
+  seeds: []
+  # Other regions reach a pod as POD.DOMAIN:3001. Default: the domain of the headless Service.
+  domain: ""
+
 # No TLS and no users: whoever reaches a pod can read, change and delete all data.
 insecure: false
 

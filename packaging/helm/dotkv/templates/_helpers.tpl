@@ -6,7 +6,7 @@
 
 {{/* A pod is POD.DOMAIN. */}}
 {{- define "dotkv.domain" -}}
-{{ include "dotkv.name" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{ (.Values.region).domain | default (printf "%s-nodes.%s.svc.%s" (include "dotkv.name" .) .Release.Namespace .Values.clusterDomain) }}
 {{- end }}
 
 {{- define "dotkv.host" -}}
@@ -81,7 +81,15 @@ securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
 {{- if lt $most $least -}}
 {{- fail "autoscaling.maxReplicas is less than autoscaling.minReplicas." -}}
 {{- end -}}
-{{- if and (eq $founders 1) (gt $most 1) -}}
+{{- if and ($v.region).seeds (not $v.region.name) -}}
+{{- fail "region.seeds needs region.name." -}}
+{{- end -}}
+{{- range ($v.region).seeds -}}
+{{- if regexMatch (printf "^%s-[0-9]+[.:]" (include "dotkv.name" $)) . -}}
+{{- fail (printf "The pods would have the names of those in another region, such as %s: give this release another name." .) -}}
+{{- end -}}
+{{- end -}}
+{{- if and (eq $founders 1) (gt $most 1) (not ($v.region).seeds) -}}
 {{- fail "With cluster.founders=1 there is only one pod: after the loss of its volume it would form a second cluster." -}}
 {{- end -}}
 {{- if and $v.tls.authorities (gt $most (int $v.tls.maxPods)) -}}

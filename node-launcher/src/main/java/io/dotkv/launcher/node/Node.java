@@ -301,7 +301,8 @@ final class Node {
     }
 
     private void watchHealth() {
-        boolean now = isServing() && pod.stream().allMatch(PodSupervisor::isReady);
+        boolean isFilling = layers.replication() instanceof LocalReplication own && own.isRegionFilling();
+ boolean now = isServing() && !isFilling && pod.stream().allMatch(PodSupervisor::isReady);
         if (now != serving) {
             serving = now;
             server.setServing(now);

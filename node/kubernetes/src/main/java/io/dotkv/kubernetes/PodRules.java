@@ -34,7 +34,7 @@ record PodRules(PodName pod, Scale scale, ClusterView view) {
      * and fewer again when it has left. One member decides this.
      */
     int replicas() {
-        if (scale.wanted() == 0 || !view.isFirstAlive()) {
+        if (scale.wanted() == 0 || !isFirstAliveOfRegion()) {
             return scale.replicas();
         }
         int forAbsent = podsFor(
@@ -42,10 +42,21 @@ record PodRules(PodName pod, Scale scale, ClusterView view) {
         return Math.max(forAbsent, Math.min(scale.replicas(), Math.max(scale.wanted(), podsFor(_ -> true))));
     }
 
+    /** Each region has a StatefulSet of its own. */
+    private boolean isFirstAliveOfRegion() {
+        BitSet living = view.living();
+        return self().filter(own -> regionMembers().noneMatch(other -> other.number() < own.number() && living.get(other.number()))).isPresent();
+    }
+
+    private Stream<RegisteredMember> regionMembers() {
+        return self().stream().flatMap(own -> {
+            ClusterState state = view.agreement().orElseThrow().state();
+            return state.members().stream().filter(other -> state.regions().of(other.number()).equals(state.regions().of(own.number())));
+        });
+    }
+
     private int podsFor(Predicate<RegisteredMember> which) {
-        return view.agreement().stream()
-                .flatMap(agreement -> agreement.state().members().stream())
-                .filter(which)
+        return regionMembers().filter(which)
                 .flatMap(member -> PodName.of(member.node()).stream())
                 .filter(other -> other.set().equals(pod.set()))
                 .mapToInt(other -> other.ordinal() + 1)
@@ -67,10 +78,12 @@ record PodRules(PodName pod, Scale scale, ClusterView view) {
                 : Optional.empty();
     }
 
-    /** Replicas that have no majority now, or never have one without this member, gain nothing from waiting. */
+    /** The majorities of all replicas and of those in the own region count. Replicas that have no majority now, or never
+     * have one without this member, gain nothing from waiting. */
     private boolean isNeededForQuorum(Agreement agreement) {
         int number = self().orElseThrow().number();
-        BitSet living = view.living();
+        Regions regions = agreement.state().regions();
+BitSet living = view.living();
         IntPredicate isOther = member -> member != number;
         Predicate<int[]> isAtRisk = replicas -> Placement.hasMajority(replicas, living::get)
                 && Placement.hasMajority(replicas, isOther)
@@ -78,8 +91,7 @@ record PodRules(PodName pod, Scale scale, ClusterView view) {
         return !agreement
                 .state()
                 .layout()
-                .which(placement ->
-                        Stream.of(placement.current(), placement.next()).anyMatch(isAtRisk))
+                .which(placement -> Stream.of(placement.current(), placement.next()).flatMap(set -> Stream.of(set, regions.within(set, regions.of(number)))).anyMatch(isAtRisk))
                 .isEmpty();
     }
 

@@ -174,7 +174,7 @@ final class CommandCoordination {
         NodeId node = replicaOf(partition, command);
         if (tooFew != null) {
             trouble = "too few replicas can be reached";
-            if (route.doubtful() > 0 || nowNanos - heldUntilNanos < 0) {
+            if (route.doubtful() > 0 || (nowNanos - heldUntilNanos < 0 && targets.awaitsReplicas())) {
                 return pause();
             }
             fail(tooFew, 0);

@@ -21,6 +21,9 @@ interface CommandTargets {
     @Nullable
     Failure tooFew(PartitionId partition, Command command);
 
+    /** Whether a command for which there are too few waits a moment for more. */
+    boolean awaitsReplicas();
+
     /** Whether a replica may lack acknowledged writes. */
     boolean mayLag(PartitionId partition, NodeId node);
 

@@ -52,6 +52,11 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
     }
 
     @Override
+    public boolean awaitsReplicas() {
+        return topology.awaitsReplicas(level);
+    }
+
+    @Override
     public boolean isSingleNode() {
         return topology.all().size() == 1;
     }

@@ -349,6 +349,12 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return level.in(current != null && current.hasRegions());
     }
 
+    /** Whether the region of this node is being added, so that other regions serve some of its requests. */
+    public boolean isRegionFilling() {
+        Topology current = topology;
+        return current != null && current.isRegionFilling();
+    }
+
     /** Whether a cluster has formed, and all its members have a feature. */
     public boolean supports(Feature feature) {
         Topology current = topology;

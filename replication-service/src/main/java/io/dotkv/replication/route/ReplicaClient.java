@@ -122,6 +122,11 @@ public final class ReplicaClient {
         return registration > closedRegistration && isReachable();
     }
 
+    /** Whether it is neither reached nor believed to be up. */
+    boolean isGone() {
+        return !believedUp && !isReachable();
+    }
+
     public boolean isReachable() {
         return storage.isReachable() && (believedUp || storage.isAnswering());
     }

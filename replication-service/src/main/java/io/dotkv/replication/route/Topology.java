@@ -229,6 +229,23 @@ public final class Topology {
         return hasEnough(partition, Consistency.QUORUM, false);
     }
 
+    /**
+     * Whether a request that finds too few replicas had better wait a moment for more. One that needs other regions
+     * does not while a whole region is gone, since such a cut seldom ends within that moment.
+     */
+    public boolean awaitsReplicas(Consistency level) {
+        return !hasRegions || isLocal(level) || all.stream().filter(ReplicaClient::isFar)
+                .collect(Collectors.toMap(ReplicaClient::region, ReplicaClient::isGone, Boolean::logicalAnd))
+                .values().stream().noneMatch(Boolean::booleanValue);
+    }
+
+    /** Whether the own region is to have replicas, and does not yet answer the reads of every partition. */
+    public boolean isRegionFilling() {
+        Regions regions = agreement.state().regions();
+        return regions.replicas().of(region) > 0 && !agreement.state().layout()
+                .which(placement -> regions.within(placement.readers(), region).length == 0).isEmpty();
+    }
+
     private boolean hasEnoughWithFallbacks(PartitionId partition, Consistency level) {
         ReplicaClient[] set = setOf(partition).all();
         Candidates candidates = candidates(partition, set, level);

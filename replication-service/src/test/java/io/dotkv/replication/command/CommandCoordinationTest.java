@@ -92,6 +92,9 @@ class CommandCoordinationTest {
         }
 
         @Override
+public boolean awaitsReplicas() { return true; }
+
+@Override
         public boolean isSingleNode() {
             return false;
         }

@@ -88,7 +88,7 @@ public final class TransactionCoordination {
                 || !candidates.isReachable(proposer)
                 || !candidates.writes().isReachedBy(candidates.reachable())) {
             return List.of(
-                    nowNanos - heldUntilNanos < 0 || mayBeApplied()
+                    (nowNanos - heldUntilNanos < 0 && topology.awaitsReplicas(Consistency.QUORUM)) || mayBeApplied()
                             ? retry("too few replicas can be reached", Optional.empty())
                             : fail(FailureMessages.noMajority(call.subject(), candidates)));
         }
