@@ -71,13 +71,12 @@ spec:
             # Not the root of the volume: the folder of a departed member is renamed.
             - --data=/var/lib/dotkv/data
             - --seeds={{ include "dotkv.founders" . }}
-            {{- with (.Values.region).seeds }}
-            - {{ print "--seeds=" (join "," .) | quote }}
-            - --join-only
-            {{- else }}
             - --expect={{ .Values.cluster.founders }}
             - --partitions={{ .Values.cluster.partitions }}
             - --replicas={{ .Values.cluster.replicas }}
+            {{- with (.Values.region).seeds }}
+            - {{ print "--seeds=" (join "," .) | quote }}
+            - --join-only
             {{- end }}
             {{- with (.Values.region).name }}
             - --region={{ . }}

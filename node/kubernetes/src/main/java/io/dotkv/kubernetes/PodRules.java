@@ -1,5 +1,7 @@
 package io.dotkv.kubernetes;
 
+import io.dotkv.cluster.api.state.ClusterState;
+import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Member;

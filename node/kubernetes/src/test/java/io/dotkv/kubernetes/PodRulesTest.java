@@ -94,6 +94,18 @@ class PodRulesTest {
     }
 
     @Test
+    void aRegionKeepsItsOwnMajorityAndScalesItsOwnPods() {
+        ClusterState state = Clusters.of(6, 6);
+        for (int ordinal = 0; ordinal < 6; ordinal++) {
+            state = Clusters.changed(state, new RegionChange.SetRegion(Clusters.node(ordinal), Clusters.instance(ordinal), ordinal < 3 ? "eu" : "us"));
+        }
+        assertThat(updating(6, view(state, 5, 4)).delayOfStop()).isPresent();
+        assertThat(updating(6, view(state, 5, 0)).delayOfStop()).isEmpty();
+        assertThat(rules(4, 4, view(state, 3, 5)).replicas()).isEqualTo(6);
+        assertThat(rules(3, 3, view(state, 0, 5)).replicas()).isEqualTo(3);
+    }
+
+    @Test
     void namesOfPodsEndWithTheirOrdinal() {
         assertThat(PodName.of(new NodeId("a-1-10"))).contains(new PodName("a-1", 10));
         assertThat(PodName.of(new NodeId("n3001"))).isEmpty();

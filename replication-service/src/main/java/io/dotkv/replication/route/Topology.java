@@ -1,5 +1,7 @@
 package io.dotkv.replication.route;
 
+import java.util.stream.Collectors;
+import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.cluster.api.state.RegisteredMember;

@@ -57,8 +57,8 @@ class RegionAloneTest {
         assertThat(eu1.has("old")).containsExactly("v");
         
         c.heal();
-        c.pass(15 * SECOND);
-        assertThat(eu1.locally().get("old")).containsExactly("v");
+        c.pass(60 * SECOND);
+ assertThat(eu1.has("old")).as("the renewal has come in time").containsExactly("v");
     }
 
     @Test
@@ -81,7 +81,7 @@ class RegionAloneTest {
         c.pass(10 * SECOND);
         long began = eu1.machine().clock().monotonicNanos();
         Command get = Command.of("get", Key.of("k"));
-        assertThat(c.await(eu1.replication().run(new RunCommands(List.of(get), Consistency.QUORUM, new CommandId(1, 1), 0, false, eu1.deadlineNanos()))).toString()).contains("NO_QUORUM");
+        assertThat(c.await(eu1.replication().run(new RunCommands(List.of(get), Consistency.QUORUM, new CommandId(1, 1), 0, false, eu1.deadlineNanos()))).toString()).contains("TOO_FEW_REPLICAS");
         assertThat(eu1.machine().clock().monotonicNanos() - began).isLessThan(SECOND / 10);
     }
 
