@@ -301,8 +301,9 @@ final class Node {
     }
 
     private void watchHealth() {
-        boolean isFilling = layers.replication() instanceof LocalReplication own && own.isRegionFilling();
- boolean now = isServing() && !isFilling && pod.stream().allMatch(PodSupervisor::isReady);
+        LocalReplication replication = layers.replication();
+        boolean isFilling = replication != null && replication.isRegionFilling();
+        boolean now = isServing() && !isFilling && pod.stream().allMatch(PodSupervisor::isReady);
         if (now != serving) {
             serving = now;
             server.setServing(now);

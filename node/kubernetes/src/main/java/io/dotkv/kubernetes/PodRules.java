@@ -1,11 +1,11 @@
 package io.dotkv.kubernetes;
 
-import io.dotkv.cluster.api.state.ClusterState;
-import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.layout.Regions;
+import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import java.util.BitSet;
 import java.util.Optional;
@@ -47,18 +47,24 @@ record PodRules(PodName pod, Scale scale, ClusterView view) {
     /** Each region has a StatefulSet of its own. */
     private boolean isFirstAliveOfRegion() {
         BitSet living = view.living();
-        return self().filter(own -> regionMembers().noneMatch(other -> other.number() < own.number() && living.get(other.number()))).isPresent();
+        return self().filter(own ->
+                        regionMembers().noneMatch(other -> other.number() < own.number() && living.get(other.number())))
+                .isPresent();
     }
 
     private Stream<RegisteredMember> regionMembers() {
         return self().stream().flatMap(own -> {
             ClusterState state = view.agreement().orElseThrow().state();
-            return state.members().stream().filter(other -> state.regions().of(other.number()).equals(state.regions().of(own.number())));
+            return state.members().stream()
+                    .filter(other -> state.regions()
+                            .of(other.number())
+                            .equals(state.regions().of(own.number())));
         });
     }
 
     private int podsFor(Predicate<RegisteredMember> which) {
-        return regionMembers().filter(which)
+        return regionMembers()
+                .filter(which)
                 .flatMap(member -> PodName.of(member.node()).stream())
                 .filter(other -> other.set().equals(pod.set()))
                 .mapToInt(other -> other.ordinal() + 1)
@@ -85,7 +91,7 @@ record PodRules(PodName pod, Scale scale, ClusterView view) {
     private boolean isNeededForQuorum(Agreement agreement) {
         int number = self().orElseThrow().number();
         Regions regions = agreement.state().regions();
-BitSet living = view.living();
+        BitSet living = view.living();
         IntPredicate isOther = member -> member != number;
         Predicate<int[]> isAtRisk = replicas -> Placement.hasMajority(replicas, living::get)
                 && Placement.hasMajority(replicas, isOther)
@@ -93,7 +99,9 @@ BitSet living = view.living();
         return !agreement
                 .state()
                 .layout()
-                .which(placement -> Stream.of(placement.current(), placement.next()).flatMap(set -> Stream.of(set, regions.within(set, regions.of(number)))).anyMatch(isAtRisk))
+                .which(placement -> Stream.of(placement.current(), placement.next())
+                        .flatMap(set -> Stream.of(set, regions.within(set, regions.of(number))))
+                        .anyMatch(isAtRisk))
                 .isEmpty();
     }
 

@@ -30,16 +30,17 @@ final class Clusters {
 
     /** All pods hold partitions. */
     static ClusterState of(int pods) {
- return of(pods, 3);
-}
+        return of(pods, 3);
+    }
 
- static ClusterState of(int pods, int replicas) {
+    static ClusterState of(int pods, int replicas) {
         return ClusterState.first(new Formation(
                 "0".repeat(32),
                 Bytes.wrap(new byte[32]),
                 IntStream.range(0, pods).mapToObj(Clusters::node).toList(),
                 IntStream.range(0, pods).mapToObj(Clusters::instance).toList(),
-                8, replicas));
+                8,
+                replicas));
     }
 
     static ClusterState changed(ClusterState state, StateChange change) {

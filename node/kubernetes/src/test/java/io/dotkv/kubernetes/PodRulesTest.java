@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.MemberChange;
+import io.dotkv.cluster.api.state.RegionChange;
 import io.dotkv.kernel.NodeId;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -97,7 +98,10 @@ class PodRulesTest {
     void aRegionKeepsItsOwnMajorityAndScalesItsOwnPods() {
         ClusterState state = Clusters.of(6, 6);
         for (int ordinal = 0; ordinal < 6; ordinal++) {
-            state = Clusters.changed(state, new RegionChange.SetRegion(Clusters.node(ordinal), Clusters.instance(ordinal), ordinal < 3 ? "eu" : "us"));
+            state = Clusters.changed(
+                    state,
+                    new RegionChange.SetRegion(
+                            Clusters.node(ordinal), Clusters.instance(ordinal), ordinal < 3 ? "eu" : "us"));
         }
         assertThat(updating(6, view(state, 5, 4)).delayOfStop()).isPresent();
         assertThat(updating(6, view(state, 5, 0)).delayOfStop()).isEmpty();

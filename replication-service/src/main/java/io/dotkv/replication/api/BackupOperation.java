@@ -58,7 +58,8 @@ public sealed interface BackupOperation<R> extends Operation<R> {
      * @param format of backups, the lowest that holds its rows
      * @param region the only region whose acknowledged writes it is sure to have; empty if it has those of all
      */
-    record Snapshot(NodeId node, long wallMillis, DotSet clock, boolean hasLargeCollections, int format, String region) {}
+    record Snapshot(
+            NodeId node, long wallMillis, DotSet clock, boolean hasLargeCollections, int format, String region) {}
 
     /** Notes a complete backup of this cluster. Returns whether it is the newest. */
     record RecordBackup(String clusterId, long startedMillis, long deadlineNanos) implements BackupOperation<Boolean> {}

@@ -11,12 +11,14 @@ import java.util.List;
  * @param bounds for each pair of regions, the best bound for its lag that the node knows
  * @param silences the members with which the node has no contact at present
  */
-public record RegionReport(List<String> heardRegions, List<OwnLag> ownLags, List<Bound> bounds, List<Silence> silences) {
+public record RegionReport(
+        List<String> heardRegions, List<OwnLag> ownLags, List<Bound> bounds, List<Silence> silences) {
 
     public RegionReport {
         heardRegions = List.copyOf(heardRegions);
         ownLags = List.copyOf(ownLags);
-        bounds = List.copyOf(bounds); silences = List.copyOf(silences);
+        bounds = List.copyOf(bounds);
+        silences = List.copyOf(silences);
     }
 
     /**
@@ -26,8 +28,8 @@ public record RegionReport(List<String> heardRegions, List<OwnLag> ownLags, List
     public record OwnLag(String to, long lagNanos, long trackedNanos) {}
 
     /** The node has neither reached nor heard a member for so long. */
-public record Silence(NodeId member, long forNanos) {}
+    public record Silence(NodeId member, long forNanos) {}
 
-/** A majority in one region has every write of another that is older than this. */
+    /** A majority in one region has every write of another that is older than this. */
     public record Bound(String from, String to, long atMostNanos) {}
 }

@@ -1,22 +1,21 @@
 package io.dotkv.replication.backup;
 
-import io.dotkv.kernel.DotSet;
-import io.dotkv.replication.coordinate.JoinedRow;
-import io.dotkv.replication.api.Consistency;
-import io.dotkv.storage.api.strict.Proposal;
-import io.dotkv.replication.api.Operation;
-import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.replication.coordinate.PendingRead;
 import io.dotkv.cluster.api.Agreement;
+import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.replication.api.BackupOperation;
 import io.dotkv.replication.api.BackupOperation.Restored;
 import io.dotkv.replication.api.BackupOperation.Source;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.RestoreJob;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.UpgradeGate;
+import io.dotkv.replication.coordinate.JoinedRow;
+import io.dotkv.replication.coordinate.PendingRead;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.Topology;
@@ -24,6 +23,7 @@ import io.dotkv.replication.strict.Locks;
 import io.dotkv.replication.strict.StrictKeys;
 import io.dotkv.storage.api.RowPage.KeyedRow;
 import io.dotkv.storage.api.strict.Group;
+import io.dotkv.storage.api.strict.Proposal;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -55,23 +55,35 @@ public final class Backups {
         return Result.then(tokenOffset(deadlineNanos), offset -> {
             Agreement agreement = Objects.requireNonNull(port.topology().get()).agreement();
             long versions = (agreement.state().version() + SPARE_EPOCHS) * Group.VERSIONS_OF_EPOCH;
-            return Result.done(new Source(
-                    agreement.clusterId(),
-                    agreement.layout().partitions(),
-                    offset + versions)); }); }
+            return Result.done(
+                    new Source(agreement.clusterId(), agreement.layout().partitions(), offset + versions));
+        });
+    }
 
     /** Only a restore changes the offset. So a region that is alone can take it from its own replicas. */
     private CompletionStage<Result<Long>> tokenOffset(long deadlineNanos) {
         Topology topology = port.topology().get();
-        if (topology == null || !topology.hasRegions() || topology.hasMajority(topology.partitionOf(Locks.TOKEN_OFFSET)) || !port.admission().enter(0)) {
-            return Result.then(keys.read(Locks.TOKEN_OFFSET, deadlineNanos), offset -> Result.done(offset.group().number()));
+        if (topology == null
+                || !topology.hasRegions()
+                || topology.hasMajority(topology.partitionOf(Locks.TOKEN_OFFSET))
+                || !port.admission().enter(0)) {
+            return Result.then(
+                    keys.read(Locks.TOKEN_OFFSET, deadlineNanos),
+                    offset -> Result.done(offset.group().number()));
         }
-        return new PendingRead(new Operation.Read(Locks.TOKEN_OFFSET, Consistency.LOCAL_QUORUM, deadlineNanos), DotSet.EMPTY, topology, port).start(result -> result.flatMap(Backups::offsetIn));
+        return new PendingRead(
+                        new Operation.Read(Locks.TOKEN_OFFSET, Consistency.LOCAL_QUORUM, deadlineNanos),
+                        DotSet.EMPTY,
+                        topology,
+                        port)
+                .start(result -> result.flatMap(Backups::offsetIn));
     }
 
     private static Result<Long> offsetIn(JoinedRow joined) {
         try {
-            return new Result.Done<>(Proposal.newest(List.of(joined.row())).map(newest -> newest.group().number()).orElse(0L));
+            return new Result.Done<>(Proposal.newest(List.of(joined.row()))
+                    .map(newest -> newest.group().number())
+                    .orElse(0L));
         } catch (MalformedException e) {
             return new Result.NotApplied<>(FailureMessages.unknownType("The backup", String.valueOf(e.getMessage())));
         }

@@ -1,11 +1,10 @@
 package io.dotkv.replication.backup;
 
 import com.google.common.collect.Multiset;
-import io.dotkv.kernel.NodeId;
 import com.google.common.collect.TreeMultiset;
-import java.util.stream.Collectors;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
@@ -33,6 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,7 @@ public final class SnapshotReader {
     private final Topology topology;
     private final PartitionId partition;
     private final List<ReplicaClient> replicas;
-private final Consistency level;
+    private final Consistency level;
     private final Function<List<KeyedRow>, CompletionStage<?>> taker;
     private final long startMillis;
     private volatile @Nullable PullMessage last;
@@ -64,29 +64,49 @@ private final Consistency level;
 
     private record Voter(ReplicaClient replica, DotSet clock) {}
 
-    private SnapshotReader( RequestPorts port, Topology topology, PartitionId partition, int attempt, Consistency level, Function<List<KeyedRow>, CompletionStage<?>> taker) {
+    private SnapshotReader(
+            RequestPorts port,
+            Topology topology,
+            PartitionId partition,
+            int attempt,
+            Consistency level,
+            Function<List<KeyedRow>, CompletionStage<?>> taker) {
         this.port = port;
         this.topology = topology;
         this.partition = partition;
-        this.taker = taker; this.level = level;
+        this.taker = taker;
+        this.level = level;
         this.startMillis = port.clock().wallMillis();
         List<NodeId> readers = topology.readersOf(partition, level);
-        this.replicas = Arrays.stream(topology.preferred(partition)).filter(replica -> readers.contains(replica.node())).collect(Collectors.toCollection(ArrayList::new));
+        this.replicas = Arrays.stream(topology.preferred(partition))
+                .filter(replica -> readers.contains(replica.node()))
+                .collect(Collectors.toCollection(ArrayList::new));
         Collections.rotate(replicas, attempt);
     }
 
     /** @param attempt selects the preferred replica */
-    static CompletionStage<Result<Snapshot>> read(RequestPorts port, Topology topology, PartitionId partition, int attempt, Function<List<KeyedRow>, CompletionStage<?>> taker) {
+    static CompletionStage<Result<Snapshot>> read(
+            RequestPorts port,
+            Topology topology,
+            PartitionId partition,
+            int attempt,
+            Function<List<KeyedRow>, CompletionStage<?>> taker) {
         SnapshotReader all = new SnapshotReader(port, topology, partition, attempt, Consistency.QUORUM, taker);
-        return all.start().thenCompose(result -> result instanceof Result.Done || !topology.hasRegions() || all.last != null
-                ? CompletableFuture.completedFuture(result)
-                : new SnapshotReader(port, topology, partition, attempt, Consistency.LOCAL_QUORUM, taker).start());
+        return all.start()
+                .thenCompose(result -> result instanceof Result.Done || !topology.hasRegions() || all.last != null
+                        ? CompletableFuture.completedFuture(result)
+                        : new SnapshotReader(port, topology, partition, attempt, Consistency.LOCAL_QUORUM, taker)
+                                .start());
     }
 
     private boolean areEnough(List<Voter> voters) {
         Multiset<String> byRegion = TreeMultiset.create();
         replicas.forEach(replica -> byRegion.add(replica.region()));
-        return byRegion.entrySet().stream().allMatch(region -> voters.stream().filter(voter -> voter.replica.region().equals(region.getElement())).count() >= Consistency.QUORUM.required(region.getCount()));
+        return byRegion.entrySet().stream()
+                .allMatch(region -> voters.stream()
+                                .filter(voter -> voter.replica.region().equals(region.getElement()))
+                                .count()
+                        >= Consistency.QUORUM.required(region.getCount()));
     }
 
     private boolean isLocal() {
@@ -114,7 +134,8 @@ private final Consistency level;
                 .call(new Requests.Clocks(Set.of(partition)))
                 .thenApply(outcome -> outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)
                         ? clocks.stream()
-                                .filter(clock -> (isLocal() ? clock.votesLocally() : clock.voting()) && clock.placement() <= topology.placement())
+                                .filter(clock -> (isLocal() ? clock.votesLocally() : clock.voting())
+                                        && clock.placement() <= topology.placement())
                                 .map(clock -> new Voter(replica, clock.clock()))
                         : Stream.empty());
     }
@@ -148,7 +169,12 @@ private final Consistency level;
                                     && (isLocal() ? end.votesLocally() : end.voting())
                                     && end.clock().containsAll(required)
                             ? Result.done(new Snapshot(
-                                    replica.node(), startMillis, end.clock(), hasLargeCollections, format.get(), isLocal() ? replica.region() : ""))
+                                    replica.node(),
+                                    startMillis,
+                                    end.clock(),
+                                    hasLargeCollections,
+                                    format.get(),
+                                    isLocal() ? replica.region() : ""))
                             : unavailable(replica.node() + " has sent no complete snapshot");
                 });
     }

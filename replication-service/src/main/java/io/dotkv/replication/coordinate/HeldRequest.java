@@ -67,7 +67,8 @@ public final class HeldRequest<T> extends Timers.Alarm {
             port.admission().leave(request.sizeBytes());
             port.admission().done();
         } else if (untilNanos - nowNanos <= 0
-                || newest().hasEnough(request) || !newest().awaitsReplicas(request.level())
+                || newest().hasEnough(request)
+                || !newest().awaitsReplicas(request.level())
                 || port.admission().isClosed()) {
             waiting.end();
             try (var _ = parent.enter()) {

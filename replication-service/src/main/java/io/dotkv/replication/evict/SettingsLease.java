@@ -1,8 +1,8 @@
 package io.dotkv.replication.evict;
 
 import com.google.common.base.Throwables;
-import io.dotkv.cluster.api.NotAgreedException;
 import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.NotAgreedException;
 import io.dotkv.cluster.api.state.SettingsChange;
 import io.dotkv.cluster.api.state.SettingsRecord;
 import io.dotkv.kernel.ports.Clock;
@@ -26,7 +26,7 @@ final class SettingsLease {
     private final Clock clock;
     private long revision;
     private long endNanos;
-private boolean isRenewing;
+    private boolean isRenewing;
 
     SettingsLease(Cluster cluster, Clock clock) {
         this.cluster = cluster;
@@ -40,7 +40,8 @@ private boolean isRenewing;
         if (settings.revision() == revision && endNanos - askedNanos > Evictions.LEASE_NANOS / 2) {
             return CompletableFuture.completedFuture(OptionalLong.of(endNanos));
         }
-        boolean goesOn = topology.hasRegions() && settings.revision() == revision && (isRenewing || endNanos - askedNanos > 0);
+        boolean goesOn =
+                topology.hasRegions() && settings.revision() == revision && (isRenewing || endNanos - askedNanos > 0);
         if (!goesOn) {
             return renew(topology, askedNanos);
         }
@@ -53,10 +54,18 @@ private boolean isRenewing;
     private CompletionStage<OptionalLong> renew(Topology topology, long askedNanos) {
         SettingsRecord settings = CacheRules.settingsOf(topology);
         isRenewing = true;
-        return cluster.agreeOn(topology.agreement().clusterId(), new SettingsChange(settings)).handle((_, failure) -> {
-            boolean isAlone = failure != null && topology.hasRegions() && Throwables.getRootCause(failure) instanceof NotAgreedException not && not.refusal().isEmpty();
-            return renewed(settings, failure == null ? OptionalLong.of(askedNanos) : isAlone ? OptionalLong.of(clock.monotonicNanos()) : OptionalLong.empty());
-        });
+        return cluster.agreeOn(topology.agreement().clusterId(), new SettingsChange(settings))
+                .handle((_, failure) -> {
+                    boolean isAlone = failure != null
+                            && topology.hasRegions()
+                            && Throwables.getRootCause(failure) instanceof NotAgreedException not
+                            && not.refusal().isEmpty();
+                    return renewed(
+                            settings,
+                            failure == null
+                                    ? OptionalLong.of(askedNanos)
+                                    : isAlone ? OptionalLong.of(clock.monotonicNanos()) : OptionalLong.empty());
+                });
     }
 
     /** @param sinceNanos when the new lease begins; empty if there is none */

@@ -1,25 +1,26 @@
 package io.dotkv.replication.link;
 
-import java.util.Optional;
+import com.google.common.collect.Maps;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.replication.api.RegionReport;
+import io.dotkv.replication.link.Heartbeats.Heard;
+import io.dotkv.storage.api.Isolation;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.Map;
-import io.dotkv.replication.api.RegionReport;
-import io.dotkv.kernel.NodeId;
-import java.util.List;
-import java.util.function.Predicate;
-import io.dotkv.replication.link.Heartbeats.Heard;
-import java.util.Collection;
-import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
-import io.dotkv.storage.api.Isolation;
-import com.google.common.collect.Maps;
+import java.util.function.Predicate;
+
 /**
  * When this node last had contact with each member, and which nodes have had none with the rest of the cluster.
  *
- * <p>A region that is cut off may free what it has written since the cut, because no other region can have renewed that.
- * It is not enough that the replicas of a key have lost contact: any node that still reaches the other side could
+ * <p>A region that is cut off may free what it has written since the cut, because no other region can have renewed
+ * that. It is not enough that the replicas of a key have lost contact: any node that still reaches the other side could
  * carry the value there. So all nodes that are heard must report the silence of all that are not.
  *
  * <p>One thread at a time.
@@ -40,7 +41,8 @@ final class Contacts {
         lastNanos.keySet().retainAll(members);
         for (NodeId member : members) {
             Heard last = heard.get(member);
-            boolean isInTouch = isReachable.test(member) || (last != null && nowNanos - last.arrivedNanos() <= Heartbeats.FRESH_NANOS);
+            boolean isInTouch = isReachable.test(member)
+                    || (last != null && nowNanos - last.arrivedNanos() <= Heartbeats.FRESH_NANOS);
             lastNanos.merge(member, nowNanos, (before, now) -> isInTouch ? now : before);
         }
     }
@@ -58,8 +60,10 @@ final class Contacts {
      * @param numbers of all members
      * @param heard the newest heartbeats, with one of this node
      */
-    static Optional<Isolation> isolation(SortedMap<NodeId, Integer> numbers, Map<NodeId, Heard> heard, long nowNanos, long wallMillis) {
-        SortedMap<NodeId, Integer> inside = Maps.filterKeys(numbers, node -> heard.get(node) instanceof Heard last && last.isFresh(nowNanos));
+    static Optional<Isolation> isolation(
+            SortedMap<NodeId, Integer> numbers, Map<NodeId, Heard> heard, long nowNanos, long wallMillis) {
+        SortedMap<NodeId, Integer> inside =
+                Maps.filterKeys(numbers, node -> heard.get(node) instanceof Heard last && last.isFresh(nowNanos));
         long sinceAgoNanos = Long.MAX_VALUE;
         long untilAgoNanos = 0;
         for (NodeId node : inside.keySet()) {
@@ -70,12 +74,17 @@ final class Contacts {
             if (outside.isEmpty() || outside.size() < numbers.size() - inside.size()) {
                 return Optional.empty();
             }
-            long shortestNanos = outside.stream().mapToLong(RegionReport.Silence::forNanos).min().orElseThrow();
+            long shortestNanos = outside.stream()
+                    .mapToLong(RegionReport.Silence::forNanos)
+                    .min()
+                    .orElseThrow();
             sinceAgoNanos = Math.min(sinceAgoNanos, nowNanos - last.arrivedNanos() + shortestNanos);
             untilAgoNanos = Math.max(untilAgoNanos, nowNanos - last.sentNanos().orElseThrow());
         }
         long sinceMillis = wallMillis - TimeUnit.NANOSECONDS.toMillis(sinceAgoNanos) + SKEW_MILLIS;
         long untilMillis = wallMillis - TimeUnit.NANOSECONDS.toMillis(untilAgoNanos);
-        return inside.isEmpty() || untilMillis <= sinceMillis ? Optional.empty() : Optional.of(new Isolation(new TreeSet<>(inside.values()), sinceMillis, untilMillis));
+        return inside.isEmpty() || untilMillis <= sinceMillis
+                ? Optional.empty()
+                : Optional.of(new Isolation(new TreeSet<>(inside.values()), sinceMillis, untilMillis));
     }
 }

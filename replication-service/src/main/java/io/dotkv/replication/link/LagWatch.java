@@ -1,19 +1,19 @@
 package io.dotkv.replication.link;
 
-import java.util.Optional;
 import com.google.common.collect.Sets;
 import io.dotkv.kernel.NodeId;
-import java.util.Set;
-import java.util.SortedMap;
-import io.dotkv.replication.route.Topology;
-import io.dotkv.storage.api.Isolation;
 import io.dotkv.replication.api.RegionLag;
 import io.dotkv.replication.api.RegionReport;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.link.Heartbeats.Heard;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.Isolation;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -31,7 +31,7 @@ final class LagWatch {
     private final FarSender sender;
     private final ReplicationPorts ports;
     private final Contacts contacts = new Contacts();
-private final LagTable table = new LagTable();
+    private final LagTable table = new LagTable();
     private final Map<String, Destination> destinations = new TreeMap<>();
 
     /** @param sinceNanos since then, the region has a replica for each write of this process */
@@ -56,7 +56,11 @@ private final LagTable table = new LagTable();
     /** Called several times a second. */
     synchronized void tick() {
         Topology topology = peers.topology();
-        contacts.look(Sets.difference(numbers().keySet(), Set.of(peers.map().self())), node -> topology.replica(node).isReachable(), heartbeats.all(), nowNanos());
+        contacts.look(
+                Sets.difference(numbers().keySet(), Set.of(peers.map().self())),
+                node -> topology.replica(node).isReachable(),
+                heartbeats.all(),
+                nowNanos());
         List<String> regions = peers.map().destinations();
         destinations.keySet().retainAll(regions);
         regions.forEach(region -> destinations.computeIfAbsent(
@@ -81,7 +85,8 @@ private final LagTable table = new LagTable();
     /** See {@link Contacts#isolation}. */
     synchronized Optional<Isolation> isolation() {
         LagTable.Survey survey = survey();
-        return Contacts.isolation(numbers(), survey.heard(), survey.nowNanos(), ports.clock().wallMillis());
+        return Contacts.isolation(
+                numbers(), survey.heard(), survey.nowNanos(), ports.clock().wallMillis());
     }
 
     private SortedMap<NodeId, Integer> numbers() {

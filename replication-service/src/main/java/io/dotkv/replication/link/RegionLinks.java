@@ -1,6 +1,5 @@
 package io.dotkv.replication.link;
 
-import io.dotkv.storage.api.Requests;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.LinkMessage;
@@ -10,6 +9,7 @@ import io.dotkv.replication.api.RegionReport;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.Requests;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -82,7 +82,10 @@ public final class RegionLinks implements LinkReceiver {
             }
             ReplicaClient first = current.peers.topology().all().getFirst();
             if (first.isOwn()) {
-                current.lags.isolation().ifPresent(known -> ReplicaClient.onEnd(first.storage().call(new Requests.NoteIsolation(known)), _ -> {}));
+                current.lags
+                        .isolation()
+                        .ifPresent(known ->
+                                ReplicaClient.onEnd(first.storage().call(new Requests.NoteIsolation(known)), _ -> {}));
             }
             if (current.peers.sendHints()) {
                 onLacking.run();

@@ -1,9 +1,8 @@
 package io.dotkv.replication.route;
 
-import java.util.stream.Collectors;
-import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.layout.Layout;
+import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -236,16 +236,25 @@ public final class Topology {
      * does not while a whole region is gone, since such a cut seldom ends within that moment.
      */
     public boolean awaitsReplicas(Consistency level) {
-        return !hasRegions || isLocal(level) || all.stream().filter(ReplicaClient::isFar)
-                .collect(Collectors.toMap(ReplicaClient::region, ReplicaClient::isGone, Boolean::logicalAnd))
-                .values().stream().noneMatch(Boolean::booleanValue);
+        return !hasRegions
+                || isLocal(level)
+                || all.stream()
+                        .filter(ReplicaClient::isFar)
+                        .collect(Collectors.toMap(ReplicaClient::region, ReplicaClient::isGone, Boolean::logicalAnd))
+                        .values()
+                        .stream()
+                        .noneMatch(Boolean::booleanValue);
     }
 
     /** Whether the own region is to have replicas, and does not yet answer the reads of every partition. */
     public boolean isRegionFilling() {
         Regions regions = agreement.state().regions();
-        return regions.replicas().of(region) > 0 && !agreement.state().layout()
-                .which(placement -> regions.within(placement.readers(), region).length == 0).isEmpty();
+        return regions.replicas().of(region) > 0
+                && !agreement
+                        .state()
+                        .layout()
+                        .which(placement -> regions.within(placement.readers(), region).length == 0)
+                        .isEmpty();
     }
 
     private boolean hasEnoughWithFallbacks(PartitionId partition, Consistency level) {

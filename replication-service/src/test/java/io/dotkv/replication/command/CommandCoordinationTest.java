@@ -92,9 +92,11 @@ class CommandCoordinationTest {
         }
 
         @Override
-public boolean awaitsReplicas() { return true; }
+        public boolean awaitsReplicas() {
+            return true;
+        }
 
-@Override
+        @Override
         public boolean isSingleNode() {
             return false;
         }

@@ -108,7 +108,7 @@ final class SimulatedStorage implements Storage {
             case Requests.Absorb _ -> send("absorb", call);
             case Requests.Damaged _ -> send("damaged", call);
             case Requests.NoteIsolation _ -> send("isolation", call);
-case Requests.NextHints _, Requests.FenceHints _ -> send("hints", call);
+            case Requests.NextHints _, Requests.FenceHints _ -> send("hints", call);
             case Requests.Fullness _, Requests.ChooseVictims _ -> send("eviction", call);
             case Requests.Usage _ -> send("usage", call);
             case Requests.Describe _ -> send("describe", call);

@@ -2,28 +2,27 @@ package io.dotkv.simulation.scenario;
 
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
-import io.dotkv.commands.CommandId;
+
 import io.dotkv.cluster.api.state.EvictionPolicy;
-import io.dotkv.storage.api.Mutation;
-import org.junit.jupiter.api.Test;
-import java.util.Optional;
-import io.dotkv.replication.api.BackupOperation;
-import java.util.List;
-import io.dotkv.replication.api.RunCommands;
+import io.dotkv.cluster.api.state.KeyspaceSettings.CacheLimit;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.types.Update;
+import io.dotkv.replication.api.BackupOperation;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.RunCommands;
+import io.dotkv.simulation.ScriptedNode;
+import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.storage.api.Mutation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
-import java.util.ArrayList;
-import io.dotkv.kernel.Key;
-import io.dotkv.replication.api.Consistency;
-import io.dotkv.replication.api.Result;
-import io.dotkv.simulation.SimulatedCluster;
-import io.dotkv.simulation.ScriptedNode;
-import io.dotkv.cluster.api.state.KeyspaceSettings.CacheLimit;
-import io.dotkv.commands.Reply;
-import io.dotkv.commands.Command;
-import io.dotkv.kernel.types.Update;
-import io.dotkv.kernel.Bytes;
+import org.junit.jupiter.api.Test;
 
 /** What goes on in a region that is cut off, besides reads and writes. */
 @Tag("simulation")
@@ -37,7 +36,14 @@ class RegionAloneTest {
     }
 
     private void put(ScriptedNode node, String key, int seconds) {
-        c.done(node.locally().write(key, new Mutation.Replace<>(Optional.of(Bytes.utf8("v")), Optional.empty(), in(seconds), Mutation.Expected.ANYTHING)));
+        c.done(node.locally()
+                .write(
+                        key,
+                        new Mutation.Replace<>(
+                                Optional.of(Bytes.utf8("v")),
+                                Optional.empty(),
+                                in(seconds),
+                                Mutation.Expected.ANYTHING)));
     }
 
     private void renew(ScriptedNode node, String key) {
@@ -55,10 +61,10 @@ class RegionAloneTest {
         c.pass(60 * SECOND);
         assertThat(eu1.has("new")).isEmpty();
         assertThat(eu1.has("old")).containsExactly("v");
-        
+
         c.heal();
         c.pass(60 * SECOND);
- assertThat(eu1.has("old")).as("the renewal has come in time").containsExactly("v");
+        assertThat(eu1.has("old")).as("the renewal has come in time").containsExactly("v");
     }
 
     @Test
@@ -67,7 +73,7 @@ class RegionAloneTest {
         c.cut("eu2", "us2");
         c.pass(15 * SECOND);
         put(eu1, "carried", 30);
-        
+
         c.pass(20 * SECOND);
         renew(us1, "carried");
         c.region("us").cutOff();
@@ -81,20 +87,32 @@ class RegionAloneTest {
         c.pass(10 * SECOND);
         long began = eu1.machine().clock().monotonicNanos();
         Command get = Command.of("get", Key.of("k"));
-        assertThat(c.await(eu1.replication().run(new RunCommands(List.of(get), Consistency.QUORUM, new CommandId(1, 1), 0, false, eu1.deadlineNanos()))).toString()).contains("TOO_FEW_REPLICAS");
+        assertThat(c.await(eu1.replication()
+                                .run(new RunCommands(
+                                        List.of(get),
+                                        Consistency.QUORUM,
+                                        new CommandId(1, 1),
+                                        0,
+                                        false,
+                                        eu1.deadlineNanos())))
+                        .toString())
+                .contains("TOO_FEW_REPLICAS");
         assertThat(eu1.machine().clock().monotonicNanos() - began).isLessThan(SECOND / 10);
     }
 
     @Test
     void itEvictsFromAFullCache() {
         int cache = 2;
-        c.await(eu1.machine().changeSettings(all -> all.withCache(cache, new CacheLimit(EvictionPolicy.ALLKEYS_LRU, 256 << 10))));
+        c.await(eu1.machine()
+                .changeSettings(all -> all.withCache(cache, new CacheLimit(EvictionPolicy.ALLKEYS_LRU, 256 << 10))));
         c.pass(2 * SECOND);
         c.region("us").cutOff();
         c.pass(10 * SECOND);
         for (int key = 0; key < 100; key++) {
             Command set = Command.of("set", DatabaseKeys.stored(cache, Key.of("k" + key)), Bytes.wrap(new byte[8_000]));
-            c.done(us1.replication().run(new RunCommands(List.of(set), Consistency.DEFAULT, new CommandId(1, key), 0, false, us1.deadlineNanos())));
+            c.done(us1.replication()
+                    .run(new RunCommands(
+                            List.of(set), Consistency.DEFAULT, new CommandId(1, key), 0, false, us1.deadlineNanos())));
             c.pass(SECOND / 10);
         }
         assertThat(us1.replication().evictions().evictedKeys()).isPositive();
@@ -113,10 +131,12 @@ class RegionAloneTest {
     private String backUp(ScriptedNode node) {
         List<Key> keys = new ArrayList<>();
         BackupOperation.Source source = c.done(node.replication().backups().describe(node.deadlineNanos()));
-        BackupOperation.Snapshot snapshot = c.done(node.replication().backups().snapshot(source.clusterId(), c.partitionOf("k").number(), 0, rows -> {
-            rows.forEach(row -> keys.add(row.key()));
-            return CompletableFuture.completedFuture(true);
-        }));
+        BackupOperation.Snapshot snapshot = c.done(node.replication()
+                .backups()
+                .snapshot(source.clusterId(), c.partitionOf("k").number(), 0, rows -> {
+                    rows.forEach(row -> keys.add(row.key()));
+                    return CompletableFuture.completedFuture(true);
+                }));
         assertThat(keys).containsExactly(Key.of("k"));
         return snapshot.region();
     }

@@ -251,9 +251,9 @@ public final class Requests {
     public record FenceHints(Actor first) implements StorageCall<Long> {}
 
     /** Lets the replicas free expired values that no other region can know. The answer is true. */
-public record NoteIsolation(Isolation isolation) implements StorageCall<Boolean> {}
+    public record NoteIsolation(Isolation isolation) implements StorageCall<Boolean> {}
 
-/**
+    /**
      * Replaces the row of a key if it is damaged.
      *
      * @param row the join of what other replicas export of the key

@@ -1,12 +1,12 @@
 package io.dotkv.storage.assigned;
 
-import io.dotkv.storage.api.Isolation;
 import com.google.common.util.concurrent.AtomicLongMap;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.Assignment;
+import io.dotkv.storage.api.Isolation;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.Refusal;
@@ -152,9 +152,12 @@ public final class StorageState {
     }
 
     /** Tells all replicas. Returns true. */
-public boolean note(Isolation isolation) { held.forEach(replica -> replica.maintenance().isolated(isolation)); return true; }
+    public boolean note(Isolation isolation) {
+        held.forEach(replica -> replica.maintenance().isolated(isolation));
+        return true;
+    }
 
-public Refusal refuse(Refusal.Reason reason, String detail) {
+    public Refusal refuse(Refusal.Reason reason, String detail) {
         refusals.incrementAndGet(reason);
         return new Refusal(reason, placement(), detail);
     }

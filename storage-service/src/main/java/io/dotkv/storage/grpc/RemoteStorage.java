@@ -1,6 +1,5 @@
 package io.dotkv.storage.grpc;
 
-import io.dotkv.storage.grpc.codec.IsolationCodec;
 import com.google.protobuf.Message;
 import io.dotkv.proto.storage.v1.AbsorbRequest;
 import io.dotkv.proto.storage.v1.DescribeRequest;
@@ -24,6 +23,7 @@ import io.dotkv.storage.grpc.codec.CacheCodec;
 import io.dotkv.storage.grpc.codec.DamageCodec;
 import io.dotkv.storage.grpc.codec.FeedCodec;
 import io.dotkv.storage.grpc.codec.HintCodec;
+import io.dotkv.storage.grpc.codec.IsolationCodec;
 import io.dotkv.storage.grpc.codec.PaxosCodec;
 import io.dotkv.storage.grpc.codec.PullCodec;
 import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
@@ -149,8 +149,9 @@ public final class RemoteStorage implements Storage {
                         response -> DamageCodec.decode(response.getMended()));
             case Requests.KeepHint it ->
                 changing(it, StorageServiceStub::keepHint, HintCodec.encode(it), KeepHintResponse::getKept);
-            case Requests.NoteIsolation it -> changing(it, StorageServiceStub::noteIsolation, IsolationCodec.encode(it), _ -> true);
-case Requests.FenceHints it ->
+            case Requests.NoteIsolation it ->
+                changing(it, StorageServiceStub::noteIsolation, IsolationCodec.encode(it), _ -> true);
+            case Requests.FenceHints it ->
                 changing(it, StorageServiceStub::fenceHints, HintCodec.encode(it), FenceHintsResponse::getKept);
             case Requests.NextHints it ->
                 changing(it, StorageServiceStub::nextHints, HintCodec.encode(it), HintCodec::decode);

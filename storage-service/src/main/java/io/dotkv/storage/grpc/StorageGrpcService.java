@@ -1,7 +1,5 @@
 package io.dotkv.storage.grpc;
 
-import io.dotkv.storage.grpc.codec.IsolationCodec;
-import io.dotkv.proto.storage.v1.NoteIsolationResponse;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.AbsorbResponse;
 import io.dotkv.proto.storage.v1.Absorbed;
@@ -17,6 +15,7 @@ import io.dotkv.proto.storage.v1.KeepHintResponse;
 import io.dotkv.proto.storage.v1.MendResponse;
 import io.dotkv.proto.storage.v1.MutateRequest;
 import io.dotkv.proto.storage.v1.MutateResponse;
+import io.dotkv.proto.storage.v1.NoteIsolationResponse;
 import io.dotkv.proto.storage.v1.PullRequest;
 import io.dotkv.proto.storage.v1.PullResponse;
 import io.dotkv.proto.storage.v1.ReadResponse;
@@ -30,6 +29,7 @@ import io.dotkv.storage.grpc.codec.CacheCodec;
 import io.dotkv.storage.grpc.codec.DamageCodec;
 import io.dotkv.storage.grpc.codec.FeedCodec;
 import io.dotkv.storage.grpc.codec.HintCodec;
+import io.dotkv.storage.grpc.codec.IsolationCodec;
 import io.dotkv.storage.grpc.codec.PaxosCodec;
 import io.dotkv.storage.grpc.codec.ProcessInfo;
 import io.dotkv.storage.grpc.codec.PullCodec;
@@ -157,7 +157,11 @@ public final class StorageGrpcService implements BindableService {
                 .addMethod(rpc(
                         StorageServiceGrpc.getFenceHintsMethod(),
                         HintCodec::decode,
-                        kept -> FenceHintsResponse.newBuilder().setKept(kept).build())).addMethod(rpc(StorageServiceGrpc.getNoteIsolationMethod(), IsolationCodec::decode, _ -> NoteIsolationResponse.getDefaultInstance()))
+                        kept -> FenceHintsResponse.newBuilder().setKept(kept).build()))
+                .addMethod(rpc(
+                        StorageServiceGrpc.getNoteIsolationMethod(),
+                        IsolationCodec::decode,
+                        _ -> NoteIsolationResponse.getDefaultInstance()))
                 .addMethod(rpc(
                         StorageServiceGrpc.getGetFullnessMethod(),
                         _ -> new Requests.Fullness(),

@@ -171,7 +171,7 @@ public final class LocalStorage implements Storage {
             case Requests.KeepHint it -> it.answeredBy(byReader(state -> hintCalls.keep(state, it)));
             case Requests.NextHints it -> it.answeredBy(byReader(state -> hintCalls.next(state, it)));
             case Requests.NoteIsolation it -> it.answeredBy(answer(state -> done(state.note(it.isolation()))));
-case Requests.FenceHints it -> it.answeredBy(byReader(_ -> Outcome.done(hints.fence(it.first()))));
+            case Requests.FenceHints it -> it.answeredBy(byReader(_ -> Outcome.done(hints.fence(it.first()))));
             case Requests.Fullness it -> it.answeredBy(byReader(_ -> Outcome.done(room.fullness())));
             case Requests.ChooseVictims it ->
                 it.answeredBy(byReader(state -> Outcome.done(

@@ -88,7 +88,7 @@ class ScriptedStorage implements Storage {
             case Requests.Mend it -> it.answeredBy(noted(it, mended));
             case Requests.KeepHint it -> it.answeredBy(noted(it, kept));
             case Requests.NoteIsolation it -> it.answeredBy(noted(it, Outcome.done(true)));
-case Requests.FenceHints it -> it.answeredBy(noted(it, Outcome.done(2L)));
+            case Requests.FenceHints it -> it.answeredBy(noted(it, Outcome.done(2L)));
             case Requests.NextHints it -> it.answeredBy(noted(it, hints));
             case Requests.Fullness it -> it.answeredBy(noted(it, Outcome.done(81)));
             case Requests.ChooseVictims it -> it.answeredBy(noted(it, Outcome.done(VICTIMS)));

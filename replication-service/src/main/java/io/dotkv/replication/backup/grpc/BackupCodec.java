@@ -70,9 +70,11 @@ final class BackupCodec {
                     "The backup is incomplete: the cluster has data, such as streams or further databases, that needs backup format "
                             + format + ". Create the backup with the version of DotKV that the nodes run."));
         }
-        SnapshotEnd.Builder message = end.region().isEmpty() ? SnapshotEnd.newBuilder() : SnapshotEnd.newBuilder().setRegion(end.region());
-return ReadSnapshotResponse.newBuilder().setEnd(message
-                        .setNode(end.node().name())
+        SnapshotEnd.Builder message = end.region().isEmpty()
+                ? SnapshotEnd.newBuilder()
+                : SnapshotEnd.newBuilder().setRegion(end.region());
+        return ReadSnapshotResponse.newBuilder()
+                .setEnd(message.setNode(end.node().name())
                         .setTime(Timestamp.newBuilder()
                                 .setSeconds(Math.floorDiv(end.wallMillis(), 1000))
                                 .setNanos(Math.floorMod(end.wallMillis(), 1000) * 1_000_000))

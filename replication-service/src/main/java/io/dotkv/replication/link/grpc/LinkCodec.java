@@ -108,7 +108,10 @@ final class LinkCodec {
                         .setFromRegion(bound.from())
                         .setToRegion(bound.to())
                         .setAtMostNanos(bound.atMostNanos()));
-report.silences().forEach(silence -> encoded.addSilencesBuilder().setNode(silence.member().name()).setForNanos(silence.forNanos()));
+        report.silences()
+                .forEach(silence -> encoded.addSilencesBuilder()
+                        .setNode(silence.member().name())
+                        .setForNanos(silence.forNanos()));
         return encoded.build();
     }
 
@@ -122,7 +125,11 @@ report.silences().forEach(silence -> encoded.addSilencesBuilder().setNode(silenc
                 report.getBoundsList().stream()
                         .map(bound -> new RegionReport.Bound(
                                 bound.getFromRegion(), bound.getToRegion(), age(bound.getAtMostNanos())))
-                        .toList(), report.getSilencesList().stream().map(silence -> new RegionReport.Silence(new NodeId(silence.getNode()), age(silence.getForNanos()))).toList());
+                        .toList(),
+                report.getSilencesList().stream()
+                        .map(silence ->
+                                new RegionReport.Silence(new NodeId(silence.getNode()), age(silence.getForNanos())))
+                        .toList());
     }
 
     private static long age(long nanos) {

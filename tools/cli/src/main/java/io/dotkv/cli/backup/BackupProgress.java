@@ -49,7 +49,8 @@ class BackupProgress implements BackupListener, AutoCloseable {
 
     @Override
     public synchronized void ofOneRegion(String region) {
-        progress.say("the backup has what the region " + DisplayText.line(region) + " has acknowledged. Other regions could not be asked, so it may lack their newest writes.");
+        progress.say("the backup has what the region " + DisplayText.line(region)
+                + " has acknowledged. Other regions could not be asked, so it may lack their newest writes.");
     }
 
     private void show() {

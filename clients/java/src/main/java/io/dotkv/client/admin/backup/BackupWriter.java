@@ -55,7 +55,11 @@ final class BackupWriter {
             throw new IllegalArgumentException("an incremental backup needs a folder; a tar file gets one full backup");
         }
         StoredBackup backup = isTar ? toTar(path) : toFolder(path);
-        backup.manifest().getPartitionsList().stream().map(partition -> partition.getSnapshot().getRegion()).filter(region -> !region.isEmpty()).distinct().forEach(calls.listener()::ofOneRegion);
+        backup.manifest().getPartitionsList().stream()
+                .map(partition -> partition.getSnapshot().getRegion())
+                .filter(region -> !region.isEmpty())
+                .distinct()
+                .forEach(calls.listener()::ofOneRegion);
         record(backup.manifest());
         return backup.summary();
     }
