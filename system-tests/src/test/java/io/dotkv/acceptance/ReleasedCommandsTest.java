@@ -29,8 +29,8 @@ final class ReleasedCommandsTest {
     /** Defaults that hold, and that picocli does not know: the command looks at the environment first. */
     private static final List<String> COMPUTED = List.of("dotkv health --endpoint: default localhost:3001");
 
-    /** This default holds too. Commands leave it to the nodes, which choose QUORUM in a cluster without regions. */
-    private static final String LEFT_TO_NODES = " --consistency: default quorum";
+    /** The levels of commands and of the Redis port are left to the nodes, which choose QUORUM without regions. */
+    private static final String LEFT_TO_NODES = "-consistency: default quorum";
 
     @TempDir
     private Path folder = Path.of("");
