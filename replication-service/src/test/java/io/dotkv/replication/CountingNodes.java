@@ -109,7 +109,7 @@ public final class CountingNodes {
                 new MemberView(node),
                 Optional.of(own),
                 (_, member) -> Optional.ofNullable(peers.get(member.node())),
-                _ -> {},
+                (_, _) -> {},
                 new ReplicationPorts(
                         time,
                         time,

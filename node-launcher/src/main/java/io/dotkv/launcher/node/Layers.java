@@ -23,6 +23,7 @@ import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kubernetes.PodSupervisor;
 import io.dotkv.node.NodeAssembly;
 import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.feed.ConsumerGroup;
 import io.dotkv.replication.grpc.GrpcPullPrompt;
 import io.dotkv.replication.local.LocalReplication;
@@ -349,7 +350,12 @@ final class Layers {
                 settings.memory().busBytes(),
                 settings.keyspaceEvents());
         bus = own;
-        BusSources.connect(own, members, storage, local);
+        BusSources.connect(
+                own,
+                settings.redis().map(NodeSettings.RedisChoice::level).orElse(Consistency.DEFAULT),
+                members,
+                storage,
+                local);
         assembly.onClose(own::close);
         offer(own.service(), this::self);
     }

@@ -69,10 +69,7 @@ final class RedisOptions {
         UsageException.refuse(
                 !sentinelNames.stream().allMatch(name -> name.matches("[!-~]{1,1024}")),
                 "--redis-sentinel-names takes names of printable ASCII without spaces");
-        return new SentinelCommand.Options(
-                List.copyOf(sentinelNames),
-                Optional.ofNullable(advertise),
-                level != Consistency.ONE && level != Consistency.LOCAL_QUORUM);
+        return new SentinelCommand.Options(List.copyOf(sentinelNames), Optional.ofNullable(advertise), level);
     }
 
     @Option(

@@ -73,7 +73,7 @@ final class RedisServices {
                 choice.strictDatabase());
         CommandTable commands = new CommandTable();
         KeyspaceEvents events = new KeyspaceEvents(layers.bus());
-        WaitingLines lines = new WaitingLines(new KeyWakeups(layers.bus()));
+        WaitingLines lines = new WaitingLines(new KeyWakeups(layers.bus(), ports.watches()));
         Databases databases = new Databases(
                 api,
                 ports.clock(),

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Without faults, a listener gets every message that is published at any node after its subscription has {@linkplain
  * #settled settled}, and those of one publisher in their order. With faults it gets a message at most once.
  *
+ * <p>With regions, that promise holds within a region. Nobody waits for the {@link FarMembers}: they learn of a
+ * subscription a little later, and lose the messages that they do not take in time.
+ *
  * <p>Any thread.
  */
 public final class Bus implements AutoCloseable {
@@ -45,7 +48,7 @@ public final class Bus implements AutoCloseable {
 
     /**
      * @param bytes the memory of the bus: a quarter for own subscriptions, half for those of other nodes, and a quarter
-     *     for messages that wait
+     *     for messages that wait. Messages that wait for other regions take up to an eighth more
      * @param eventLetters the classes of keyspace notifications until a client sets others
      */
     public Bus(BusPorts ports, long bytes, String eventLetters) {
@@ -55,7 +58,8 @@ public final class Bus implements AutoCloseable {
         links = new BusLinks(ports, local, setting);
         unsent = new ByteBudget(bytes / 4);
         bookmarks = new BusBookmarks(ports, links);
-        service = new BusGrpcService(ports, new ByteBudget(bytes / 2), unsent, bookmarks, demand, heard -> {
+        BusSession.Rooms rooms = new BusSession.Rooms(new ByteBudget(bytes / 2), unsent, new ByteBudget(bytes / 8));
+        service = new BusGrpcService(ports, rooms, bookmarks, demand, heard -> {
             // Each node that has it tells those that start later.
             if (setting.merge(heard.getEventClasses())) {
                 links.tell();
@@ -72,10 +76,16 @@ public final class Bus implements AutoCloseable {
         return bookmarks;
     }
 
-    /** Takes note of the members, each time they change. */
+    /** Takes note of the members of a cluster without regions. */
     public void follow(List<Member> members) {
+        follow(members, FarMembers.NONE);
+    }
+
+    /** Takes note of the members, each time they change. */
+    public void follow(List<Member> members, FarMembers far) {
         if (!isClosed) {
-            links.follow(members);
+            links.follow(members, far);
+            service.follow(far);
             service.endSessionsOfDead(members);
         }
     }
@@ -90,7 +100,10 @@ public final class Bus implements AutoCloseable {
         return new Listening(entry);
     }
 
-    /** Ends when the other nodes know of all changes so far, but for those that do not answer within seconds. */
+    /**
+     * Ends when the other nodes of the region know of all changes so far, but for those that do not answer within
+     * seconds.
+     */
     public CompletionStage<Void> settled() {
         return links.settled();
     }
@@ -112,7 +125,7 @@ public final class Bus implements AutoCloseable {
         return new Published(receivers, room);
     }
 
-    /** As {@link #settled}, and gives whether every live member has answered. */
+    /** As {@link #settled}, and gives whether every live member has answered whose invalidations are needed. */
     public CompletionStage<Boolean> acknowledged() {
         return links.acknowledged();
     }
@@ -138,9 +151,9 @@ public final class Bus implements AutoCloseable {
         var _ = local.deliver(topic, payload);
     }
 
-    /** The {@linkplain Topic#redisAddress addresses} of the other nodes that listen here, in order. */
+    /** The {@linkplain Topic#redisAddress addresses} of the other nodes of the region, in order. */
     public List<Bytes> redisAddresses() {
-        return service.sessions().stream()
+        return service.nearSessions()
                 .flatMap(BusSession::redisAddresses)
                 .map(Topic::name)
                 .sorted()
@@ -200,7 +213,7 @@ public final class Bus implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        links.follow(List.of());
+        links.follow(List.of(), FarMembers.NONE);
     }
 
     /** A subscription. A delivery that has begun may still end after its close. */
@@ -224,9 +237,9 @@ public final class Bus implements AutoCloseable {
             links.tell(entry.topic);
         }
 
-        /** How many other nodes have a client that has waited longer, as far as they have told. */
+        /** How many other nodes of the region have a client that has waited longer, as far as they have told. */
         public int nodesBefore(long sinceNanos) {
-            return (int) service.sessions().stream()
+            return (int) service.nearSessions()
                     .filter(session -> session.waitsBefore(entry.topic, sinceNanos))
                     .count();
         }

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** Asks all other live nodes for a bookmark at once, and takes the first that has it. Any thread. */
+/** Asks all other live nodes of the region for a bookmark at once, and takes the first that has it. Any thread. */
 final class BusBookmarks implements PeerBookmarks {
 
     private final BusPorts ports;

@@ -2,7 +2,6 @@ package io.dotkv.bus;
 
 import com.google.common.util.concurrent.RateLimiter;
 import io.dotkv.cluster.api.Member;
-import io.dotkv.kernel.ByteBudget;
 import io.dotkv.proto.bus.v1.BusServiceGrpc;
 import io.dotkv.proto.bus.v1.FindBookmarkRequest;
 import io.dotkv.proto.bus.v1.FindBookmarkResponse;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,32 +27,48 @@ final class BusGrpcService extends BusServiceGrpc.BusServiceImplBase {
     private static final int MAX_LETTERS = 64;
 
     private final BusPorts ports;
-    private final ByteBudget interests;
-    private final ByteBudget unsent;
+    private final BusSession.Rooms rooms;
     private final Consumer<ListenRequest> onRequest;
     private final BusBookmarks bookmarks;
     private final Demand demand;
     private final Map<String, BusSession> sessions = new ConcurrentHashMap<>();
     private final RateLimiter oncePerMinute = RateLimiter.create(1.0 / 60);
+    private volatile FarMembers far = FarMembers.NONE;
 
     /** @param onRequest is told of each request, when its session has the interests */
     BusGrpcService(
             BusPorts ports,
-            ByteBudget interests,
-            ByteBudget unsent,
+            BusSession.Rooms rooms,
             BusBookmarks bookmarks,
             Demand demand,
             Consumer<ListenRequest> onRequest) {
         this.demand = demand;
         this.ports = ports;
-        this.interests = interests;
-        this.unsent = unsent;
+        this.rooms = rooms;
         this.bookmarks = bookmarks;
         this.onRequest = onRequest;
     }
 
     Collection<BusSession> sessions() {
         return sessions.values();
+    }
+
+    /** The sessions of the nodes of the own region. */
+    Stream<BusSession> nearSessions() {
+        return sessions.values().stream().filter(session -> !session.isFar());
+    }
+
+    void follow(FarMembers newest) {
+        far = newest;
+        sessions.forEach(this::endIfMoved);
+    }
+
+    /** A session is near or far for all its life. The caller opens another one. */
+    private void endIfMoved(String sender, BusSession session) {
+        if (session.isFar() != far.reachOf(sender).isFar()) {
+            session.end(Status.ABORTED.withDescription("the regions have changed"));
+            sessions.remove(sender, session);
+        }
     }
 
     /** The connection of a member that has died can stay open for long, and its listeners would still be counted. */
@@ -70,8 +86,8 @@ final class BusGrpcService extends BusServiceGrpc.BusServiceImplBase {
     @Override
     public StreamObserver<ListenRequest> listen(StreamObserver<ListenResponse> responses) {
         ServerCallStreamObserver<ListenResponse> out = (ServerCallStreamObserver<ListenResponse>) responses;
-        Requests requests = new Requests(new BusSession(out, ports.scheduler(), interests, unsent, demand));
-        out.setOnReadyHandler(requests.session::drain);
+        Requests requests = new Requests(out);
+        out.setOnReadyHandler(requests::drain);
         out.setOnCancelHandler(() -> requests.end(Status.CANCELLED));
         return requests;
     }
@@ -85,31 +101,52 @@ final class BusGrpcService extends BusServiceGrpc.BusServiceImplBase {
     /** Those of one stream. */
     private final class Requests implements StreamObserver<ListenRequest> {
 
-        private final BusSession session;
-        private @Nullable String sender;
+        private final ServerCallStreamObserver<ListenResponse> out;
 
-        Requests(BusSession session) {
-            this.session = session;
+        /** Null until the first request, which names the sender. */
+        private @Nullable BusSession session;
+
+        private String sender = "";
+        private boolean isEnded;
+
+        Requests(ServerCallStreamObserver<ListenResponse> out) {
+            this.out = out;
+        }
+
+        void drain() {
+            if (session != null) {
+                session.drain();
+            }
+        }
+
+        private BusSession open(String name) {
+            BusSession opened = new BusSession(
+                    out, ports.scheduler(), rooms, far.reachOf(name).isFar(), demand);
+            sender = name;
+            session = opened;
+            BusSession earlier = sessions.put(name, opened);
+            if (earlier != null) {
+                earlier.end(Status.ABORTED.withDescription("the caller has opened another stream"));
+            }
+            // The regions may have changed before the session was in the map.
+            endIfMoved(name, opened);
+            return opened;
         }
 
         @Override
         public void onNext(ListenRequest request) {
-            if (!isValid(request)) {
+            if (isEnded) {
+                return;
+            } else if (!isValid(request)) {
                 end(Status.INVALID_ARGUMENT.withDescription("the sender is missing, or a name is too long"));
                 return;
             }
-            if (sender == null) {
-                sender = request.getSender();
-                BusSession earlier = sessions.put(sender, session);
-                if (earlier != null) {
-                    earlier.end(Status.ABORTED.withDescription("the caller has opened another stream"));
-                }
-            }
+            BusSession own = session != null ? session : open(request.getSender());
             boolean hasRoom =
-                    session.update(request.getInterestsList(), ports.clock().monotonicNanos());
+                    own.update(request.getInterestsList(), ports.clock().monotonicNanos());
             onRequest.accept(request);
             if (hasRoom) {
-                session.acknowledge();
+                own.acknowledge();
                 return;
             }
             if (oncePerMinute.tryAcquire()) {
@@ -140,10 +177,13 @@ final class BusGrpcService extends BusServiceGrpc.BusServiceImplBase {
         }
 
         void end(Status why) {
-            session.end(why);
-            if (sender != null) {
+            if (session != null) {
+                session.end(why);
                 sessions.remove(sender, session);
+            } else if (!isEnded) {
+                out.onError(why.asException());
             }
+            isEnded = true;
         }
     }
 }

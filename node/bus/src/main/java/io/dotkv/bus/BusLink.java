@@ -15,9 +15,11 @@ import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +52,10 @@ final class BusLink {
     private final EventSetting setting;
     private final Set<Topic> changed = new LinkedHashSet<>();
     private final Supplier<Channel> channel;
+    private final FarMembers.Reach reach;
+
+    /** The keys in the request under way to a far member. It signals no push that comes before that request. */
+    private final List<Topic> unsignalled = new ArrayList<>();
 
     private @Nullable Attempt attempt;
     private Scheduler.@Nullable Cancellable timer;
@@ -65,7 +71,13 @@ final class BusLink {
     /** The same for the request under way. */
     private @Nullable CompletableFuture<Void> sent;
 
-    BusLink(BusPorts ports, LocalListeners local, EventSetting setting, Supplier<Channel> channel) {
+    BusLink(
+            BusPorts ports,
+            LocalListeners local,
+            EventSetting setting,
+            FarMembers.Reach reach,
+            Supplier<Channel> channel) {
+        this.reach = reach;
         this.ports = ports;
         this.local = local;
         this.setting = setting;
@@ -122,9 +134,12 @@ final class BusLink {
             request.addInterestsBuilder()
                     .setSpace(topic.space())
                     .setName(UnsafeByteOperations.unsafeWrap(topic.name().array()))
-                    .setListeners(local.count(topic))
+                    .setListeners(reach.invalidates() || !topic.equals(Topic.INVALIDATIONS) ? local.count(topic) : 0)
                     .setWaitedMicros(local.waitedMicros(topic, ports.clock().monotonicNanos()));
             bytes += 32 + topic.name().length();
+            if (reach.isFar() && topic.isKey()) {
+                unsignalled.add(topic);
+            }
         }
         sent = changed.isEmpty() ? unsent : new CompletableFuture<>();
         unsent = changed.isEmpty() ? null : unsent;
@@ -142,8 +157,14 @@ final class BusLink {
         isSilent = false;
         endedBytes = 0;
         backoff.reset();
+        unsignalled.forEach(local::changedAfar);
+        unsignalled.clear();
         send();
         complete(known);
+    }
+
+    FarMembers.Reach reach() {
+        return reach;
     }
 
     boolean isSilent() {
@@ -151,7 +172,9 @@ final class BusLink {
     }
 
     private void stopWaiting() {
-        local.lost();
+        if (reach.invalidates()) {
+            local.lost();
+        }
         isSilent = true;
         complete(sent);
         complete(unsent);
@@ -177,6 +200,7 @@ final class BusLink {
         unsent = null;
         endedBytes = 0;
         changed.clear();
+        unsignalled.clear();
     }
 
     private void stopTimer() {
@@ -205,9 +229,13 @@ final class BusLink {
         @Override
         public void onNext(ListenResponse response) {
             for (Publication each : response.getPublicationsList()) {
-                var _ = local.deliver(
-                        new Topic(each.getSpace(), Bytes.wrap(each.getName().toByteArray())),
-                        Bytes.wrap(each.getPayload().toByteArray()));
+                Topic topic =
+                        new Topic(each.getSpace(), Bytes.wrap(each.getName().toByteArray()));
+                if (reach.isFar() && topic.isKey()) {
+                    local.changedAfar(topic);
+                } else {
+                    var _ = local.deliver(topic, Bytes.wrap(each.getPayload().toByteArray()));
+                }
             }
             if (response.getAcknowledged()) {
                 ifCurrent(BusLink.this::acknowledged);

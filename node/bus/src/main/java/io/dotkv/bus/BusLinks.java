@@ -13,6 +13,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +37,8 @@ final class BusLinks {
     /** What has changed since the last task; null if no task is due. */
     private @Nullable Set<Topic> changed;
 
-    private record Place(NodeId node, String address) {}
+    /** A member whose reach changes gets a new link. */
+    private record Place(NodeId node, String address, FarMembers.Reach reach) {}
 
     private record Linked(BusLink link, long incarnation) {}
 
@@ -45,15 +48,21 @@ final class BusLinks {
         this.setting = setting;
     }
 
-    void follow(List<Member> members) {
+    void follow(List<Member> members, FarMembers far) {
         Map<Place, Long> others = new LinkedHashMap<>();
         members.stream()
                 .filter(member -> member.isLive() && !member.node().equals(ports.self()))
                 .forEach(member -> member.addresses()
                         .replication()
-                        .ifPresent(address -> others.put(new Place(member.node(), address), member.incarnation())));
+                        .ifPresent(address -> others.put(
+                                new Place(
+                                        member.node(),
+                                        address,
+                                        far.reachOf(member.node().name())),
+                                member.incarnation())));
         ports.scheduler().execute(() -> {
-            if (!incarnations.keySet().containsAll(others.keySet())) {
+            if (others.keySet().stream()
+                    .anyMatch(place -> place.reach.invalidates() && !incarnations.containsKey(place))) {
                 local.lost();
             }
             incarnations = others;
@@ -103,28 +112,36 @@ final class BusLinks {
     /** A link that falls silent while this waits tells its listeners of the loss first. */
     CompletionStage<Boolean> acknowledged() {
         return areAllAnswering()
-                .thenCompose(are ->
-                        are ? settled().thenCompose(_ -> areAllAnswering()) : CompletableFuture.completedFuture(false));
+                .thenCompose(are -> are
+                        ? settled(FarMembers.Reach::invalidates).thenCompose(_ -> areAllAnswering())
+                        : CompletableFuture.completedFuture(false));
     }
 
     private CompletionStage<Boolean> areAllAnswering() {
         return CompletableFuture.supplyAsync(
-                () -> links.values().stream().noneMatch(linked -> linked.link.isSilent()), ports.scheduler()::execute);
+                () -> linksTo(FarMembers.Reach::invalidates).noneMatch(BusLink::isSilent), ports.scheduler()::execute);
+    }
+
+    private Stream<BusLink> linksTo(Predicate<FarMembers.Reach> chosen) {
+        return links.values().stream().map(Linked::link).filter(link -> chosen.test(link.reach()));
     }
 
     CompletionStage<Void> settled() {
+        return settled(reach -> !reach.isFar());
+    }
+
+    private CompletionStage<Void> settled(Predicate<FarMembers.Reach> awaited) {
         return CompletableFuture.supplyAsync(
-                        () -> links.values().stream()
-                                .map(linked -> linked.link.settled())
-                                .toArray(CompletableFuture<?>[]::new),
+                        () -> linksTo(awaited).map(BusLink::settled).toArray(CompletableFuture<?>[]::new),
                         ports.scheduler()::execute)
                 .thenCompose(CompletableFuture::allOf);
     }
 
-    /** Those to the members, whether they have links or not. */
+    /** Those to the members of the own region, whether they have links or not. */
     CompletionStage<List<Channel>> channels() {
         return CompletableFuture.supplyAsync(
                 () -> incarnations.keySet().stream()
+                        .filter(place -> !place.reach.isFar())
                         .map(place -> ports.channels().apply(place.node, place.address))
                         .toList(),
                 ports.scheduler()::execute);
@@ -147,7 +164,12 @@ final class BusLinks {
         if (known == null || known.incarnation != incarnation) {
             BusLink link = known != null
                     ? known.link
-                    : new BusLink(ports, local, setting, () -> ports.channels().apply(place.node, place.address));
+                    : new BusLink(
+                            ports,
+                            local,
+                            setting,
+                            place.reach,
+                            () -> ports.channels().apply(place.node, place.address));
             links.put(place, new Linked(link, incarnation));
             link.open();
         }

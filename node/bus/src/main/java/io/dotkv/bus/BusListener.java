@@ -12,6 +12,11 @@ public interface BusListener {
     /** Another node has told of its interest in the same topic. */
     default void othersChanged() {}
 
+    /**
+     * The key may have got elements in another region. They can reach the replicas of this region later than this call.
+     */
+    default void changedAfar() {}
+
     /** Messages of {@link Topic#INVALIDATIONS} may have been lost, because a link has broken or a member has come. */
     default void lost() {}
 }

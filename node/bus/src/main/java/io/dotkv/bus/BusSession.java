@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * Another node that listens here: its interests, and the messages that its stream has not taken yet. While many wait,
- * their publishers are held up. A node that takes nothing for some seconds loses the stream.
+ * their publishers are held up. A node of another region holds nobody up, and loses messages instead. A node that
+ * takes nothing for some seconds loses the stream.
  *
  * <p>Any thread.
  */
@@ -35,6 +36,7 @@ final class BusSession {
     private final ServerCallStreamObserver<ListenResponse> out;
     private final Scheduler scheduler;
     private final ByteBudget unsent;
+    private final boolean isFar;
     private final TopicTable<Integer> interests = new TopicTable<>();
 
     /** For keys, since when the first client there waits, by the clock of this node. */
@@ -57,17 +59,30 @@ final class BusSession {
     private boolean isEnded;
     private CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
 
+    /**
+     * The memory that the sessions share.
+     *
+     * @param unsent for messages that wait for nodes of the own region
+     * @param unsentFar for those that wait for other regions, so that they never cause a refusal
+     */
+    record Rooms(ByteBudget interests, ByteBudget unsent, ByteBudget unsentFar) {}
+
     BusSession(
             ServerCallStreamObserver<ListenResponse> out,
             Scheduler scheduler,
-            ByteBudget interestRoom,
-            ByteBudget unsent,
+            Rooms rooms,
+            boolean isFar,
             Demand demand) {
         this.demand = demand;
         this.out = out;
         this.scheduler = scheduler;
-        this.interestRoom = interestRoom;
-        this.unsent = unsent;
+        this.interestRoom = rooms.interests;
+        this.unsent = isFar ? rooms.unsentFar : rooms.unsent;
+        this.isFar = isFar;
+    }
+
+    boolean isFar() {
+        return isFar;
     }
 
     Stream<Topic> topics() {
@@ -126,11 +141,16 @@ final class BusSession {
     /** Sends a message if the node wants it. Returns how many listeners it has there. */
     int offer(Topic topic, Bytes payload) {
         int receivers = receivers(topic);
-        if (receivers == 0 || !enqueue(topic, payload)) {
+        if (receivers == 0 || (isFar && isBehind()) || !enqueue(topic, payload)) {
             return 0;
         }
         drain();
         return receivers;
+    }
+
+    /** A node that keeps up loses nothing when another one has filled the memory. */
+    private synchronized boolean isBehind() {
+        return queuedBytes > MUCH_BYTES && unsent.isExceeded();
     }
 
     /**
@@ -184,7 +204,7 @@ final class BusSession {
 
     /** Ends when few messages wait. */
     synchronized CompletableFuture<Void> room() {
-        if (queuedBytes > MUCH_BYTES && room.isDone()) {
+        if (!isFar && queuedBytes > MUCH_BYTES && room.isDone()) {
             room = new CompletableFuture<>();
         }
         return room;

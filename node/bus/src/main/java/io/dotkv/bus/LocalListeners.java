@@ -2,7 +2,6 @@ package io.dotkv.bus;
 
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.proto.bus.v1.Space;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -96,11 +95,15 @@ final class LocalListeners {
 
     /** Tells the listeners of a key. Those of a channel can be many, and do not care. */
     void othersChanged(Topic topic) {
-        boolean isKey = topic.space() == Space.ORDINARY_KEY || topic.space() == Space.STRICT_KEY;
-        Listeners among = isKey ? table.of(topic.space()).get(topic) : null;
+        Listeners among = topic.isKey() ? table.of(topic.space()).get(topic) : null;
         if (among != null) {
             among.all.forEach(entry -> entry.listener.othersChanged());
         }
+    }
+
+    /** See {@link BusListener#changedAfar}. */
+    void changedAfar(Topic key) {
+        table.matching(key).forEach(among -> among.all.forEach(entry -> entry.listener.changedAfar()));
     }
 
     Stream<Topic> topics() {

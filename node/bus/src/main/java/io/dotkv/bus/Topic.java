@@ -24,6 +24,11 @@ public record Topic(Space space, Bytes name) {
         return new Topic(Space.REDIS_ADDRESS, Bytes.utf8(address));
     }
 
+    /** Whether blocked clients wait for it. */
+    boolean isKey() {
+        return space == Space.ORDINARY_KEY || space == Space.STRICT_KEY;
+    }
+
     /** About what an entry for it takes in a table. A pattern counts more, since each message is matched with it. */
     long weightBytes() {
         return 256L + (space == Space.PATTERN ? 64L : 1L) * name.length();

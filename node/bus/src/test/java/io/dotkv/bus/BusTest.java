@@ -25,7 +25,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -129,6 +131,61 @@ final class BusTest {
         b.follow(List.of(member("a", 1, Health.DEAD)));
         b = bus("b");
         time.runFor(SECOND);
+    }
+
+    private void separate(boolean invalidate) {
+        a.follow(List.of(member("b", 1, Health.ALIVE)), new FarMembers(Set.of("b"), invalidate));
+        b.follow(List.of(), new FarMembers(Set.of("a"), invalidate));
+        time.runFor(SECOND);
+    }
+
+    @Test
+    void aSilentFarNodeDelaysNoSubscriptionAndNoCursor() {
+        separate(false);
+        isReading = false;
+        var found = a.bookmarks().find(new PeerBookmarks.Cursor(0, Bytes.EMPTY, 1));
+        assertThat(subscribe(NEWS)).isCompleted();
+        assertThat(found).isCompletedWithValue(Optional.empty());
+    }
+
+    @Test
+    void aSlowFarNodeLosesMessagesAndHoldsNobodyUp() {
+        var _ = subscribe(NEWS);
+        separate(false);
+        isReading = false;
+        List<Bus.Published> taken =
+                Stream.generate(() -> publish(LARGE)).limit(20).toList();
+        assertThat(taken).allMatch(each -> each.room().isDone());
+        assertThat(taken.getLast().receivers()).isZero();
+        resume();
+        assertThat(heard)
+                .hasSize(taken.stream().mapToInt(Bus.Published::receivers).sum())
+                .isNotEmpty();
+        assertThat(publish(LARGE).receivers()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void trackingDependsOnAFarNodeOnlyIfClientsReadFromIt(boolean invalidate) {
+        separate(invalidate);
+        AtomicBoolean isLost = new AtomicBoolean();
+        assertThat(trackUntil(() -> isLost.set(true))).isCompletedWithValue(true);
+        assertThat(b.isWanted(Topic.INVALIDATIONS)).isEqualTo(invalidate);
+        isReading = false;
+        time.runFor(6 * SECOND);
+        CompletionStage<Boolean> isServed = a.acknowledged();
+        time.runFor(1);
+        assertThat(isServed).isCompletedWithValue(!invalidate);
+        assertThat(isLost.get()).isEqualTo(invalidate);
+    }
+
+    @Test
+    void theRedisPortOfAFarNodeIsNotNamed() {
+        var _ = subscribe(Topic.redisAddress("a:6379"));
+        assertThat(b.redisAddresses()).hasSize(1);
+        separate(false);
+        assertThat(b.names(Space.REDIS_ADDRESS)).hasSize(1);
+        assertThat(b.redisAddresses()).isEmpty();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.dotkv.redis;
 
 import io.dotkv.bus.Bus;
 import io.dotkv.bus.BusPorts;
+import io.dotkv.bus.FarMembers;
 import io.dotkv.cluster.api.Addresses;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
@@ -50,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -105,6 +107,14 @@ public final class SimulatedRedis implements AutoCloseable {
         return buses.get(node);
     }
 
+    /** From now on, each bus takes the others for those of other regions. The replicas stay close together. */
+    public void separateBuses() {
+        for (Bus bus : buses) {
+            bus.follow(NAMES.stream().map(SimulatedRedis::member).toList(), new FarMembers(Set.copyOf(NAMES), false));
+        }
+        time.runFor(SECOND);
+    }
+
     /** From now on, no bus asks another one for further messages. */
     public void stallBuses() {
         areBusesStalled = true;
@@ -137,7 +147,7 @@ public final class SimulatedRedis implements AutoCloseable {
 
     private Sessions newSessions(int node, Bus bus) {
         ClientApi api = losing(new BatchingApi(replicas.api(node), new ByteBudget(64 << 20)));
-        WaitingLines lines = new WaitingLines(new KeyWakeups(bus));
+        WaitingLines lines = new WaitingLines(new KeyWakeups(bus, time));
         Sessions sessions = new Sessions(new Databases(
                 api,
                 time,

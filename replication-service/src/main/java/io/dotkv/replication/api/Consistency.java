@@ -23,6 +23,11 @@ public enum Consistency {
     /** What a request gets that names no level: {@link #LOCAL_QUORUM} with regions, and {@link #QUORUM} without. */
     DEFAULT;
 
+    /** Whether a request at this level concerns only the own region, in a cluster that has regions. */
+    public boolean isLocalWithRegions() {
+        return this == LOCAL_QUORUM || this == DEFAULT || this == ONE;
+    }
+
     /** The level that this one stands for in a cluster with or without regions. */
     public Consistency in(boolean hasRegions) {
         return this == DEFAULT && hasRegions

@@ -138,8 +138,16 @@ public sealed interface StrictOperation<R> extends Operation<R> {
      * Reads the encoded {@link FunctionCatalog}.
      *
      * @param role with which the caller runs scripts
+     * @param isLocal whether, with regions, the newest proposal that the own region has is enough. It can be outdated,
+     *     or that of a change with an unknown outcome, which may never be chosen
      */
-    record ReadFunctions(Role role, long deadlineNanos) implements StrictOperation<Entry> {
+    record ReadFunctions(Role role, boolean isLocal, long deadlineNanos) implements StrictOperation<Entry> {
+
+        /** A linearizable read. */
+        public ReadFunctions(Role role, long deadlineNanos) {
+            this(role, false, deadlineNanos);
+        }
+
         @Override
         public List<Access> access() {
             return List.of(role.anywhere());

@@ -103,8 +103,7 @@ public final class Topology {
      * Whether a request at this level concerns the own region alone, and is not ordered with those of other regions.
      */
     public boolean isLocal(Consistency level) {
-        return hasRegions
-                && (level == Consistency.LOCAL_QUORUM || level == Consistency.DEFAULT || level == Consistency.ONE);
+        return hasRegions && level.isLocalWithRegions();
     }
 
     /** The level that a read is done at. A monotonic read has to ask a majority, of its region if it is local. */

@@ -78,6 +78,11 @@ public final class StrictKeys {
         return call(new StrictCall(row, Transaction.of(move), TransactionId.NONE, false, deadlineNanos));
     }
 
+    boolean hasRegions() {
+        Topology topology = port.topology().get();
+        return topology != null && topology.hasRegions();
+    }
+
     boolean supports(Feature feature) {
         Topology topology = port.topology().get();
         return topology != null && topology.supports(feature);

@@ -2,19 +2,26 @@ package io.dotkv.replication.strict;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.FunctionCatalog;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.Replication;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.StrictOperation;
+import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.strict.paxos.Chosen;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.KeySpace;
+import io.dotkv.storage.api.strict.Proposal;
 import io.dotkv.storage.api.strict.Receipt;
 import io.dotkv.storage.api.strict.Transaction;
 import io.dotkv.storage.api.strict.TransactionId;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -22,11 +29,13 @@ import java.util.function.Function;
 public final class StrictOperations {
 
     private final StrictKeys keys;
+    private final Replication rows;
     private final StrictScan scans;
     private final Sequences sequences;
 
     public StrictOperations(StrictKeys keys, Replication rows) {
         this.keys = keys;
+        this.rows = rows;
         this.scans = new StrictScan(keys, rows);
         this.sequences = new Sequences(keys);
     }
@@ -36,6 +45,8 @@ public final class StrictOperations {
         return switch (operation) {
             case StrictOperation.Get(Bytes key, long deadlineNanos) ->
                 read(KeySpace.KEYS.row(KeySpace.groupOf(key)), key, deadlineNanos);
+            case StrictOperation.ReadFunctions read
+            when read.isLocal() && keys.hasRegions() -> readFunctionsLocally(read.deadlineNanos());
             case StrictOperation.ReadFunctions read -> read(FunctionCatalog.ROW, Bytes.EMPTY, read.deadlineNanos());
             case StrictOperation.WriteFunctions write -> writeFunctions(write);
             case StrictOperation.Transact transact -> transact(caller, transact);
@@ -49,6 +60,23 @@ public final class StrictOperations {
     private CompletionStage<Result<StrictOperation.Entry>> read(Key row, Bytes key, long deadlineNanos) {
         var read = keys.read(row, deadlineNanos);
         return Result.cancelling(read, read.thenApply(result -> result.map(chosen -> entry(chosen, key))));
+    }
+
+    /** A plain read of the row, which a replica also answers while it takes no part in strict keys. */
+    private CompletionStage<Result<StrictOperation.Entry>> readFunctionsLocally(long deadlineNanos) {
+        var read = rows.read(new Operation.Read(FunctionCatalog.ROW, Consistency.LOCAL_QUORUM, deadlineNanos));
+        return Result.cancelling(read, read.thenApply(result -> result.flatMap(StrictOperations::newestCatalog)));
+    }
+
+    private static Result<StrictOperation.Entry> newestCatalog(PlainValues row) {
+        try {
+            Optional<Proposal> newest = Proposal.newestOf(row.values());
+            return new Result.Done<>(new StrictOperation.Entry(
+                    Bytes.EMPTY, newest.flatMap(each -> each.group().entry(Bytes.EMPTY))));
+        } catch (MalformedException e) {
+            return new Result.NotApplied<>(
+                    FailureMessages.unknownType("The read of the functions", String.valueOf(e.getMessage())));
+        }
     }
 
     private CompletionStage<Result<Boolean>> writeFunctions(StrictOperation.WriteFunctions write) {

@@ -3,7 +3,9 @@ package io.dotkv.redis.connection;
 import com.google.common.hash.Hashing;
 import io.dotkv.bus.Bus;
 import io.dotkv.bus.Topic;
+import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.Scheduler;
@@ -11,11 +13,14 @@ import io.dotkv.net.HostPort;
 import io.dotkv.redis.port.ClientConnection;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandTable;
+import io.dotkv.replication.api.Consistency;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * master, so a client that has reached a sentinel has also found a master that it can reach.
  *
  * <p>Some libraries never ask again, and wait for {@code +switch-master}. So when another node disappears, this node
- * tells its own subscribers to switch to it.
+ * tells its own subscribers to switch to it. With regions, it knows only the nodes of its own.
  *
  * <p>Any thread.
  */
@@ -47,14 +52,14 @@ public final class SentinelCommand {
     private final Set<HostPort> known = new LinkedHashSet<>();
 
     private Bus.@Nullable Listening announcement;
-    private volatile boolean isMinority;
+    private volatile boolean lacksMajority;
 
     /**
      * @param names of the masters that {@code SENTINEL MASTERS} lists
      * @param advertised where clients reach this node; empty for the address of their connection
-     * @param needsMajority whether a node that is cut off refuses commands
+     * @param level of the commands, which says whose majority a node needs
      */
-    public record Options(List<String> names, Optional<HostPort> advertised, boolean needsMajority) {}
+    public record Options(List<String> names, Optional<HostPort> advertised, Consistency level) {}
 
     public SentinelCommand(Bus bus, NodeFacts node, Options options, Scheduler scheduler) {
         this.scheduler = scheduler;
@@ -109,14 +114,28 @@ public final class SentinelCommand {
 
     /** Takes note of the members, each time they change. */
     public void follow(ClusterView view) {
-        isMinority = view.agreement()
-                .filter(agreed -> 2 * view.living().cardinality()
-                        < agreed.state().members().size())
-                .isPresent();
+        lacksMajority = lacksMajority(view, options.level);
+    }
+
+    /** Whether fewer than half of the members are alive that commands at a level depend on. */
+    static boolean lacksMajority(ClusterView view, Consistency level) {
+        Agreement agreed = view.agreement().orElse(null);
+        if (agreed == null || level == Consistency.ONE) {
+            return false;
+        }
+        Regions regions = agreed.state().regions();
+        if (level == Consistency.LOCAL_QUORUM && !regions.isOn()) {
+            return false;
+        }
+        int[] all = agreed.state().numbers().stream().toArray();
+        OptionalInt own = agreed.numberOf(view.self());
+        int[] needed =
+                level.isLocalWithRegions() && own.isPresent() ? regions.within(all, regions.of(own.getAsInt())) : all;
+        return 2 * Arrays.stream(needed).filter(view.living()::get).count() < needed.length;
     }
 
     private boolean isUp() {
-        return node.isServing().getAsBoolean() && !(isMinority && options.needsMajority);
+        return node.isServing().getAsBoolean() && !lacksMajority;
     }
 
     /** A node that loses its majority was probably cut off itself, and sends its clients to a node that it has lost. */

@@ -6,31 +6,28 @@ import io.dotkv.bus.Topic;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.proto.bus.v1.Space;
 import io.dotkv.redis.blocking.WakeUps;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /** Tells other nodes that a key which their clients wait for has got elements. A wake-up may be lost. Any thread. */
-public record KeyWakeups(Bus bus) implements WakeUps {
+public record KeyWakeups(Bus bus, Scheduler scheduler) implements WakeUps {
+
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+    private static final long LAST_PAUSE_NANOS = 8 * FIRST_PAUSE_NANOS;
 
     /** The tasks are never called if the bus has no room. */
     @Override
     public Watch watch(int database, Key key, Runnable woken, Runnable moved) {
-        Bus.Listening listening = bus.subscribe(topicOf(database, key), new BusListener() {
-            @Override
-            public void received(Bytes name, Bytes payload) {
-                woken.run();
-            }
-
-            @Override
-            public void othersChanged() {
-                moved.run();
-            }
-        });
+        Bus.Listening listening = bus.subscribe(topicOf(database, key), new KeyListener(scheduler, woken, moved));
         return listening != null ? new OnBus(listening) : Watch.NONE;
     }
 
-    /** Ends when the other nodes know of the watches so far. What they add afterwards causes a wake-up. */
+    /**
+     * Ends when the other nodes of the region know of the watches so far. What they add afterwards causes a wake-up.
+     */
     @Override
     public CompletionStage<Void> settled() {
         return bus.settled();
@@ -40,6 +37,59 @@ public record KeyWakeups(Bus bus) implements WakeUps {
     @Override
     public void wake(int database, Key key) {
         bus.signal(topicOf(database, key));
+    }
+
+    /**
+     * A wake-up from another region can overtake its elements, so it is repeated after growing pauses. The first pause
+     * also lets the news arrive that a client in that region has popped them.
+     */
+    private static final class KeyListener implements BusListener {
+
+        private final Scheduler scheduler;
+        private final Runnable woken;
+        private final Runnable moved;
+        private Scheduler.Cancellable timer = () -> {};
+
+        /** Of the timer; 0 if none runs. */
+        private long pauseNanos;
+
+        KeyListener(Scheduler scheduler, Runnable woken, Runnable moved) {
+            this.scheduler = scheduler;
+            this.woken = woken;
+            this.moved = moved;
+        }
+
+        @Override
+        public void received(Bytes name, Bytes payload) {
+            woken.run();
+        }
+
+        @Override
+        public void othersChanged() {
+            moved.run();
+        }
+
+        @Override
+        public synchronized void changedAfar() {
+            if (pauseNanos != FIRST_PAUSE_NANOS) {
+                wakeAfter(FIRST_PAUSE_NANOS);
+            }
+        }
+
+        private synchronized void wakeAfter(long nanos) {
+            timer.cancel();
+            pauseNanos = nanos <= LAST_PAUSE_NANOS ? nanos : 0;
+            if (pauseNanos > 0) {
+                timer = scheduler.schedule(this::wake, nanos);
+            }
+        }
+
+        private void wake() {
+            synchronized (this) {
+                wakeAfter(2 * pauseNanos);
+            }
+            woken.run();
+        }
     }
 
     private record OnBus(Bus.Listening listening) implements Watch {

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The {@link FunctionCatalog} as one node reads and changes it. A node trusts its copy for a lease from the beginning
  * of the read, and a change replies only a lease after its commit. So after the reply no node runs the old code, except
- * one whose reads fail, which goes on with its last copy. Any thread; a stage completes on the scheduler of its
+ * one whose reads fail, which goes on with its last copy. With regions, only a change reads from a majority of all, so
+ * a region runs the old code until the change has reached it. Any thread; a stage completes on the scheduler of its
  * session.
  */
 final class FunctionStore {
@@ -39,6 +40,7 @@ final class FunctionStore {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private @Nullable Copy copy;
+    private Optional<Group.Entry> source = Optional.empty();
     private long trustedUntilNanos;
     private long cutOffUntilNanos;
     private CompletableFuture<?> refresh = CompletableFuture.completedFuture(null);
@@ -81,7 +83,7 @@ final class FunctionStore {
     }
 
     private CompletionStage<Copy> refresh(Session session) {
-        return read(session, session.nowNanos() + PATIENCE_NANOS)
+        return read(session, true, session.nowNanos() + PATIENCE_NANOS)
                 .thenApply(result -> result instanceof Result.Failed<Copy> failed && isOutage(failed.failure())
                         ? cutOff(session.nowNanos())
                         : Errors.orThrow(result));
@@ -106,14 +108,14 @@ final class FunctionStore {
         return Objects.requireNonNull(copy);
     }
 
-    /** Reads the catalog from a majority. */
+    /** Reads the catalog from a majority: that of the own region, if there are regions. */
     CompletionStage<Copy> read(Session session) {
-        return read(session, session.databases().deadlineNanos()).thenApply(Errors::orThrow);
+        return read(session, true, session.databases().deadlineNanos()).thenApply(Errors::orThrow);
     }
 
-    private CompletionStage<Result<Copy>> read(Session session, long deadlineNanos) {
+    private CompletionStage<Result<Copy>> read(Session session, boolean isLocal, long deadlineNanos) {
         long beganNanos = session.nowNanos();
-        return session.execute(new StrictOperation.ReadFunctions(ScriptRunner.roleOf(session), deadlineNanos))
+        return session.execute(new StrictOperation.ReadFunctions(ScriptRunner.roleOf(session), isLocal, deadlineNanos))
                 .thenApply(result -> result instanceof Result.Failed<?> failed
                         ? new Result.NotApplied<>(failed.failure())
                         : result.map(entry -> keep(entry.value(), beganNanos, session.nowNanos())));
@@ -122,11 +124,13 @@ final class FunctionStore {
     /** A late answer can replace a newer copy. It brings its own lease, which ends before the newer change replies. */
     private synchronized Copy keep(Optional<Group.Entry> stored, long beganNanos, long nowNanos) {
         long version = stored.map(Group.Entry::version).orElse(0L);
-        // Every empty catalog has the version 0, so that version may be a new one.
-        if (copy == null || version == 0 || copy.version() != version) {
+        // Every empty catalog has the version 0, so that version may be a new one. A region can also have shown a
+        // proposal that was never chosen, and whose version another one has got.
+        if (copy == null || version == 0 || !stored.equals(source)) {
             try {
                 FunctionCatalog catalog = FunctionCatalog.decode(stored);
                 copy = new Copy(version, nowNanos, catalog, calleesOf(catalog));
+                source = stored;
             } catch (MalformedException e) {
                 throw new CommandException("ERR " + e.getMessage());
             }
@@ -153,7 +157,7 @@ final class FunctionStore {
     }
 
     private CompletionStage<Reply> change(Session session, UnaryOperator<FunctionCatalog> edit, long deadlineNanos) {
-        return read(session, deadlineNanos).thenApply(Errors::orThrow).thenCompose(before -> {
+        return read(session, false, deadlineNanos).thenApply(Errors::orThrow).thenCompose(before -> {
             FunctionCatalog after;
             try {
                 after = checked(edit.apply(before.catalog()));
@@ -173,7 +177,8 @@ final class FunctionStore {
     /** Renews the copy during the wait, so that this node has the change even if it is cut off next. */
     private CompletionStage<Reply> committed(Session session) {
         long nowNanos = session.nowNanos();
-        return read(session, nowNanos + PATIENCE_NANOS).thenCompose(_ -> afterLease(session, nowNanos, Reply.OK));
+        return read(session, false, nowNanos + PATIENCE_NANOS)
+                .thenCompose(_ -> afterLease(session, nowNanos, Reply.OK));
     }
 
     /** @throws CommandException if a cluster cannot hold the catalog */

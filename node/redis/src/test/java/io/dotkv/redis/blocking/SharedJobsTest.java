@@ -143,7 +143,7 @@ final class SharedJobsTest {
             wires.put(
                     name,
                     InProcessChannelBuilder.forName(address).directExecutor().build());
-            WaitingLines lines = new WaitingLines(new KeyWakeups(bus));
+            WaitingLines lines = new WaitingLines(new KeyWakeups(bus, time));
             sessions = new Sessions(new Databases(
                     this,
                     time,

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A state of a group that was proposed under a ballot: the payload of a leaf in the group's row. Replicas spread
@@ -47,10 +48,7 @@ public record Proposal(PartitionBallot ballot, Dot dot, long wallMillis, long mo
     public static Optional<Proposal> newest(List<Row> rows) throws MalformedException {
         Proposal newest = null;
         for (Row row : rows) {
-            for (Leaf leaf : row.leaves()) {
-                Proposal next = decode(leaf.payload());
-                newest = newest == null || next.isAfter(newest) ? next : newest;
-            }
+            newest = newer(newest, row.leaves());
         }
         for (Row row : rows) {
             if (newest != null && row.leaves().isEmpty() && row.context().contains(newest.dot)) {
@@ -58,6 +56,20 @@ public record Proposal(PartitionBallot ballot, Dot dot, long wallMillis, long mo
             }
         }
         return Optional.ofNullable(newest);
+    }
+
+    /** The newest proposal in the leaves of a row that a read has joined. */
+    public static Optional<Proposal> newestOf(List<Leaf> leaves) throws MalformedException {
+        return Optional.ofNullable(newer(null, leaves));
+    }
+
+    private static @Nullable Proposal newer(@Nullable Proposal known, List<Leaf> leaves) throws MalformedException {
+        Proposal newest = known;
+        for (Leaf leaf : leaves) {
+            Proposal next = decode(leaf.payload());
+            newest = newest == null || next.isAfter(newest) ? next : newest;
+        }
+        return newest;
     }
 
     private boolean isAfter(Proposal other) {

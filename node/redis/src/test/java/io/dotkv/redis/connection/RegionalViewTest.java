@@ -1,0 +1,64 @@
+package io.dotkv.redis.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.bus.FarMembers;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.state.RegionChange;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.replication.AgreeingCluster;
+import io.dotkv.replication.api.Consistency;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Whom the sentinel and the bus of the node eu1 depend on. */
+final class RegionalViewTest {
+
+    private static final String[] NAMES = {"eu1", "eu2", "eu3", "us1", "us2", "us3", "us4"};
+
+    private final AgreeingCluster cluster = new AgreeingCluster(4, NAMES.length, NAMES);
+
+    private void nameRegions() {
+        Stream.of(NAMES)
+                .forEach(name ->
+                        cluster.change(new RegionChange.SetRegion(new NodeId(name), name, name.substring(0, 2))));
+    }
+
+    private List<Consistency> levelsWithoutMaster(String... dead) {
+        Stream.of(dead).forEach(name -> cluster.seen(name, Health.DEAD, 0));
+        ClusterView view = cluster.now();
+        return Stream.of(Consistency.ONE, Consistency.LOCAL_QUORUM, Consistency.DEFAULT, Consistency.QUORUM)
+                .filter(level -> SentinelCommand.lacksMajority(view, level))
+                .toList();
+    }
+
+    @Test
+    void withoutRegionsTheDefaultNeedsAMajorityOfAll() {
+        assertThat(levelsWithoutMaster("us1", "us2", "us3", "us4"))
+                .containsExactly(Consistency.DEFAULT, Consistency.QUORUM);
+        assertThat(FarMembers.of(cluster.now(), true)).isEqualTo(FarMembers.NONE);
+    }
+
+    @Test
+    void aRegionThatIsCutOffKeepsItsMasters() {
+        nameRegions();
+        assertThat(levelsWithoutMaster("us1", "us2", "us3", "us4")).containsExactly(Consistency.QUORUM);
+    }
+
+    @Test
+    void aNodeThatIsAloneInItsRegionIsNoMaster() {
+        nameRegions();
+        assertThat(levelsWithoutMaster("eu2", "eu3")).containsExactly(Consistency.LOCAL_QUORUM, Consistency.DEFAULT);
+    }
+
+    @Test
+    void farMembersInvalidateOnlyForAGlobalLevel() {
+        nameRegions();
+        Set<String> us = Set.of("us1", "us2", "us3", "us4");
+        assertThat(FarMembers.of(cluster.now(), true)).isEqualTo(new FarMembers(us, false));
+        assertThat(FarMembers.of(cluster.now(), false)).isEqualTo(new FarMembers(us, true));
+    }
+}
