@@ -103,7 +103,7 @@ final class LagWatch {
     private static boolean isFirst(LagTable.Survey survey) {
         return survey.map().membersOf(survey.map().region()).stream()
                 .takeWhile(member -> !member.equals(survey.map().self()))
-                .map(survey.heard()::get)
+                .map(member -> survey.heard().get(member))
                 .noneMatch(heard -> heard != null && heard.isFresh(survey.nowNanos()));
     }
 

@@ -82,7 +82,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     private final TopologyTracker topologies;
     private final @Nullable OwnStorage own;
     private final LocalReplicationAdmin admin;
-    private final FallbackProposer fallbacks;
+    private final RequestIntake intake;
     private final CommandRequests commands;
     private final Evictor evictor;
     private final StrictKeys strict;
@@ -128,7 +128,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         this.admin = new LocalReplicationAdmin(ports, prompt, this.own, links);
         this.commands = new CommandRequests(requests, this.own == null ? (_, _, _, _) -> false : this.own::mayLag);
         this.evictor = new Evictor(cluster, requests, ports, commands);
-        this.fallbacks = new FallbackProposer(cluster);
+        this.intake = new RequestIntake(new FallbackProposer(cluster));
         this.strict = new StrictKeys(requests, ports.random().fork());
         this.feeds = new Feeds(requests, ports.watches(), strict);
         own.ifPresent(storage -> new GroupSweeper(storage, strict, requests, ports.scheduler()).start());
@@ -218,7 +218,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
 
     @Override
     public CompletionStage<Result<AppliedWrite>> write(Operation.Write write) {
-        return serve(write, requests, current -> {
+        return intake.serve(write, requests, current -> {
             PartitionId partition = current.partitionOf(write.key());
             Mutation<DotSet> mutation = current.tokens().decode(write.mutation(), partition);
             return newest -> {
@@ -270,7 +270,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     /** @param view what the client gets of a row */
     private <T> CompletionStage<Result<T>> read(Operation.Read read, BiFunction<JoinedRow, Topology, Result<T>> view) {
         evictor.used(read.key());
-        return serve(read, requests, current -> {
+        return intake.serve(read, requests, current -> {
             DotSet session = read.session().isPresent()
                     ? current.tokens().context(read.session().get(), current.partitionOf(read.key()))
                     : DotSet.EMPTY;
@@ -281,7 +281,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
 
     @Override
     public CompletionStage<Result<ScanPage>> scan(Operation.Scan scan) {
-        return serve(scan, scans, current -> {
+        return intake.serve(scan, scans, current -> {
             Bytes after = scan.page().isPresent()
                     ? current.tokens().page(scan.page().get(), scan.prefix(), scan.range())
                     : Bytes.EMPTY;
@@ -289,43 +289,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         });
     }
 
-    /** Decodes the token of a request, and gives what begins the request on the topology of that moment. */
-    @FunctionalInterface
-    private interface Decode<T> {
-        Function<Topology, CompletionStage<T>> in(Topology topology) throws RefusedException;
-    }
-
-    /** Admits a request, and begins it when enough replicas can be reached. */
-    private <T> CompletionStage<Result<T>> serve(
-            Operation.Coordinated operation, RequestPorts port, Decode<Result<T>> decode) {
-
-        Function<String, Failure> refusal = port.admit(operation.sizeBytes(), operation.deadlineNanos());
-        if (refusal == null) {
-            try {
-                Topology current = Objects.requireNonNull(topology);
-                return beginOrHold(operation, current, decode.in(current), port);
-            } catch (RefusedException refused) {
-                port.admission().leave(operation.sizeBytes());
-                port.admission().done();
-                refusal = refused::failure;
-            }
-        }
-        return Result.refused(refusal.apply(FailureMessages.subject(operation)));
-    }
-
-    private <T> CompletionStage<T> beginOrHold(
-            Operation.Coordinated operation,
-            Topology current,
-            Function<Topology, CompletionStage<T>> begin,
-            RequestPorts port) {
-        if (current.hasEnough(operation)) {
-            return begin.apply(current);
-        }
-        if (operation instanceof Operation.Write write && write.isSloppy()) {
-            fallbacks.want(current, current.partitionOf(write.key()));
-        }
-        return HeldRequest.hold(operation, current, begin, port);
-    }
+    
 
     @Override
     public CompletionStage<Result<ScrubReport>> scrub(ScrubJob job, ScrubListener listener) {

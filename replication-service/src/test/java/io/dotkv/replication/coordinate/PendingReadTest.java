@@ -46,7 +46,7 @@ class PendingReadTest {
             new FixedCluster(4, List.of(new NodeId("a"), new NodeId("b"), new NodeId("c"))),
             Optional.of(own),
             (_, _) -> Optional.of(peers),
-            member -> {},
+            (_, _) -> {},
             new ReplicationPorts(
                     time, time, time, Runnable::run, new SeededRandom(1), ReplicationSettings.DEFAULTS, why -> {}));
 

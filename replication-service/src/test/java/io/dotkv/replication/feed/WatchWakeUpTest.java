@@ -105,7 +105,7 @@ class WatchWakeUpTest {
                 new FixedCluster(4, List.of(new NodeId("only"))),
                 Optional.of(counted),
                 (_, _) -> Optional.empty(),
-                _ -> {},
+                (_, _) -> {},
                 new ReplicationPorts(
                         time,
                         scheduler,

@@ -15,7 +15,7 @@ class HeartbeatsTest {
     private static final long SECOND = 1_000_000_000L;
     private static final NodeId ANN = new NodeId("ann");
     private static final NodeId BOB = new NodeId("bob");
-    private static final RegionReport REPORT = new RegionReport(List.of(), List.of(), List.of());
+    private static final RegionReport REPORT = new RegionReport(List.of(), List.of(), List.of(), List.of());
 
     private final Heartbeats ann = new Heartbeats(1);
     private final Heartbeats bob = new Heartbeats(2);

@@ -1,0 +1,57 @@
+package io.dotkv.replication.local;
+
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Result;
+import java.util.concurrent.CompletionStage;
+import io.dotkv.replication.route.TokenCodec.RefusedException;
+import io.dotkv.replication.coordinate.HeldRequest;
+import io.dotkv.replication.coordinate.RequestPorts;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.replication.route.FailureMessages;
+import java.util.Objects;
+import io.dotkv.replication.move.FallbackProposer;
+import java.util.function.Function;
+import io.dotkv.replication.api.Operation;
+/** Admits reads, writes and scans, and begins each when enough replicas can be reached. Any thread. */
+final class RequestIntake {
+    private final FallbackProposer fallbacks;
+
+    /** Decodes the token of a request, and gives what begins the request on the topology of that moment. */
+    @FunctionalInterface
+    interface Decode<T> {
+        Function<Topology, CompletionStage<T>> in(Topology topology) throws RefusedException;
+    }
+
+    RequestIntake(FallbackProposer fallbacks) {
+        this.fallbacks = fallbacks;
+    }
+
+    <T> CompletionStage<Result<T>> serve(Operation.Coordinated operation, RequestPorts port, Decode<Result<T>> decode) {
+        Function<String, Failure> refusal = port.admit(operation.sizeBytes(), operation.deadlineNanos());
+        if (refusal == null) {
+            try {
+                Topology current = Objects.requireNonNull(port.topology().get());
+                return beginOrHold(operation, current, decode.in(current), port);
+            } catch (RefusedException refused) {
+                port.admission().leave(operation.sizeBytes());
+                port.admission().done();
+                refusal = refused::failure;
+            }
+        }
+        return Result.refused(refusal.apply(FailureMessages.subject(operation)));
+    }
+
+    private <T> CompletionStage<T> beginOrHold(
+            Operation.Coordinated operation,
+            Topology current,
+            Function<Topology, CompletionStage<T>> begin,
+            RequestPorts port) {
+        if (current.hasEnough(operation)) {
+            return begin.apply(current);
+        }
+        if (operation instanceof Operation.Write write && write.isSloppy()) {
+            fallbacks.want(current, current.partitionOf(write.key()));
+        }
+        return HeldRequest.hold(operation, current, begin, port);
+    }
+}
