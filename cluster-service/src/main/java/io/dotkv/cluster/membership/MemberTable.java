@@ -144,6 +144,17 @@ public final class MemberTable {
         return agreement == null ? Optional.empty() : agreement.state().departure(member.node(), member.instance());
     }
 
+    /** Whether this was a node of a region that is given up. It is refused, and so takes live members for dead. */
+    boolean isGivenUp(String name) {
+        return state().filter(state -> !state.regions().givenUp().isEmpty()
+                        && state.members().stream()
+                                .noneMatch(member -> member.node().name().equals(name))
+                        && state.departures().stream()
+                                .anyMatch(gone -> gone.node().name().equals(name)
+                                        && state.regions().isGivenUp(gone.number())))
+                .isPresent();
+    }
+
     Optional<ClusterState> state() {
         return Optional.ofNullable(agreement).map(Agreement::state);
     }

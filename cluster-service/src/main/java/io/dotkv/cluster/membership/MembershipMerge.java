@@ -65,7 +65,8 @@ final class MembershipMerge {
         if (heard.node().equals(own.get().node())) {
             return learnOfSelf(heard);
         }
-        if (table.departure(heard).isPresent()) {
+        if (table.departure(heard).isPresent()
+                || (heard.health() != Health.ALIVE && table.isGivenUp(heard.noticedBy()))) {
             return List.of();
         }
         Optional<Member> believed = table.get(heard.node()).isPresent()
