@@ -148,7 +148,7 @@ class BadInputTest {
         refusedFormation("power of two", FORMATION.toBuilder().setPartitions(17));
         refusedFormation("power of two", FORMATION.toBuilder().setPartitions(1 << 30));
         refusedFormation("power of two", FORMATION.toBuilder().setPartitions(-1));
-        refusedFormation("1 to 9 replicas", FORMATION.toBuilder().setReplicas(1_000_000));
+        refusedFormation("1 to 15 replicas", FORMATION.toBuilder().setReplicas(1_000_000));
         refusedFormation("each founder has an instance", FORMATION.toBuilder().clearInstances());
     }
 

@@ -99,8 +99,8 @@ class NumberedLayoutTest {
                 .isThrownBy(() -> new NumberedLayout(1, 3, one))
                 .withMessageContaining("layout 1 cannot have a placement of layout 2");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new NumberedLayout(2, 10, one))
-                .withMessageContaining("1 to 9 replicas");
+                .isThrownBy(() -> new NumberedLayout(2, 16, one))
+                .withMessageContaining("1 to 15 replicas");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new NumberedLayout(2, 3, new Placement[] {one[0], one[0], one[0]}))
                 .withMessageContaining("power of two");

@@ -155,11 +155,11 @@ class PlacementTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "0", "11", "1234567899"})
-    void replicasAreOneToNineDifferentMembers(String digits) {
+    void replicasAreOneToFifteenDifferentMembers(String digits) {
         int[] set = digits.chars().map(digit -> digit - '0').toArray();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.stable(1, set))
-                .withMessageContaining("1 to 9 replicas on different numbered members");
+                .withMessageContaining("1 to 15 replicas on different numbered members");
     }
 
     @Test

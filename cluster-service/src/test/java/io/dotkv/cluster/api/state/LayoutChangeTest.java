@@ -70,7 +70,7 @@ class LayoutChangeTest {
                         abort(4, MOVED), after(LEAVING, abort(3, MOVED)), Refusal.BUSY, "partition 0 is RETURNING"),
                 Arguments.of(move(1, none, 1, 2, 3), ABCD, Refusal.UNFIT, "no partition 4 among 4"),
                 Arguments.of(advance(1, none), ABCD, Refusal.UNFIT, "no partition 4 among 4"),
-                Arguments.of(move(1, MOVED), ABCD, Refusal.UNFIT, "1 to 9 different members, not to []"),
+                Arguments.of(move(1, MOVED), ABCD, Refusal.UNFIT, "1 to 15 different members, not to []"),
                 Arguments.of(move(1, MOVED, 1, 2, 2), ABCD, Refusal.UNFIT, "not to [1, 2, 2]"),
                 Arguments.of(move(1, MOVED, 1, 2, 5), ABCD, Refusal.UNFIT, "not to [1, 2, 5]"),
                 Arguments.of(replicas(3, 0), ABCD, Refusal.UNFIT, "1 to 9 replicas, not 0"),
