@@ -51,7 +51,9 @@ final class RegionSplit {
     }
 
     private boolean isGivenUpIn(ClusterState state) {
-        return state.departure(self.node(), self.instance()).filter(gone -> state.regions().isGivenUp(gone.number())).isPresent();
+        return state.departure(self.node(), self.instance())
+                .filter(gone -> state.regions().isGivenUp(gone.number()))
+                .isPresent();
     }
 
     /** Whether a state has given up every region that an earlier one has. */

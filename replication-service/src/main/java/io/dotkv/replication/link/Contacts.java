@@ -63,7 +63,7 @@ final class Contacts {
     static Optional<Isolation> isolation(
             SortedMap<NodeId, Integer> numbers, Map<NodeId, Heard> heard, long nowNanos, long wallMillis) {
         SortedMap<NodeId, Integer> inside =
-                Maps.filterKeys(numbers, node -> heard.get(node) instanceof Heard last && last.isFresh(nowNanos));
+                Maps.filterKeys(numbers, Maps.filterValues(heard, last -> last.isFresh(nowNanos))::containsKey);
         long sinceAgoNanos = Long.MAX_VALUE;
         long untilAgoNanos = 0;
         for (NodeId node : inside.keySet()) {

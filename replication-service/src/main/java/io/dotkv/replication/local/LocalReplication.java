@@ -12,7 +12,6 @@ import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Evictions;
-import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.KeyContent;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.PlainValues;
@@ -33,7 +32,6 @@ import io.dotkv.replication.api.StorageDirectory;
 import io.dotkv.replication.backup.Backups;
 import io.dotkv.replication.command.CommandRequests;
 import io.dotkv.replication.coordinate.ContentRead;
-import io.dotkv.replication.coordinate.HeldRequest;
 import io.dotkv.replication.coordinate.JoinedRow;
 import io.dotkv.replication.coordinate.KeyCatchUp;
 import io.dotkv.replication.coordinate.PendingRead;
@@ -48,7 +46,6 @@ import io.dotkv.replication.link.RegionLinks;
 import io.dotkv.replication.move.FallbackProposer;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
-import io.dotkv.replication.route.TokenCodec.RefusedException;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.route.TopologyTracker;
 import io.dotkv.replication.strict.GroupSweeper;
@@ -56,7 +53,6 @@ import io.dotkv.replication.strict.StrictKeys;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Storage;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -288,8 +284,6 @@ public final class LocalReplication implements Replication, AutoCloseable {
             return newest -> new PendingScan(scan, after, newest, scans).start();
         });
     }
-
-    
 
     @Override
     public CompletionStage<Result<ScrubReport>> scrub(ScrubJob job, ScrubListener listener) {

@@ -1,17 +1,18 @@
 package io.dotkv.replication.local;
 
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
-import java.util.concurrent.CompletionStage;
-import io.dotkv.replication.route.TokenCodec.RefusedException;
 import io.dotkv.replication.coordinate.HeldRequest;
 import io.dotkv.replication.coordinate.RequestPorts;
-import io.dotkv.replication.route.Topology;
-import io.dotkv.replication.route.FailureMessages;
-import java.util.Objects;
 import io.dotkv.replication.move.FallbackProposer;
+import io.dotkv.replication.route.FailureMessages;
+import io.dotkv.replication.route.TokenCodec.RefusedException;
+import io.dotkv.replication.route.Topology;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import io.dotkv.replication.api.Operation;
+
 /** Admits reads, writes and scans, and begins each when enough replicas can be reached. Any thread. */
 final class RequestIntake {
     private final FallbackProposer fallbacks;

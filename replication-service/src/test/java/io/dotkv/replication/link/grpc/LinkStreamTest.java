@@ -47,7 +47,8 @@ class LinkStreamTest {
         RegionReport report = new RegionReport(
                 List.of("us"),
                 List.of(new RegionReport.OwnLag("us", 1, 2)),
-                List.of(new RegionReport.Bound("us", "eu", 3)), List.of(new RegionReport.Silence(new NodeId("us1"), 4)));
+                List.of(new RegionReport.Bound("us", "eu", 3)),
+                List.of(new RegionReport.Silence(new NodeId("us1"), 4)));
         List<LinkMessage> sent = List.of(
                 new LinkMessage.Beat(report, stamp, Optional.of(stamp), 9),
                 new LinkMessage.PullHint(),

@@ -71,8 +71,10 @@ public final class ReplicaClocks {
 
     /** Those of the nodes that have a replica without a vote, which may lack acknowledged writes. */
     public List<String> catchingUp() {
-        return byNode.entrySet().stream().filter(node -> node.getValue().getClocksList().stream().anyMatch(clock -> !clock.getVoting()))
-                .map(Map.Entry::getKey).toList();
+        return byNode.entrySet().stream()
+                .filter(node -> node.getValue().getClocksList().stream().anyMatch(clock -> !clock.getVoting()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** The same without the clocks of some nodes. */
