@@ -71,7 +71,8 @@ final class ClusterNode {
                 new ClusterFormation(settings, state.instance(), state.formation(), state.promises(), secureBytes);
         this.bootstrap = new Bootstrap(settings, table, formation, contacts, now);
         Optional<Accepted> agreed = start.agreed().or(() -> state.formation().map(RegisterNode::first));
-        this.register = new RegisterNode(agreed, start.acceptor(), start.grants(), start.life(), table, random.fork());
+        this.register = new RegisterNode(
+                new RegisterNode.Stored(agreed, start.acceptor(), start.grants()), start.life(), table, random.fork());
         this.saved = new SavedState(table, bootstrap, register, agreed, start.acceptor());
         ofMembership(membership.start(register.agreement()), now);
     }

@@ -49,22 +49,20 @@ public final class RegisterNode {
     private boolean leavesAtOnce;
 
     /**
+     * What a node has on its disk when it starts.
+     *
      * @param chosen the newest agreement that is known, if there is any
-     * @param record the record of this node's acceptor, on disk already
+     * @param record the record of this node's acceptor
      * @param grants the boots that it has given to others
-     * @param life 64 random bits of this process
      */
-    public RegisterNode(
-            Optional<Accepted> chosen,
-            AcceptorRecord record,
-            KeptGrants grants,
-            long life,
-            MemberTable table,
-            RandomSource random) {
+    public record Stored(Optional<Accepted> chosen, AcceptorRecord record, KeptGrants grants) {}
+
+    /** @param life 64 random bits of this process */
+    public RegisterNode(Stored stored, long life, MemberTable table, RandomSource random) {
         this.table = table;
-        this.register = new LocalRegister(chosen, record, life, random);
+        this.register = new LocalRegister(stored.chosen(), stored.record(), life, random);
         this.proposals = new PendingProposals(register, table);
-        this.keeper = new Keeper(record.self(), grants);
+        this.keeper = new Keeper(stored.record().self(), stored.grants());
         this.boot = new OwnBoot(register, proposals, table);
         this.reconciler =
                 new Reconciler(register, proposals, table, boot, new ReserveUpkeep(register, proposals, keeper));

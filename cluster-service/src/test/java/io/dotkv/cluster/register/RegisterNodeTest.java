@@ -20,9 +20,8 @@ class RegisterNodeTest {
     private static final NodeId A = new NodeId("a");
 
     private final RegisterNode register = new RegisterNode(
-            Optional.empty(),
-            AcceptorRecord.empty(new AcceptorId(A, "instance")),
-            KeptGrants.NONE,
+            new RegisterNode.Stored(
+                    Optional.empty(), AcceptorRecord.empty(new AcceptorId(A, "instance")), KeptGrants.NONE),
             1,
             new MemberTable(A),
             new SeededRandom(1));

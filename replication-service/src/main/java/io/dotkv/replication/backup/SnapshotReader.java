@@ -64,24 +64,25 @@ public final class SnapshotReader {
 
     private record Voter(ReplicaClient replica, DotSet clock) {}
 
+    private record Choice(int attempt, Consistency level) {}
+
     private SnapshotReader(
             RequestPorts port,
             Topology topology,
             PartitionId partition,
-            int attempt,
-            Consistency level,
+            Choice choice,
             Function<List<KeyedRow>, CompletionStage<?>> taker) {
         this.port = port;
         this.topology = topology;
         this.partition = partition;
         this.taker = taker;
-        this.level = level;
+        this.level = choice.level;
         this.startMillis = port.clock().wallMillis();
         List<NodeId> readers = topology.readersOf(partition, level);
         this.replicas = Arrays.stream(topology.preferred(partition))
                 .filter(replica -> readers.contains(replica.node()))
                 .collect(Collectors.toCollection(ArrayList::new));
-        Collections.rotate(replicas, attempt);
+        Collections.rotate(replicas, choice.attempt);
     }
 
     /** @param attempt selects the preferred replica */
@@ -91,11 +92,13 @@ public final class SnapshotReader {
             PartitionId partition,
             int attempt,
             Function<List<KeyedRow>, CompletionStage<?>> taker) {
-        SnapshotReader all = new SnapshotReader(port, topology, partition, attempt, Consistency.QUORUM, taker);
+        SnapshotReader all =
+                new SnapshotReader(port, topology, partition, new Choice(attempt, Consistency.QUORUM), taker);
         return all.start()
                 .thenCompose(result -> result instanceof Result.Done || !topology.hasRegions() || all.last != null
                         ? CompletableFuture.completedFuture(result)
-                        : new SnapshotReader(port, topology, partition, attempt, Consistency.LOCAL_QUORUM, taker)
+                        : new SnapshotReader(
+                                        port, topology, partition, new Choice(attempt, Consistency.LOCAL_QUORUM), taker)
                                 .start());
     }
 

@@ -3,6 +3,7 @@ package io.dotkv.demo;
 import io.dotkv.client.call.Endpoint;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** The examples that a demo prints. Every line can be typed as it stands. */
@@ -65,10 +66,10 @@ final class Examples {
         String control =
                 "curl -H 'Content-Type: application/json' -d '{\"action\": \"DEMO_ACTION_%s_LINK\", \"regions\": [\"%s\", \"%s\"]}' %s/v1/demo";
         return List.of(
-                control.formatted("CUT", here.region(), there.region(), here.localhost()),
+                String.format(Locale.ROOT, control, "CUT", here.region(), there.region(), here.localhost()),
                 program + " update likes counter add 1" + at(here),
                 program + " update likes counter add 1" + at(there),
-                control.formatted("HEAL", here.region(), there.region(), here.localhost()),
+                String.format(Locale.ROOT, control, "HEAL", here.region(), there.region(), here.localhost()),
                 program + " read likes" + at(here));
     }
 
