@@ -82,8 +82,9 @@ final class CannedNode implements AutoCloseable {
             return time.setSeconds(FAR.getEpochSecond()).setNanos(FAR.getNano()).build();
         }
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-            if (field.getFullName().equals("dotkv.security.v1.Grant.databases")) {
-                // The recorded output is that of grants for all databases.
+            if (field.getFullName().equals("dotkv.security.v1.Grant.databases")
+                    || field.getName().contains("region")) {
+                // The recorded output is that of grants for all databases, in a cluster without regions.
                 continue;
             }
             Object value = value(message, field);
