@@ -1,4 +1,4 @@
-"""The nine measurements. Each leaves the cluster whole, except the last."""
+"""The measurements. Each leaves the cluster whole, except the last."""
 
 import contextlib
 import time
@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 from peers.processes import Failure
 from peers.regions import load
-from peers.regions.cluster import PARTITIONS, Client, Cluster, Node, Word, await_true, sees_alive
+from peers.regions.cluster import PARTITIONS, Client, Cluster, Node, Word, await_true, sees
 from peers.regions.link import Link
 from peers.regions.load import VALUE_BYTES, Caller, Load, percentile
 
@@ -24,6 +24,7 @@ class Rig:
     link: Link
     round_trip_millis: float
     keys: int
+    writes_per_second: float
     # The factor for the times during which load runs.
     scale: float
     missed: list[str] = field(default_factory=list)
@@ -50,10 +51,15 @@ class Rig:
     def mixed(self) -> Load:
         """The usual load in both regions, after a warm-up."""
         if not self.is_warm:
-            with load.mixed(self.cluster.eu, self.cluster.us):
+            with load.mixed(self.writes_per_second, self.cluster.eu, self.cluster.us):
                 self.span(60)
             self.is_warm = True
-        return load.mixed(self.cluster.eu, self.cluster.us)
+        return load.mixed(self.writes_per_second, self.cluster.eu, self.cluster.us)
+
+    def overwrites(self, nodes: Sequence[Node], make: Callable[[], bytes]) -> Load:
+        return load.spread(
+            self.writes_per_second, nodes, lambda client, n: client.redis("SET", f"value:{n % self.keys}", make())
+        )
 
     def fill(self) -> int:
         """Stores the data if it is not there; its bytes."""
@@ -76,7 +82,7 @@ def new_region(rig: Rig) -> None:
     cluster.start(cluster.us)
     cluster.await_alive(len(cluster.nodes))
     before, began = rig.link.carried_bytes(), time.monotonic()
-    with load.mixed(cluster.eu) as calls, Client(cluster.eu[0]) as client:
+    with load.mixed(rig.writes_per_second, cluster.eu) as calls, Client(cluster.eu[0]) as client:
         cluster.command("cluster", "replicas", "eu=3,us=3")
         await_true("the moves have ended", lambda: _is_placed(client, len(cluster.nodes)))
     carried = rig.link.carried_bytes() - before
@@ -159,14 +165,28 @@ def link_bytes(rig: Rig) -> None:
 
 def _bytes_of(rig: Rig, name: str, make: Callable[[], bytes], most: float) -> None:
     before = rig.link.carried_bytes()
-    with load.spread(
-        rig.cluster.nodes, lambda client, n: client.redis("SET", f"value:{n % rig.keys}", make())
-    ) as calls:
+    with rig.overwrites(rig.cluster.nodes, make) as calls:
         rig.span(20)
     time.sleep(0.5)
     carried = rig.link.carried_bytes() - before
     ratio = carried / max(1, calls.count() * VALUE_BYTES)
     rig.judge(f"bytes across / bytes of {name} values", ratio, most, f"{calls.count()} writes")
+
+
+def full_link(rig: Rig) -> None:
+    """local errors and p99 while the link carries a third of what is written"""
+    eu = rig.cluster.eu
+    with rig.overwrites(eu, load.random_value) as calls:
+        before = rig.span(15)
+        with rig.link.narrowed(rig.writes_per_second * VALUE_BYTES / 3):
+            during = rig.span(45)
+            lag = eu[0].metric("dotkv_region_lag_seconds")
+    began = time.monotonic()
+    rig.cluster.settle()
+    print(f"  the lag was {lag:.0f} s; equal {time.monotonic() - began:.0f} s after the load", flush=True)
+    rig.judge_errors("full link: errors", calls)
+    for caller in calls.callers:
+        _compare(rig, f"full link: p99 at {caller.name}", 99, caller.millis([during]), caller.millis([before]), 2)
 
 
 def comeback(rig: Rig) -> None:
@@ -214,7 +234,7 @@ def expiry(rig: Rig) -> None:
         client.redis("SET", f"brief:{number}", load.random_value(), "EX", 3)
 
     removed_before = node.metric("dotkv_expiry_keys_total")
-    with load.spread(rig.cluster.eu, write) as calls:
+    with load.spread(rig.writes_per_second, rig.cluster.eu, write) as calls:
         linked = peak(35)
         with rig.link.cut():
             early, late = peak(35), peak(35)
@@ -226,6 +246,8 @@ def expiry(rig: Rig) -> None:
 def restart(rig: Rig) -> None:
     """all nodes of a region are killed and started: the first write, in a cut against with the link"""
     cluster = rig.cluster
+    # The first start after a long time reads the program from the disk.
+    _first_write(cluster)
     cluster.settle()
     linked = _first_write(cluster)
     cluster.settle()
@@ -259,7 +281,7 @@ def give_up(rig: Rig) -> None:
             rig.span(10)
             lost.enter_context(rig.link.cut())
             cluster.kill(cluster.us)
-        await_true("us is missed", lambda: sees_alive(cluster.eu[0], len(cluster.eu)))
+        await_true("us is dead", lambda: sees(cluster.eu[0], len(cluster.us), "DEAD"))
         began = time.monotonic()
         cluster.command("cluster", "give-up", "us", "--yes")
         with Client(cluster.eu[0]) as client:
@@ -295,6 +317,7 @@ BARS: dict[str, Callable[[Rig], None]] = {
     "visible": visible,
     "cut": cut,
     "bytes": link_bytes,
+    "full": full_link,
     "return": comeback,
     "expiry": expiry,
     "restart": restart,

@@ -202,7 +202,7 @@ class Cluster:
     def await_alive(self, count: int) -> None:
         """Until the first node of each region sees so many members alive."""
         for node in (self.eu[0], self.us[0]):
-            await_true(f"{node.name} sees {count} nodes alive", functools.partial(sees_alive, node, count))
+            await_true(f"{node.name} sees {count} nodes alive", functools.partial(sees, node, count, "ALIVE"))
 
     def command(self, *words: str) -> None:
         command = [str(self._dotkv), *words, f"--endpoint={HOME}:{self.eu[0].port}"]
@@ -216,7 +216,7 @@ class Cluster:
         self.command("cluster", "converge", "--wait", f"--timeout={PATIENCE_SECONDS}s")
 
 
-def sees_alive(node: Node, count: int) -> bool:
+def sees(node: Node, count: int, health: str) -> bool:
     with Client(node) as client:
         members = client.json("/v1/cluster")["members"]
-    return count == sum(1 for member in members if member["health"].endswith("ALIVE"))
+    return count == sum(1 for member in members if member["health"].endswith(health))

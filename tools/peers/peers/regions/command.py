@@ -1,4 +1,4 @@
-"""Measures two regions of three nodes of 512 MiB at 500 writes a second, all on loopback.
+"""Measures two regions of three nodes of 512 MiB, all on loopback.
 
 The chosen measurements run in the order below, on one cluster. The exit code is 1 if a figure misses its bar, and 2 if
 a measurement cannot be made.
@@ -30,13 +30,14 @@ def parse(arguments: list[str]) -> argparse.Namespace:
     parser.add_argument("--dotkv", type=Path, default=program, help="the program")
     parser.add_argument("--port", type=int, default=9501, help="the first of 26 free ports (default: 9501)")
     parser.add_argument("--delay", type=float, default=80, help="the round trip in milliseconds (default: 80)")
+    parser.add_argument("--rate", type=float, default=500, help="writes a second of all clients (default: 500)")
     parser.add_argument("--keys", type=int, default=20_000, help="values of 1 KiB that are stored (default: 20000)")
     parser.add_argument("--scale", type=float, default=1, help="a factor for all times under load (default: 1)")
     parser.add_argument("--node-flags", type=shlex.split, default=[], help="further options of the nodes")
     parser.add_argument("--keep", type=Path, help="a new folder in which the data and logs of the nodes stay")
     options = parser.parse_args(arguments)
-    if options.delay < 0 or options.scale <= 0 or options.keys < 5_000 or not 0 < options.port < 65_510:
-        parser.error("--delay is 0 or more, --scale above 0, --keys 5000 or more, and --port 1 to 65509")
+    if options.delay < 0 or min(options.scale, options.rate) <= 0 or options.keys < 5_000 or not 0 < options.port < 65_510:
+        parser.error("--delay is 0 or more, --scale and --rate above 0, --keys 5000 or more, and --port 1 to 65509")
     return options
 
 
@@ -45,7 +46,7 @@ def measure(options: argparse.Namespace, folder: Path) -> list[str]:
     names = [name for name in BARS if name in options.names or "all" in options.names]
     cluster = Cluster(options.dotkv, folder, options.port, options.node_flags)
     with contextlib.closing(Link([node.port for node in cluster.nodes], options.delay / 1000)) as link:
-        rig = Rig(cluster, link, options.delay, options.keys, options.scale)
+        rig = Rig(cluster, link, options.delay, options.keys, options.rate, options.scale)
         began = time.monotonic()
         try:
             cluster.form(cluster.eu if "new-region" in names else cluster.nodes)

@@ -14,6 +14,8 @@ HOME = "127.0.0.1"
 FAR = "127.0.9.1"
 CHUNK_BYTES = 1 << 16
 CHUNKS_UNDER_WAY = 256
+# Connections take turns on a narrow link with so many bytes.
+PACKET_BYTES = 1_500
 
 
 class Link:
@@ -26,6 +28,8 @@ class Link:
         context = multiprocessing.get_context("fork")
         self._round_trip = context.RawValue("d", round_trip_seconds)
         self._is_cut = context.RawValue("b", 0)
+        self._bytes_per_second = context.RawValue("d", 0)
+        self._busy_until = 0.0
         self._bytes = context.RawValue("q", 0)
         self._listens = context.Event()
         self._parent = os.getpid()
@@ -51,6 +55,15 @@ class Link:
             yield
         finally:
             self._round_trip.value = usual
+
+    @contextlib.contextmanager
+    def narrowed(self, bytes_per_second: float) -> Iterator[None]:
+        """Both directions together carry no more."""
+        self._bytes_per_second.value = bytes_per_second
+        try:
+            yield
+        finally:
+            self._bytes_per_second.value = 0
 
     @contextlib.contextmanager
     def cut(self) -> Iterator[None]:
@@ -88,7 +101,10 @@ class Link:
         under_way: asyncio.Queue[tuple[float, bytes]] = asyncio.Queue(CHUNKS_UNDER_WAY)
         delivery = asyncio.create_task(self._deliver(under_way, sink, back))
         with contextlib.suppress(OSError):
-            while chunk := await source.read(CHUNK_BYTES):
+            while chunk := await source.read(PACKET_BYTES if self._bytes_per_second.value else CHUNK_BYTES):
+                if rate := self._bytes_per_second.value:
+                    self._busy_until = max(self._busy_until, time.monotonic()) + len(chunk) / rate
+                    await asyncio.sleep(self._busy_until - time.monotonic())
                 await under_way.put((time.monotonic() + self._round_trip.value / 2, chunk))
         await under_way.put((0, b""))
         await delivery

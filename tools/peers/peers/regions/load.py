@@ -10,7 +10,6 @@ from dataclasses import dataclass, field
 
 from peers.regions.cluster import CALL_ERRORS, Client, Node
 
-WRITES_PER_SECOND = 500
 VALUE_BYTES = 1024
 SMALL_KEYS = 200
 SCRIPT = "return redis.call('set', KEYS[1], ARGV[1]) and redis.call('expire', KEYS[1], 600)"
@@ -72,14 +71,14 @@ class Load:
         return [error for caller in self.callers for error in caller.errors]
 
 
-def mixed(*regions: Sequence[Node]) -> Load:
+def mixed(writes_per_second: float, *regions: Sequence[Node]) -> Load:
     """Three kinds of writes with values of 100 bytes, and a read, in each of these regions."""
     value = "v" * 100
     callers = []
     for nodes in regions:
         region = nodes[0].region
         for index, (name, call) in enumerate(_mixed_calls(region, value).items()):
-            rate = WRITES_PER_SECOND / 3 / len(regions)
+            rate = writes_per_second / 3 / len(regions)
             callers.append(Caller(f"{name} in {region}", nodes[index % len(nodes)], rate, call))
     return Load(callers)
 
@@ -93,11 +92,11 @@ def _mixed_calls(region: str, value: str) -> dict[str, Call]:
     }
 
 
-def spread(nodes: Sequence[Node], call: Call) -> Load:
+def spread(writes_per_second: float, nodes: Sequence[Node], call: Call) -> Load:
     """One kind of write through all these nodes. No two calls get the same number."""
 
     def caller(index: int, node: Node) -> Caller:
-        rate = WRITES_PER_SECOND / len(nodes)
+        rate = writes_per_second / len(nodes)
         return Caller(node.name, node, rate, lambda client, n: call(client, n * len(nodes) + index))
 
     return Load([caller(index, node) for index, node in enumerate(nodes)])
