@@ -144,8 +144,10 @@ public final class SnapshotReader {
     }
 
     private CompletionStage<Result<Snapshot>> choose(List<Voter> voters, DotSet required, int polls) {
+        // A far voter is often ahead by the writes that are on their way, but its rows would all cross the link.
+        boolean waitsForNear = polls > 0 && voters.stream().anyMatch(voter -> !voter.replica.isFar());
         for (Voter voter : voters) {
-            if (voter.clock.containsAll(required)) {
+            if (voter.clock.containsAll(required) && !(waitsForNear && voter.replica.isFar())) {
                 return pull(voter.replica, required);
             }
         }

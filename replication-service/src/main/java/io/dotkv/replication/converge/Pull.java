@@ -104,7 +104,7 @@ public final class Pull {
 
     private Requests.Pull request(long placement, int ownNumber, List<PartitionClock> clocks, long wallMillis) {
         List<PartitionClock> asked = clocks.stream()
-                .filter(clock -> clock.voting() || !skipped.contains(clock.partition()))
+                .filter(clock -> clock.votesLocally() || !skipped.contains(clock.partition()))
                 .toList();
         Set<PartitionId> brief = asked.stream()
                 .map(PartitionClock::partition)

@@ -1,13 +1,10 @@
 package io.dotkv.replication.evict;
 
-import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.ObjectVerbs;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.Leaf;
-import io.dotkv.kernel.Row;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
@@ -69,21 +66,10 @@ final class VictimDeletion {
                 victim.key(), Consistency.DEFAULT, port.clock().monotonicNanos() + READ_NANOS);
         return new PendingRead(read, DotSet.EMPTY, topology, port)
                 .start(result -> result instanceof Result.Done<JoinedRow>(JoinedRow joined)
-                        && !followsAGap(joined.row(), topology)
                         && Victims.versionOf(joined.row()
                                         .liveAt(port.clock().wallMillis())
                                         .leaves())
                                 .equals(victim.version()));
-    }
-
-    /** The writes of another region can arrive out of order, and an older element would then outlive the eviction. */
-    private static boolean followsAGap(Row row, Topology topology) {
-        Regions regions = topology.agreement().state().regions();
-        return regions.isOn()
-                && row.leaves().stream()
-                        .map(Leaf::dot)
-                        .anyMatch(dot -> !regions.of(dot.actor().node()).equals(topology.region())
-                                && !row.context().base().contains(dot));
     }
 
     private CompletionStage<?> send(List<Command> evictions, Topology topology) {

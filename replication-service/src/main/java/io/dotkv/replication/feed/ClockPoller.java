@@ -3,6 +3,7 @@ package io.dotkv.replication.feed;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultiset;
+import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
@@ -23,11 +24,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the clock of one replica of each watched partition, for all watches of a node together. It prefers the own
- * replica, and turns to the next when one fails. Without watches it does nothing.
+ * replica, then those of its region, and turns to the next when one fails. Without watches it does nothing.
  *
  * <p>A storage is asked again after a rest, once it has said that its clocks may have changed. One in this process says
  * so when they have, and any other at once. The rest lets the watches take many writes in one answer.
@@ -42,6 +44,7 @@ final class ClockPoller {
 
     private final RequestPorts port;
     private final Scheduler scheduler;
+    private final Consumer<ReplicaClient> onLacksFar;
     private final Set<Feed> feeds = new LinkedHashSet<>();
     private final Multiset<PartitionId> wanted = TreeMultiset.create();
     private final Map<PartitionId, Source> sources = new LinkedHashMap<>();
@@ -70,7 +73,9 @@ final class ClockPoller {
 
     private record Avoided(PartitionId partition, NodeId node) {}
 
-    ClockPoller(RequestPorts port, Scheduler scheduler) {
+    /** @param onLacksFar is told which replica lacks events of other regions, and none of its own */
+    ClockPoller(RequestPorts port, Scheduler scheduler, Consumer<ReplicaClient> onLacksFar) {
+        this.onLacksFar = onLacksFar;
         this.port = port;
         this.scheduler = scheduler;
     }
@@ -128,14 +133,26 @@ final class ClockPoller {
      */
     private void closeGaps() {
         Set<ReplicaClient> behind = new LinkedHashSet<>();
+        Set<ReplicaClient> behindFar = new LinkedHashSet<>();
         earlier.forEach((partition, before) -> {
             Source now = sources.get(partition);
             if (now != null && !now.clock.base().containsAll(before.clock)) {
-                behind.add(now.replica);
+                (areFar(before.clock.minus(now.clock.base()), now.replica) ? behindFar : behind).add(now.replica);
             }
         });
         behind.forEach(port.onUnconfirmed());
+        behindFar.forEach(onLacksFar);
         earlier = new TreeMap<>(sources);
+    }
+
+    private boolean areFar(DotSet events, ReplicaClient replica) {
+        Regions regions = Objects.requireNonNull(port.topology().get())
+                .agreement()
+                .state()
+                .regions();
+        return regions.isOn()
+                && events.actors().stream()
+                        .noneMatch(actor -> regions.of(actor.node()).equals(replica.region()));
     }
 
     private void plan() {
@@ -149,6 +166,7 @@ final class ClockPoller {
                     .filter(ReplicaClient::isReachable)
                     .min(Comparator.comparingLong((ReplicaClient each) ->
                                     avoidedUntil.getOrDefault(new Avoided(partition, each.node()), nowNanos) - nowNanos)
+                            .thenComparing(ReplicaClient::isFar)
                             .thenComparing(each -> !each.isOwn()))
                     .ifPresent(replica -> plan.computeIfAbsent(replica, first -> new LinkedHashSet<>())
                             .add(partition));

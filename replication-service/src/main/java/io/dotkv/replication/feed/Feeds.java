@@ -10,6 +10,7 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.Watch;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.route.FailureMessages;
+import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.TokenCodec;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.strict.StrictKeys;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -44,11 +46,14 @@ public final class Feeds {
     private final Feed.Shared shared;
     private final Semaphore room = new Semaphore(MOST_WATCHES);
 
-    /** @param scheduler runs all watches */
-    public Feeds(RequestPorts port, Scheduler scheduler, StrictKeys keys) {
+    /**
+     * @param scheduler runs all watches
+     * @param onLacksFar is told which replica lacks events of other regions
+     */
+    public Feeds(RequestPorts port, Scheduler scheduler, StrictKeys keys, Consumer<ReplicaClient> onLacksFar) {
         ConsumerGroups groups = new ConsumerGroups(keys, () -> topology().tokens(), port.clock());
         this.port = port;
-        this.shared = new Feed.Shared(port, scheduler, keys, groups, new ClockPoller(port, scheduler));
+        this.shared = new Feed.Shared(port, scheduler, keys, groups, new ClockPoller(port, scheduler, onLacksFar));
     }
 
     public ConsumerGroups groups() {

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * time of the oldest dropped write is kept, until the region is known to have pulled it. A delta for which a client
  * waits goes directly to the replicas in these cases.
  *
+ * <p>After such a drop the link is left to pulls, until they have brought the region all writes up to the drop.
+ * Otherwise a link that stays full would carry scattered deltas, and the far clocks would get ever more gaps.
+ *
  * <p>Each event adds the effects to carry out to a list. One thread at a time.
  */
 final class Outbox {
@@ -49,6 +52,9 @@ final class Outbox {
 
     private long lastMissedEndNanos;
 
+    /** Since when the link is left to pulls; empty while deltas are sent. */
+    private OptionalLong pausedSince = OptionalLong.empty();
+
     sealed interface Effect {
 
         /** Send the delta to this relay. */
@@ -77,7 +83,12 @@ final class Outbox {
         long id = nextId++;
         open.put(id, crossing);
         heldBytes += crossing.sizeBytes;
-        if (isFull && !isAwaited) {
+        if (relay == null) {
+            // The link is not full but down. When it returns, fresh deltas need not wait for all that was missed.
+            pausedSince = OptionalLong.empty();
+        }
+        if ((isFull || pausedSince.isPresent()) && !isAwaited) {
+            pause(crossing.beganNanos);
             giveUp(id, crossing, "the link to its region is full", effects);
         } else if (isFull || relay == null) {
             goDirect(id, crossing, crossing.unanswered(), effects);
@@ -127,6 +138,7 @@ final class Outbox {
             } else if (crossing.isConfirmed()) {
                 close(entry.getKey(), crossing, effects);
             } else if (nowNanos - crossing.beganNanos >= GIVE_UP_NANOS) {
+                pause(nowNanos);
                 giveUp(entry.getKey(), crossing, "its region has not answered", effects);
             }
         }
@@ -158,6 +170,13 @@ final class Outbox {
         if (missedUnended == 0 && markNanos - lastMissedEndNanos > 0) {
             missedSince = OptionalLong.empty();
         }
+        if (pausedSince.isPresent() && markNanos - pausedSince.getAsLong() > 0) {
+            pausedSince = OptionalLong.empty();
+        }
+    }
+
+    private void pause(long nowNanos) {
+        pausedSince = OptionalLong.of(pausedSince.orElse(nowNanos));
     }
 
     /** Whether the failure may be one of the relay, and not of the replica. */

@@ -121,7 +121,7 @@ public final class RegionLinks implements LinkReceiver {
         Objects.requireNonNull(parts).sender.send(write, targets);
     }
 
-    /** A replica in another region has not confirmed a write, and is to fetch it soon. */
+    /** A replica may lack a write of a region other than its own, and is to fetch it soon. */
     public void unconfirmed(ReplicaClient replica) {
         Parts current = parts;
         if (current != null && replica.isReachable()) {

@@ -126,7 +126,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         this.evictor = new Evictor(cluster, requests, ports, commands);
         this.intake = new RequestIntake(new FallbackProposer(cluster));
         this.strict = new StrictKeys(requests, ports.random().fork());
-        this.feeds = new Feeds(requests, ports.watches(), strict);
+        this.feeds = new Feeds(requests, ports.watches(), strict, links::unconfirmed);
         own.ifPresent(storage -> new GroupSweeper(storage, strict, requests, ports.scheduler()).start());
         this.watch = cluster.watch(view -> ports.scheduler().execute(() -> viewed(view)));
         ports.scheduler().schedule(this::lookAtFormats, FORMAT_LOOK_NANOS);

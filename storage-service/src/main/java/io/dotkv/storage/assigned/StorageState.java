@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.AtomicLongMap;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.Isolation;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,6 +115,17 @@ public final class StorageState {
     public Lookup find(PartitionId partition) {
         Replica replica = replicaOf(partition);
         return replica == null ? new NotTaken(notHeld(partition)) : found(replica);
+    }
+
+    /** See {@link FarGaps}. */
+    public Predicate<Leaf> followsFarGap(PartitionId partition) {
+        Replica replica = replicaOf(partition);
+        if (replica == null || !replica.maintenance().peers().hasFar()) {
+            return _ -> false;
+        }
+        DotSet base = replica.reading().clock().base();
+        return leaf -> !base.contains(leaf.dot())
+                && replica.maintenance().peers().isFar(leaf.dot().actor().node());
     }
 
     public int shardCount() {

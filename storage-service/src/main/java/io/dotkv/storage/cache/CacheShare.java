@@ -81,8 +81,8 @@ final class CacheShare {
     }
 
     /** Makes the next step of the round, and returns the keys that it has picked. */
-    List<CachedKey> step(Clock clock) {
-        return Objects.requireNonNull(round).step(clock);
+    List<CachedKey> step(Clock clock, FarGaps gaps) {
+        return Objects.requireNonNull(round).step(clock, gaps);
     }
 
     /** A key with a type that Redis lacks was not written as an entry of a cache. */
@@ -93,7 +93,7 @@ final class CacheShare {
                 return false;
             }
         }
-        return ranking() != CacheRule.Ranking.NONE && ElementRows.mayOwn(found.key());
+        return ranking() != CacheRule.Ranking.NONE && !found.followsAGap() && ElementRows.mayOwn(found.key());
     }
 
     private final class Round {
@@ -116,11 +116,11 @@ final class CacheShare {
             return new CacheWalk(view, limit.database(), order);
         }
 
-        List<CachedKey> step(Clock clock) {
+        List<CachedKey> step(Clock clock, FarGaps gaps) {
             long nowMillis = clock.wallMillis();
             if (cutoff != null) {
-                return pick(cutoff, nowMillis);
-            } else if (walk.step(nowMillis, found -> measure(found, nowMillis))) {
+                return pick(cutoff, nowMillis, gaps);
+            } else if (walk.step(nowMillis, gaps, found -> measure(found, nowMillis))) {
                 long excess = budget.measured(bytes, ranks.totalBytes(), clock.monotonicNanos());
                 cutoff = ranks.lowest(excess);
                 walk = newWalk();
@@ -139,10 +139,10 @@ final class CacheShare {
             return true;
         }
 
-        private List<CachedKey> pick(RankHistogram.Cutoff lowest, long nowMillis) {
+        private List<CachedKey> pick(RankHistogram.Cutoff lowest, long nowMillis, FarGaps gaps) {
             List<CachedKey> picked = new ArrayList<>();
             pageBytes = 0;
-            boolean hasEnded = walk.step(nowMillis, found -> {
+            boolean hasEnded = walk.step(nowMillis, gaps, found -> {
                 if (isEvictable(found) && lowest.takes(rankOf(found, nowMillis), found.bytes())) {
                     picked.add(found);
                     pageBytes += found.key().bytes().length() + Leaf.sizeBytes(found.leaves());

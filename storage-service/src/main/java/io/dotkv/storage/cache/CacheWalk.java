@@ -41,8 +41,11 @@ final class CacheWalk {
     private int rows;
     private long readBytes;
 
-    /** @param bytes about what the key takes, with its element rows */
-    record CachedKey(Key key, List<Leaf> leaves, long bytes) {}
+    /**
+     * @param bytes about what the key takes, with its element rows
+     * @param followsAGap see {@link FarGaps}
+     */
+    record CachedKey(Key key, List<Leaf> leaves, long bytes, boolean followsAGap) {}
 
     CacheWalk(View view, int database, List<PartitionId> partitions) {
         this.view = view;
@@ -51,10 +54,10 @@ final class CacheWalk {
     }
 
     /** Shows the next keys while the visitor wants more, and returns whether the walk has ended. */
-    boolean step(long nowMillis, Predicate<CachedKey> visitor) {
+    boolean step(long nowMillis, FarGaps gaps, Predicate<CachedKey> visitor) {
         rows = 0;
         readBytes = 0;
-        while (!left.isEmpty() && rows < STEP_ROWS && finishes(left.getFirst(), nowMillis, visitor)) {
+        while (!left.isEmpty() && rows < STEP_ROWS && finishes(left.getFirst(), nowMillis, gaps, visitor)) {
             left.removeFirst();
             after = Bytes.EMPTY;
             rows += CURSOR_ROWS;
@@ -62,11 +65,12 @@ final class CacheWalk {
         return left.isEmpty();
     }
 
-    private boolean finishes(PartitionId partition, long nowMillis, Predicate<CachedKey> visitor) {
+    private boolean finishes(PartitionId partition, long nowMillis, FarGaps gaps, Predicate<CachedKey> visitor) {
+        Predicate<Leaf> followsAGap = gaps.in(partition);
         try (RowFinder finder = new RowFinder(view, partition, after, prefix, ScanRange.ALL)) {
             for (Key key = finder.next(); key != null; key = finder.next()) {
                 after = key.bytes();
-                CachedKey found = read(partition, key, finder.encodedRow(), nowMillis);
+                CachedKey found = read(partition, key, finder.encodedRow(), nowMillis, followsAGap);
                 if ((found != null && !visitor.test(found)) || rows >= STEP_ROWS || readBytes >= STEP_BYTES) {
                     return false;
                 }
@@ -77,21 +81,24 @@ final class CacheWalk {
         }
     }
 
-    private @Nullable CachedKey read(PartitionId partition, Key key, byte[] encoded, long nowMillis) {
+    private @Nullable CachedKey read(
+            PartitionId partition, Key key, byte[] encoded, long nowMillis, Predicate<Leaf> followsAGap) {
         rows++;
         readBytes += encoded.length;
         try {
             List<Leaf> leaves = Encoding.decodeRow(encoded).liveAt(nowMillis).leaves();
             long bytes = (long) key.bytes().length() + encoded.length;
             EnumSet<Kind> seen = EnumSet.noneOf(Kind.class);
+            boolean isAfterGap = false;
             for (Leaf leaf : leaves) {
+                isAfterGap |= followsAGap.test(leaf);
                 Kind kind = LargeCollections.headOf(leaf);
                 if (kind != null && seen.add(kind)) {
                     rows += CURSOR_ROWS;
                     bytes += CollectionBytes.estimate(view, new PartitionStore(partition), new ElementRows(key, kind));
                 }
             }
-            return leaves.isEmpty() ? null : new CachedKey(key, leaves, bytes);
+            return leaves.isEmpty() ? null : new CachedKey(key, leaves, bytes, isAfterGap);
         } catch (MalformedException e) {
             return null;
         }

@@ -69,7 +69,7 @@ public final class Caches {
     }
 
     /** Takes the limits, and makes one step for one of the databases that have work. Waits for the disk. */
-    public synchronized Victims choose(Requests.ChooseVictims request, Partitioning partitioning) {
+    public synchronized Victims choose(Requests.ChooseVictims request, Partitioning partitioning, FarGaps gaps) {
         askedNanos = clock.monotonicNanos();
         victims = Map.of();
         Map<Integer, CacheShare> wanted = new LinkedHashMap<>();
@@ -88,13 +88,13 @@ public final class Caches {
         }
         shares = wanted;
         return new Victims(
-                busy.isEmpty() ? List.of() : step(busy.get(Math.floorMod(turn++, busy.size()))),
+                busy.isEmpty() ? List.of() : step(busy.get(Math.floorMod(turn++, busy.size())), gaps),
                 !busy.isEmpty(),
                 sizes);
     }
 
-    private List<Victims.Victim> step(CacheShare share) {
-        List<CachedKey> keys = share.step(clock);
+    private List<Victims.Victim> step(CacheShare share, FarGaps gaps) {
+        List<CachedKey> keys = share.step(clock, gaps);
         Map<Key, Picked> picked = new LinkedHashMap<>();
         keys.forEach(each -> picked.put(each.key(), new Picked(share.budget(), each.bytes())));
         victims = picked;

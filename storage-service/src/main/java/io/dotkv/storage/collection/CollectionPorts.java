@@ -26,6 +26,9 @@ public record CollectionPorts(RowWriter rows, ElementIndexes indexes, HistoryWri
         /** Whether a node is one of them, in another region. */
         boolean isFar(int node);
 
+        /** Whether the partition has replicas in another region. */
+        boolean hasFar();
+
         /** Whether all are known to have a feature. */
         boolean support(Feature feature);
     }

@@ -50,6 +50,8 @@ public final class CollectionSweep {
     public static final long AT_ONCE = ExpiryIndex.RESTATE + 1;
 
     private static final long AGAIN_MILLIS = 2_000;
+    private static final long LONGEST_PAUSE_MILLIS = 3_600_000;
+    private static final int PAUSES_PER_WAIT = 16;
     private static final long TAKE_OVER_MILLIS = 60_000;
 
     private static final long SLOW_STEP_MILLIS = 1_000;
@@ -110,7 +112,21 @@ public final class CollectionSweep {
         }
         boolean areMarksDone = finishMarks(index, control, turn);
         boolean isHeadRight = mendHead(index, control, markMillis == AT_ONCE, turn);
-        return new Progress(0, areMarksDone && isHeadRight ? 0 : turn.nowMillis + AGAIN_MILLIS);
+        if (!isHeadRight) {
+            return new Progress(0, turn.nowMillis + AGAIN_MILLIS);
+        }
+        return new Progress(0, areMarksDone ? 0 : turn.nowMillis + pauseMillis(control, turn));
+    }
+
+    /** Another region can be away for days, so marks that wait for it are looked at ever more rarely. */
+    private long pauseMillis(Row control, Turn turn) {
+        List<Leaf> swept = LargeCollections.sweptMarks(control);
+        if (swept.isEmpty() || !ports.peers().hasFar()) {
+            return AGAIN_MILLIS;
+        }
+        long waitedMillis = turn.nowMillis
+                - Collections.min(swept, Leaf.NEWEST_FIRST).time().millis();
+        return Math.clamp(waitedMillis / PAUSES_PER_WAIT, AGAIN_MILLIS, LONGEST_PAUSE_MILLIS);
     }
 
     private Progress expire(ElementIndex index, Row control, Turn turn) {

@@ -175,7 +175,7 @@ public final class LocalStorage implements Storage {
             case Requests.Fullness it -> it.answeredBy(byReader(_ -> Outcome.done(room.fullness())));
             case Requests.ChooseVictims it ->
                 it.answeredBy(byReader(state -> Outcome.done(
-                        caches.choose(it, new Partitioning(state.assignment().partitions())))));
+                        caches.choose(it, new Partitioning(state.assignment().partitions()), state::followsFarGap))));
             case Requests.Usage it ->
                 it.answeredBy(byReader(state -> Outcome.done(StorageDescriber.usage(state, engine))));
             case Requests.Describe it -> it.answeredBy(describe());

@@ -103,6 +103,11 @@ public final class PeerProgress implements CollectionPorts.Peers {
         return regional.isPresent() && regional.get().isFar(node);
     }
 
+    @Override
+    public synchronized boolean hasFar() {
+        return regional.isPresent() && !regional.get().far().isEmpty();
+    }
+
     /** The own clock is this now. */
     public synchronized void sample(DotSet clock, long nowNanos) {
         if (!newestFirst.isEmpty() && nowNanos - newestFirst.getFirst().nanos() < SAMPLE_NANOS) {
