@@ -217,6 +217,14 @@ public final class DotSet {
         return new DotSet(Floors.of(lowered), actors, runs).minus(spared).union(listed);
     }
 
+    /**
+     * The same, but the dots of these leaves are never left out, however many boots are listed before them. So a write
+     * with the result replaces each leaf that this set covers and that is not spared.
+     */
+    public DotSet sparing(DotSet spared, List<Leaf> leaves) {
+        return sparing(spared).union(Row.dotsOf(leaves).intersect(this).minus(spared));
+    }
+
     /** The dots that are in both sets. */
     public DotSet intersect(DotSet other) {
         return floors.areNone()

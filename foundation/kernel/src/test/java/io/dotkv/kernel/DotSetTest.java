@@ -133,6 +133,20 @@ class DotSetTest {
     }
 
     @Test
+    void leavesBeyondTheListedBootsStayCoveredIfTheyWere() {
+        Dot spared = new Dot(new Actor(1, 2), 7);
+        Dot seen = new Dot(new Actor(1, 1_500), 1);
+        List<Dot> dots = List.of(spared, seen, new Dot(new Actor(1, 2_000), 1));
+        List<Leaf> leaves = dots.stream()
+                .map(dot -> new Leaf(dot, Bytes.EMPTY, HybridTime.ofMillis(1), Bytes.EMPTY))
+                .toList();
+
+        DotSet rest = DotSet.allBelow(new Actor(1, 2_000)).sparing(DotSet.of(spared), leaves);
+
+        assertThat(dots.stream().filter(rest::contains)).containsExactly(seen);
+    }
+
+    @Test
     void theHighestCountersOfAllDoNotOverflow() {
         Dot last = new Dot(A, Long.MAX_VALUE - 1);
         DotSet first = DotSet.of(new Dot(A, 1));

@@ -22,12 +22,14 @@ import java.util.Set;
  * @param values newest first
  * @param types what lives beside them
  * @param leftOut values that are not given; the context does not cover them either, so that a put with it leaves them
+ * @param leaves all leaves of the row, ascending
  */
-public record PlainView(List<Leaf> values, List<DataType> types, DotSet context, List<Leaf> leftOut) {
+public record PlainView(
+        List<Leaf> values, List<DataType> types, DotSet context, List<Leaf> leftOut, List<Leaf> leaves) {
     public static PlainView of(Row exported) {
         List<Leaf> all = exported.newestFirst();
         if (isPlain(all)) {
-            return new PlainView(distinct(all), List.of(), exported.context(), List.of());
+            return new PlainView(distinct(all), List.of(), exported.context(), List.of(), exported.leaves());
         }
         List<Leaf> shown = PlainValue.summed(all);
         boolean hasPlainLeaf = PlainValue.isRegister(all);
@@ -37,7 +39,8 @@ public record PlainView(List<Leaf> values, List<DataType> types, DotSet context,
                 new VersionVector(exported.context())
                         .sparingTypes(exported.leaves())
                         .dots(),
-                List.of());
+                List.of(),
+                exported.leaves());
     }
 
     /** As much of it as an answer may have. */
@@ -50,7 +53,7 @@ public record PlainView(List<Leaf> values, List<DataType> types, DotSet context,
         for (Leaf leaf : split.leftOut()) {
             spared = spared.with(leaf.dot());
         }
-        return new PlainView(split.given(), types, context.sparing(spared), split.leftOut());
+        return new PlainView(split.given(), types, context.sparing(spared, leaves), split.leftOut(), leaves);
     }
 
     /** The dots of the values that are not given, in their order. */

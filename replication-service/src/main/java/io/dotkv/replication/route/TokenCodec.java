@@ -35,6 +35,7 @@ import javax.crypto.spec.SecretKeySpec;
  * <pre>
  * token    URL-safe base64 without padding of: byte kind, 8 bytes of the cluster's id, body, 16 bytes of HMAC-SHA256 of all before
  * context  kind 0x11, body: varint partition, dot set
+ *          kind 0x14 if that would be long, body: varint partition, {@link BootRanges}
  * page     kind 0x12, body: 8 bytes hash of the scan's prefix, bounds and direction, bytes the last key seen
  * feed     kind 0x13, body: 8 bytes hash of the filter, bytes the positions; of a member of a group, its generation
  * </pre>
@@ -52,6 +53,11 @@ public final class TokenCodec {
     private static final int CONTEXT = 0x11;
     private static final int PAGE = 0x12;
     private static final int FEED = 0x13;
+    private static final int RANGED_CONTEXT = 0x14;
+
+    /** Up to here a context has the form that every release reads. It leaves room for a key in a line of HTTP. */
+    private static final int MAX_LISTED_CHARACTERS = 12 * 1024;
+
     private static final int MAX_FEED_CHARACTERS = 8 << 20;
     private static final int CLUSTER_BYTES = 8;
     private static final int MAC_BYTES = 16;
@@ -85,7 +91,14 @@ public final class TokenCodec {
         ByteWriter writer = begin(CONTEXT, 48);
         writer.writeVarint(partition.number());
         Encoding.writeDotSet(writer, context);
-        return new ContextToken(finish(writer));
+        String listed = finish(writer);
+        if (listed.length() <= MAX_LISTED_CHARACTERS) {
+            return new ContextToken(listed);
+        }
+        ByteWriter ranged = begin(RANGED_CONTEXT, 256);
+        ranged.writeVarint(partition.number());
+        BootRanges.write(ranged, context);
+        return new ContextToken(finish(ranged));
     }
 
     /** A mutation of this partition as replicas take it, with the dots of its context. */
@@ -107,7 +120,9 @@ public final class TokenCodec {
 
     /** The dots of a context made for this partition of this cluster. */
     public DotSet context(ContextToken token, PartitionId partition) throws RefusedException {
-        ByteReader reader = open(token.text(), CONTEXT, "context");
+        byte[] bytes = bytesOf(token.text(), "context", MAX_CHARACTERS);
+        boolean isRanged = bytes.length > 0 && bytes[0] == RANGED_CONTEXT;
+        ByteReader reader = open(bytes, isRanged ? RANGED_CONTEXT : CONTEXT, "context");
         try {
             if (reader.readVarint() != partition.number()) {
                 throw new RefusedException(
@@ -115,7 +130,7 @@ public final class TokenCodec {
                         "the context belongs to another key. Use a context from an earlier response for "
                                 + "this key.");
             }
-            DotSet context = Encoding.readDotSet(reader);
+            DotSet context = isRanged ? BootRanges.read(reader) : Encoding.readDotSet(reader);
             reader.expectEnd();
             return context;
         } catch (MalformedException e) {
@@ -195,7 +210,10 @@ public final class TokenCodec {
     }
 
     private ByteReader open(String text, int kind, String name) throws RefusedException {
-        byte[] token = bytesOf(text, name, kind == FEED ? MAX_FEED_CHARACTERS : MAX_CHARACTERS);
+        return open(bytesOf(text, name, kind == FEED ? MAX_FEED_CHARACTERS : MAX_CHARACTERS), kind, name);
+    }
+
+    private ByteReader open(byte[] token, int kind, String name) throws RefusedException {
         int end = token.length - MAC_BYTES;
         if (end < 1 + CLUSTER_BYTES || token[0] != kind) {
             throw malformed(name);

@@ -34,6 +34,23 @@ final class PortionTest {
     }
 
     @Test
+    void theContextOfAPartCoversWhatIsGivenAlsoManyBootsAfterWhatIsLeftOut() {
+        Dot equal = new Dot(new Actor(1, 1_400), 1);
+        Dot given = new Dot(new Actor(1, 1_500), 1);
+        Row row = new Row(
+                List.of(
+                        new Leaf(dot(1), Bytes.EMPTY, HybridTime.ofMillis(1), value(1, 10)),
+                        new Leaf(equal, Bytes.EMPTY, HybridTime.ofMillis(2), value(2, 10)),
+                        new Leaf(given, Bytes.EMPTY, HybridTime.ofMillis(3), value(2, 10))),
+                DotSet.allBelow(new Actor(1, 2_000)));
+
+        PlainView part = PlainView.of(row).within(new Portion(MIB, Set.of(given)));
+
+        assertThat(row.leaves().stream().map(Leaf::dot).filter(part.context()::contains))
+                .containsExactly(equal, given);
+    }
+
+    @Test
     void whatAllFitsIsWhole() {
         PlainView whole = PlainView.of(row(10, 10));
         assertThat(whole.within(new Portion(4 * MIB, Set.of()))).isEqualTo(whole);

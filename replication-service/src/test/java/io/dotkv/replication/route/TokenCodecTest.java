@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -37,6 +38,36 @@ class TokenCodecTest {
             assertThat(codec.context(codec.context(partition, context), partition))
                     .isEqualTo(context);
         });
+    }
+
+    @Test
+    void aContextThatSparesOldLeavesComesBackAfterManyBoots() {
+        Seeds.run(10, random -> {
+            DotSet seen = DotSet.upTo(new Actor(1, 5_000), 9);
+            DotSet spared = DotSet.EMPTY;
+            for (int node = 1; node <= 7; node++) {
+                seen = seen.union(DotSet.allBelow(new Actor(node, 320 + random.nextInt(900))));
+                for (int leaf = 0; leaf < 3; leaf++) {
+                    spared = spared.with(new Dot(new Actor(node, 1 + random.nextInt(200)), 1 + random.nextInt(9)));
+                }
+            }
+            DotSet context = seen.sparing(spared);
+
+            ContextToken token = codec.context(PARTITION, context);
+
+            assertThat(codec.context(token, PARTITION)).isEqualTo(context);
+            assertThat(token.text()).hasSizeLessThan(1_000);
+        });
+    }
+
+    @Test
+    void aContextOfSomeHundredBootsKeepsTheFormThatEveryReleaseReads() throws RefusedException {
+        DotSet context = DotSet.allBelow(new Actor(1, 500)).sparing(DotSet.of(new Dot(new Actor(1, 1), 1)));
+
+        ContextToken token = codec.context(PARTITION, context);
+
+        assertThat(Base64.getUrlDecoder().decode(token.text())).startsWith(0x11);
+        assertThat(codec.context(token, PARTITION)).isEqualTo(context);
     }
 
     @Test

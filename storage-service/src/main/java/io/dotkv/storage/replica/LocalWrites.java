@@ -116,7 +116,7 @@ public final class LocalWrites {
         List<Leaf> heads = row.leaves().stream()
                 .filter(leaf -> LargeCollections.headOf(leaf) != null)
                 .toList();
-        return new VersionVector(context.sparing(Row.dotsOf(heads)));
+        return new VersionVector(context.sparing(Row.dotsOf(heads), row.leaves()));
     }
 
     /**

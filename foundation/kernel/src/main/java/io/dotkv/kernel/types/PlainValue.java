@@ -106,7 +106,7 @@ public final class PlainValue {
         return VersionVector.of(exported)
                 .sparingTypes(leaves)
                 .dots()
-                .sparing(values)
+                .sparing(values, leaves)
                 .union(context);
     }
 }

@@ -102,6 +102,17 @@ class PlainValueTest {
     }
 
     @Test
+    void aPutReplacesAnIncrementThatWasMadeManyBootsAfterTheValue() throws Exception {
+        put("10");
+        DotSet read = VersionVector.of(row).dots();
+        int node = row.leaves().getFirst().dot().actor().node();
+        increment(new Actor(node, 1_500), 1, 0);
+        Row retired = row.fill(DotSet.allBelow(new Actor(node, 2_000)));
+
+        assertThat(PlainValue.replacedBy(read, retired).containsAll(row.dots())).isTrue();
+    }
+
+    @Test
     void aRenewalKeepsTheEqualIncrementsOfTwoActors() throws Exception {
         increment(ANN, 1, 0);
         millis--;
