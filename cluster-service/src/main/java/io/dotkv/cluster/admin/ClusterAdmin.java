@@ -1,5 +1,6 @@
 package io.dotkv.cluster.admin;
 
+import com.google.common.base.Throwables;
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.Cluster.Departed;
@@ -19,6 +20,7 @@ import io.dotkv.cluster.api.state.MoveSettings;
 import io.dotkv.cluster.api.state.RegionChange;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.cluster.api.state.StateChange.Refusal;
+import io.dotkv.cluster.api.state.Survivors;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import java.util.ArrayList;
@@ -148,10 +150,20 @@ public final class ClusterAdmin {
     /** Survivors without a majority are all needed until their handover has ended, so it is not left to the upkeep. */
     private CompletionStage<GiveUpPlan> giveUp(String clusterId, RegionChange change, GiveUpPlan plan) {
         return cluster.agreeOn(clusterId, change)
+                .exceptionallyCompose(failure -> CompletableFuture.failedStage(
+                        plan.isWithoutMajority() ? withSurvivorsNeeded(failure) : failure))
                 .thenCompose(done -> plan.isWithoutMajority()
                         ? cluster.agreeOn(clusterId, new AcceptorChange.EndHandover())
                                 .handle((ended, failure) -> plan.done())
                         : CompletableFuture.completedStage(plan.done()));
+    }
+
+    /** The usual sentence for an undecided change asks for a majority, which these survivors can never be. */
+    private static Throwable withSurvivorsNeeded(Throwable failure) {
+        return Throwables.getRootCause(failure) instanceof NotAgreedException undecided
+                        && undecided.refusal().isEmpty()
+                ? new NotAgreedException(new ProposalOutcome.Undecided(undecided.mayTakeEffect()), Survivors.UNDECIDED)
+                : failure;
     }
 
     /**

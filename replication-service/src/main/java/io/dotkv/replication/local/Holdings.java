@@ -49,7 +49,8 @@ final class Holdings {
                 others.values().stream()
                         .map(group -> those(group, isPeer.and(member -> !placement.isJoining(member))))
                         .filter(group -> !group.isEmpty())
-                        .toList());
+                        .toList(),
+                placement.phase() == Placement.Phase.JOINING && placement.isLeaving(regions::isGivenUp));
     }
 
     private static HeldPartition.Donors donors(int[] replicas, IntPredicate isDonor) {

@@ -16,6 +16,7 @@ import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.SimulatedCluster.Setup;
 import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.simulation.machine.SimulatedDisk;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PullMessage;
@@ -24,6 +25,7 @@ import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.Transaction;
+import io.dotkv.storage.local.StorageSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -298,6 +300,43 @@ class GivenUpRegionsTest {
             assertThat(getStrict(c, eu1)).contains(Bytes.utf8("v"));
             awaitMoved(c, eu1);
             assertThat(c.holdersOf("k")).containsExactlyInAnyOrder("eu1", "eu2", "eu3", "ap1");
+        }
+    }
+
+    @Test
+    void survivorsThatHaveAllLostPowerVoteWithWhatTheyHaveTogether() {
+        Setup periodic = TWO.with(StorageSettings.defaults(StorageSettings.Durability.PERIODIC, 2))
+                .withDataLoss();
+        try (SimulatedCluster c = SimulatedCluster.of(periodic)) {
+            ScriptedNode eu1 = c.node("eu1");
+            eu1.put("k", "v");
+            c.pass(5 * SECOND);
+            c.region("us").kill();
+            c.region("eu").losePower();
+            c.region("eu").start();
+            c.pass(20 * SECOND);
+            eu1.locally().put("local", "v");
+
+            giveUp(c, eu1, "us");
+            awaitMoved(c, eu1);
+
+            assertThat(eu1.get("k")).containsExactly("v");
+            assertThat(eu1.get("local")).containsExactly("v");
+            putStrict(c, eu1, "v");
+        }
+    }
+
+    @Test
+    void aSurvivingAcceptorOnARestoredDiskIsNamedAsACause() {
+        try (SimulatedCluster c = SimulatedCluster.of(TWO.withDataLoss())) {
+            SimulatedDisk.Copy older = c.node("eu3").machine().disk().copy();
+            c.region("us").kill();
+            c.node("eu3").restart(disk -> disk.putBack(older));
+            c.pass(15 * SECOND);
+
+            assertThatThrownBy(() -> giveUp(c, c.node("eu1"), "us"))
+                    .hasMessageContaining("restored from a copy")
+                    .hasMessageContaining("dotkv cluster recover");
         }
     }
 }

@@ -37,11 +37,18 @@ public record HeldPartition(
      * @param donors from whom it must pull to have the local writes of its region
      * @param near the peers in its own region
      * @param far the peers in each other region, without those that are still joining
+     * @param isMovingToSurvivors whether the partition leaves a region that was given up, so that the donors of the
+     *     partition together have all that is left
      */
-    public record Regional(Donors donors, List<Integer> near, List<List<Integer>> far) {
+    public record Regional(Donors donors, List<Integer> near, List<List<Integer>> far, boolean isMovingToSurvivors) {
         public Regional {
             near = List.copyOf(near);
             far = far.stream().map(List::copyOf).toList();
+        }
+
+        /** While no region is being given up. */
+        public Regional(Donors donors, List<Integer> near, List<List<Integer>> far) {
+            this(donors, near, far, false);
         }
 
         public boolean isFar(int node) {

@@ -176,10 +176,15 @@ final class ReplicaOpener {
     /**
      * From how many a replica that began empty in memory need only pull, whether they vote or not; 0 for none. Data on
      * disks is not given up so: a replica that votes too early would hide an acknowledged write that another one still
-     * has.
+     * has. The exception is the move to the survivors of a region that was given up: the voters that a replica would
+     * wait for are gone for ever, and the move cannot end without its vote.
      */
     private int othersToAsk(HeldPartition partition) {
-        return !engine.isDurable() && !partition.joining()
+        boolean isSurvivor = partition
+                .regional()
+                .filter(HeldPartition.Regional::isMovingToSurvivors)
+                .isPresent();
+        return (isSurvivor || !engine.isDurable()) && !partition.joining()
                 ? partition.donors().nodes().size()
                 : 0;
     }

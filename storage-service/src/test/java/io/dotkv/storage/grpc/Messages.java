@@ -179,8 +179,15 @@ public final class Messages {
     private static HeldPartition held(PartitionId partition, RandomSource random) {
         HeldPartition.Donors donors =
                 new HeldPartition.Donors(List.of(1 + random.nextInt(9), 10 + random.nextInt(9)), random.nextInt(3));
+        HeldPartition.Regional regional =
+                new HeldPartition.Regional(donors, List.of(2), List.of(List.of(3, 4)), random.nextInt(2) == 0);
         return new HeldPartition(
-                partition, placement(random), random.nextInt(2) == 0, List.of(1 + random.nextInt(9)), donors);
+                partition,
+                placement(random),
+                random.nextInt(2) == 0,
+                List.of(1 + random.nextInt(9)),
+                donors,
+                Optional.of(regional).filter(_ -> random.nextInt(2) == 0));
     }
 
     private static Retirements retirements(RandomSource random) {

@@ -20,6 +20,12 @@ public record Survivors(ClusterState state, String region) {
     private static final String RECOVER =
             "\"dotkv cluster recover\" continues from one stopped node instead, and can lose acknowledged writes";
 
+    /** What to tell an operator when the acceptors that {@linkplain #mustAllAgree must all agree} have not. */
+    public static final String UNDECIDED =
+            "not all surviving acceptors of the cluster register have agreed in time, and all are needed. "
+                    + "Repeat the command. An acceptor whose data folder was restored from a copy cannot agree until it reaches the lost region. In that case, "
+                    + RECOVER;
+
     /** The members in the region, in order of name. */
     public List<RegisteredMember> lost() {
         return state.members().stream().filter(member -> !survives(member)).toList();

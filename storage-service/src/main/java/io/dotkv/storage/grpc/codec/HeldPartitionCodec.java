@@ -22,7 +22,8 @@ final class HeldPartitionCodec {
             RegionalPeers.Builder peers = message.getRegionalBuilder()
                     .addAllDonors(regional.donors().nodes())
                     .setDonorsNeeded(regional.donors().needed())
-                    .addAllNear(regional.near());
+                    .addAllNear(regional.near())
+                    .setMovingToSurvivors(regional.isMovingToSurvivors());
             regional.far().forEach(region -> peers.addFarBuilder().addAllPeers(region));
         });
         return message.build();
@@ -44,7 +45,8 @@ final class HeldPartitionCodec {
                 peers.getNearList(),
                 peers.getFarList().stream()
                         .map(RegionalPeers.Region::getPeersList)
-                        .toList());
+                        .toList(),
+                peers.getMovingToSurvivors());
     }
 
     private static HeldPartition.Donors donors(List<Integer> nodes, int needed) throws MalformedException {

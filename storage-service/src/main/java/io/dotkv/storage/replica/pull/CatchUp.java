@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>When more replicas have lost data at once than that makes up for, they wait for each other. A replica in memory
  * also votes again when it has so pulled from all the others, whether they vote or not: it then has all that there is.
+ * So does a replica on disk while its partition moves to the survivors of a region that was given up.
  * One whose others have gone for good votes with what it has.
  *
  * <p>With regions, a local write is on a majority of one region only. So the same rule is applied to the replica's own
