@@ -19,7 +19,8 @@ import java.util.function.ToIntFunction;
  * </pre>
  *
  * <p>A region with a single member does not limit the other of two, because the register would not survive the loss of
- * either of two acceptors.
+ * either of two acceptors. A region with one replica counts as one member if the other holds more replicas, so that the
+ * region with the majority of the replicas has that of the acceptors too.
  */
 final class AcceptorShares {
     private static final int MOST_IN_ONE = Acceptors.MOST / 2;
@@ -39,6 +40,12 @@ final class AcceptorShares {
         }
         if (able.size() > 2) {
             return spread(able, regions.replicas());
+        }
+        if (able.keySet().stream()
+                .anyMatch(region -> Math.min(
+                                able.getOrDefault(region, 0), regions.replicas().of(region))
+                        > 1)) {
+            able.replaceAll((region, count) -> regions.replicas().of(region) == 1 ? 1 : count);
         }
         int fewest = able.values().stream().min(Integer::compare).orElse(0);
         int most = able.size() == 1 ? Acceptors.MOST : fewest == 1 ? MOST_IN_ONE : Math.min(fewest, MOST_IN_ONE);

@@ -40,6 +40,10 @@ class AcceptorSharesTest {
             eu=3,us=3      | eu=5,us=5,ap=1 | {eu=3, us=3}
             eu=3,us=2      | eu=4,us=2      | {eu=2, us=2}
             eu=3,us=1      | eu=4,us=1      | {eu=3, us=1}
+            eu=3,us=1      | eu=3,us=2      | {eu=3, us=1}
+            eu=3,us=1      | eu=3,us=4      | {eu=3, us=1}
+            eu=3,us=2      | eu=3,us=3      | {eu=3, us=3}
+            eu=1,us=1      | eu=3,us=3      | {eu=3, us=3}
             eu=3,us=3,ap=1 | eu=4,us=4,ap=4 | {ap=1, eu=3, us=3}
             eu=3,us=3,ap=3 | eu=3,us=3,ap=3 | {ap=2, eu=3, us=2}
             eu=3,us=1,ap=1 | eu=3,us=1,ap=1 | {ap=1, eu=1, us=1}
@@ -54,9 +58,11 @@ class AcceptorSharesTest {
     void theAcceptorsFollowTheCounts() {
         ClusterState two = counted(withRegions("eu=3", "eu=8,us=4,ap=2"), "us=3");
         assertThat(shares(two)).isEqualTo("{eu=3, us=3}");
+        assertThat(shares(counted(two, "us=1"))).isEqualTo("{eu=3, us=1}");
+
         ClusterState three = counted(two, "ap=1");
         assertThat(shares(three)).isEqualTo("{ap=1, eu=3, us=3}");
-        assertThat(shares(counted(three, "eu=0"))).isEqualTo("{ap=2, us=2}");
+        assertThat(shares(counted(three, "eu=0"))).isEqualTo("{ap=1, us=3}");
         assertThat(shares(settled(after(two, new RegionChange.GiveUp("us"))))).isEqualTo("{eu=7}");
     }
 
