@@ -7,6 +7,7 @@ import io.dotkv.cluster.api.ProposalOutcome;
 import io.dotkv.cluster.api.state.AcceptorId;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.DepartedMember.How;
+import io.dotkv.cluster.api.state.LayoutPlan;
 import io.dotkv.cluster.api.state.MemberChange;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.cluster.api.state.StateChange.Refusal;
@@ -73,11 +74,21 @@ public record Departure(Departed who, Optional<MemberChange> change) {
 
     private static void checkOthersCanHold(ClusterState state, NodeId node) {
         String region = state.regions().of(state.member(node).orElseThrow().number());
-        if (state.replicasIn(region) > 0
-                && state.members().stream()
-                        .noneMatch(other -> !other.node().equals(node)
-                                && other.role().canHold()
-                                && state.regions().of(other.number()).equals(region))) {
+        List<RegisteredMember> others = state.members().stream()
+                .filter(other -> !other.node().equals(node)
+                        && other.role().canHold()
+                        && state.regions().of(other.number()).equals(region))
+                .toList();
+        if (!others.isEmpty() && others.stream().allMatch(other -> LayoutPlan.awaitsCount(state, other))) {
+            throw refused(
+                    Refusal.UNFIT,
+                    "no other member can hold the partitions of " + node
+                            + ", because the others are in a region that gets no data until regions are on. Restart "
+                            + node
+                            + " with --region "
+                            + state.regions().named(others.getFirst().number()) + " first");
+        }
+        if (state.replicasIn(region) > 0 && others.isEmpty()) {
             throw refused(
                     Refusal.UNFIT,
                     region.isEmpty()

@@ -71,6 +71,13 @@ class DepartureTest {
     }
 
     @Test
+    void aMemberOfARegionThatWaitsForItsCountTakesNoPartitionsOver() {
+        ClusterState state = after(formedBy("a"), new MemberChange.Join(node("b"), "b-1", Optional.empty(), "eu"));
+
+        assertRefused("Restart a with --region eu", () -> departure(state, "a", How.LEFT, ALL));
+    }
+
+    @Test
     void whoIsForcedToLeaveGoesAtOnceWithWhatItHolds() {
         ClusterState state = afterwards(ABCD, departure(ABCD, "a", How.LEFT, FORCED));
         assertThat(state.member(node("a"))).isEmpty();

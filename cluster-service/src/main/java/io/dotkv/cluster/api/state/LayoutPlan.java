@@ -117,8 +117,8 @@ public final class LayoutPlan {
         return after;
     }
 
-    /** Whether a member is of a new region, while the members that hold the data have not all named theirs. */
-    private static boolean awaitsCount(ClusterState state, RegisteredMember member) {
+    /** Whether a member gets no partitions yet, because regions are off and no holder has named its region. */
+    public static boolean awaitsCount(ClusterState state, RegisteredMember member) {
         String named = state.regions().named(member.number());
         return !state.regions().isOn()
                 && !named.isEmpty()

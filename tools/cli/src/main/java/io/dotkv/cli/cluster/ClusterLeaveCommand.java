@@ -11,6 +11,7 @@ import io.dotkv.client.admin.cluster.ClusterAdmin;
 import io.dotkv.client.admin.cluster.ClusterInfo;
 import io.dotkv.client.admin.cluster.LeavingNode;
 import io.dotkv.client.admin.cluster.MemberInfo;
+import io.dotkv.client.admin.cluster.RegionInfo;
 import io.dotkv.client.call.Endpoint;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -54,6 +55,7 @@ final class ClusterLeaveCommand extends WriteCommand {
             Endpoint node = options.endpoints().getFirst();
             ClusterAdmin cluster = db.admin().cluster();
             ClusterInfo before = cluster.info();
+            RegionInfo regions = cluster.regions();
             LeavingNode leaving =
                     cancel ? cluster.cancelLeave(node) : force ? cluster.forceLeave(node) : cluster.leave(node);
             console.say(leaving.node() + " (number " + leaving.number() + ") " + whatFollows(leaving.partitions()));
@@ -62,21 +64,12 @@ final class ClusterLeaveCommand extends WriteCommand {
                             member.number().isPresent() && member.number().getAsInt() != leaving.number())
                     .toList();
             if (!cancel && leaving.partitions() > 0) {
-                before.partitions().ifPresent(partitions -> warnOfFewerReplicas(others, partitions.wantedReplicas()));
+                before.partitions()
+                        .flatMap(partitions -> new LeaveWarning(before.members(), regions, leaving.node())
+                                .sentence(partitions.wantedReplicas(), force))
+                        .ifPresent(console::say);
             }
             return wait ? new DepartureWatch(console, leaving.number()).await(db, node, others) : ExitCode.OK;
-        }
-    }
-
-    private void warnOfFewerReplicas(List<MemberInfo> others, int wanted) {
-        long holders = others.stream()
-                .filter(member -> !member.isLeaving() && member.capacity().orElse(1) > 0)
-                .count();
-        if (holders < wanted) {
-            console.say("warning: each partition will have " + DisplayText.count(holders, "replica", "replicas")
-                    + " instead of " + wanted + "."
-                    + (holders <= 2 ? " Requests at quorum will fail while any one node is down." : "")
-                    + (force ? " Add a node." : " Add a node, or keep this one with --cancel."));
         }
     }
 
