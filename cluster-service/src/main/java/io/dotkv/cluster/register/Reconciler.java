@@ -177,9 +177,11 @@ final class Reconciler {
     }
 
     /** A member that starts without the option keeps its region. While a cluster upgrades, the region waits. */
-    private List<RegisterEffect> name(RegisteredMember self, ClusterState state, String region, Now now) {
-        boolean isNew = !region.isEmpty() && !region.equals(state.regions().named(self.number()));
-        return isNew && naming.isDue(now) && withoutRegions(state).isEmpty()
+    private List<RegisterEffect> name(RegisteredMember self, ClusterState state, String option, Now now) {
+        String named = state.regions().named(self.number());
+        String region = option.isEmpty() ? named : option;
+        boolean isWanted = !region.isEmpty() && (!region.equals(named) || RegionChange.SetRegion.isDue(state));
+        return isWanted && naming.isDue(now) && withoutRegions(state).isEmpty()
                 ? propose(naming, new RegionChange.SetRegion(self.node(), self.instance(), region), now)
                 : List.of();
     }

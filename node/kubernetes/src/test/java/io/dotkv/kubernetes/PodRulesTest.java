@@ -7,6 +7,7 @@ import static io.dotkv.kubernetes.Clusters.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.MemberChange;
 import io.dotkv.cluster.api.state.RegionChange;
@@ -103,6 +104,8 @@ class PodRulesTest {
                     new RegionChange.SetRegion(
                             Clusters.node(ordinal), Clusters.instance(ordinal), ordinal < 3 ? "eu" : "us"));
         }
+        state = Clusters.changed(
+                state, new RegionChange.SetCounts(RegionReplicas.NONE, RegionReplicas.parse("eu=3,us=3")));
         assertThat(updating(6, view(state, 5, 4)).delayOfStop()).isPresent();
         assertThat(updating(6, view(state, 5, 0)).delayOfStop()).isEmpty();
         assertThat(rules(4, 4, view(state, 3, 5)).replicas()).isEqualTo(6);

@@ -158,8 +158,17 @@ public final class RebalanceWork {
         return state.members().stream()
                 .filter(member -> limitNanos > 0
                         && nowNanos() - deadSinceNanos.getOrDefault(member.node(), nowNanos()) >= limitNanos
-                        && state.withoutMajorityAfter(member, living::get) == 0)
+                        && state.withoutMajorityAfter(member, living::get) == 0
+                        && !mayBeCutOff(state, state.regions().named(member.number()), living))
                 .findFirst();
+    }
+
+    /** Whether no majority of a region's members is alive. That also protects a region that has no replicas yet. */
+    private static boolean mayBeCutOff(ClusterState state, String region, BitSet living) {
+        int[] members = state.numbers().stream()
+                .filter(number -> state.regions().named(number).equals(region))
+                .toArray();
+        return !region.isEmpty() && !Placement.hasMajority(members, living::get);
     }
 
     private void replace(ClusterState state, RegisteredMember member) {

@@ -2,7 +2,8 @@ package io.dotkv.replication.route;
 
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.layout.Layout;
-import io.dotkv.cluster.api.layout.Regions;
+import io.dotkv.cluster.api.layout.RegionReplicas;
+import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
@@ -245,15 +246,22 @@ public final class Topology {
                         .noneMatch(Boolean::booleanValue);
     }
 
-    /** Whether the own region is to have replicas, and does not yet answer the reads of every partition. */
+    /**
+     * Whether the own region is to have replicas and does not yet answer the reads of every partition, while another
+     * region does. Without such a region, clients have nowhere better to go.
+     */
     public boolean isRegionFilling() {
-        Regions regions = agreement.state().regions();
-        return regions.replicas().of(region) > 0
-                && !agreement
-                        .state()
-                        .layout()
-                        .which(placement -> regions.within(placement.readers(), region).length == 0)
-                        .isEmpty();
+        RegionReplicas counts = agreement.state().regions().replicas();
+        return counts.of(region) > 0
+                && !isFilled(region)
+                && counts.regions().stream().anyMatch(this::isFilled);
+    }
+
+    private boolean isFilled(String name) {
+        ClusterState state = agreement.state();
+        return state.layout()
+                .which(placement -> state.regions().within(placement.readers(), name).length == 0)
+                .isEmpty();
     }
 
     private boolean hasEnoughWithFallbacks(PartitionId partition, Consistency level) {

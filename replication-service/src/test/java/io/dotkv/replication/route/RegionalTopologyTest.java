@@ -3,6 +3,7 @@ package io.dotkv.replication.route;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.cluster.api.state.LayoutChange;
 import io.dotkv.cluster.api.state.MemberChange;
 import io.dotkv.cluster.api.state.RegionChange;
@@ -42,7 +43,10 @@ class RegionalTopologyTest {
     }
 
     private Topology at(String node) {
-        ClusterView view = cluster.now();
+        return at(cluster.now(), node);
+    }
+
+    private static Topology at(ClusterView view, String node) {
         return new TopologyTracker(Optional.empty(), (_, _) -> Optional.empty(), ReplicationSettings.DEFAULTS.calls())
                 .of(new ClusterView(new NodeId(node), view.expect(), view.agreement(), view.members()))
                 .orElseThrow();
@@ -103,5 +107,20 @@ class RegionalTopologyTest {
                         .map(level -> at("e1").levelOf(
                                         new Operation.Read(Key.of("k"), level, Optional.empty(), true, 1), ONLY)))
                 .containsExactly(Consistency.LOCAL_QUORUM, Consistency.LOCAL_QUORUM, Consistency.QUORUM);
+    }
+
+    @Test
+    void aRegionCountsAsFillingOnlyWhileAnotherHasAllPartitions() {
+        cluster.change(new RegionChange.SetCounts(RegionReplicas.parse("e=3"), RegionReplicas.parse("u=3")));
+        assertThat(at("u1").isRegionFilling()).isTrue();
+        assertThat(at("e1").isRegionFilling()).isFalse();
+
+        AgreeingCluster halves = new AgreeingCluster(2, 1, "e1", "u1");
+        halves.change(new RegionChange.SetRegion(new NodeId("e1"), "e1", "e"));
+        halves.change(new RegionChange.SetRegion(new NodeId("u1"), "u1", "u"));
+        halves.change(new RegionChange.SetCounts(RegionReplicas.NONE, RegionReplicas.parse("e=1,u=1")));
+
+        assertThat(at(halves.now(), "e1").isRegionFilling()).isFalse();
+        assertThat(at(halves.now(), "u1").isRegionFilling()).isFalse();
     }
 }

@@ -1,22 +1,20 @@
 package io.dotkv.cluster.api.state;
 
-import com.google.common.collect.Multiset;
-import com.google.common.collect.TreeMultiset;
-import io.dotkv.cluster.api.layout.NumberedLayout;
 import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.kernel.NodeId;
-import io.dotkv.kernel.PartitionId;
-import java.util.Arrays;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** A change of the regions. Only {@link GiveUp} moves partitions by itself. */
 public sealed interface RegionChange extends StateChange {
-    /** The option of a member names its region. Once it has one, that changes only while the member holds nothing. */
+    /**
+     * The option of a member names its region. Once regions are on, that changes only while the member holds nothing.
+     */
     record SetRegion(NodeId node, String instance, String region) implements RegionChange {
         public SetRegion {
             Regions.checkName(region);
@@ -37,45 +35,57 @@ public sealed interface RegionChange extends StateChange {
             }
             int number = member.get().number();
             String present = state.regions().named(number);
-            if (present.equals(region)) {
-                return new Outcome.Changed(state, 0);
-            }
-            if (!present.isEmpty() && state.layout().isHolder(number)) {
+            boolean isNew = !present.equals(region);
+            if (isNew
+                    && !present.isEmpty()
+                    && state.regions().isOn()
+                    && state.layout().isHolder(number)) {
                 return new Outcome.Refused(
                         Refusal.UNFIT,
                         "node " + node + " holds partitions in the region " + present
                                 + ", so it cannot change to the region " + region + ". Start it with --region "
-                                + present
-                                + ". To move it, first give it the capacity 0, and wait until it holds nothing");
+                                + present + ". To move it, first " + howToEmpty(state, number)
+                                + ", and wait until it holds nothing");
             }
             Regions named = state.regions().with(number, region);
-            boolean turnsOn = !named.isOn() && unnamedHolder(state, named).isEmpty();
-            return new Outcome.Changed(
-                    state.with(turnsOn ? named.with(presentCounts(state.layout(), named)) : named), 0);
+            Regions changed = firstCounts(state, named).map(named::with).orElse(named);
+            return new Outcome.Changed(changed.equals(state.regions()) ? state : state.with(changed), 0);
         }
 
-        /** Counts under which no region loses a replica; none if they would be too many. */
-        private static RegionReplicas presentCounts(NumberedLayout layout, Regions named) {
-            SortedMap<String, Integer> most = new TreeMap<>();
-            for (int partition = 0; partition < layout.partitions(); partition++) {
-                Multiset<String> held = TreeMultiset.create();
-                Arrays.stream(layout.placementOf(partition).next()).forEach(member -> held.add(named.named(member)));
-                held.forEachEntry((region, count) -> most.merge(region, count, Math::max));
+        /** Whether regions turn on when any member repeats its region, as after the last unnamed holder has gone. */
+        public static boolean isDue(ClusterState state) {
+            return firstCounts(state, state.regions()).isPresent();
+        }
+
+        /** Regions turn on by themselves only if all holders are in one, because nothing has to move then. */
+        private static Optional<RegionReplicas> firstCounts(ClusterState state, Regions named) {
+            if (named.isOn()) {
+                return Optional.empty();
             }
-            most.remove("");
-            if (most.size() == 1) {
-                return RegionReplicas.each(most.keySet(), layout.replicas());
-            }
-            return most.values().stream().mapToInt(Integer::intValue).sum() > PartitionId.MAX_REPLICAS
-                    ? RegionReplicas.NONE
-                    : new RegionReplicas(most.entrySet().stream()
-                            .map(each -> new RegionReplicas.Count(each.getKey(), each.getValue()))
-                            .toList());
+            SortedSet<String> holding = holding(state, named);
+            return holding.size() == 1 && !holding.contains("")
+                    ? Optional.of(RegionReplicas.each(holding, state.layout().replicas()))
+                    : Optional.empty();
+        }
+
+        /** A member with the capacity 0 keeps the partitions that no other member of its region can take. */
+        private static String howToEmpty(ClusterState state, int number) {
+            String region = state.regions().of(number);
+            long others = state.members().stream()
+                    .filter(other -> other.number() != number
+                            && other.role().canHold()
+                            && state.regions().of(other.number()).equals(region))
+                    .count();
+            return others >= state.replicasIn(region)
+                    ? "give it the capacity 0"
+                    : "start more nodes in " + region + " or run \"dotkv cluster replicas " + region + "=" + others
+                            + "\", then give it the capacity 0";
         }
     }
 
     /**
-     * Some regions are to have other numbers of replicas. The others keep theirs.
+     * Some regions are to have other numbers of replicas. The others keep theirs. While regions are off, it turns them
+     * on, and must name every region that holds data.
      *
      * @param before the counts that it starts from
      */
@@ -119,9 +129,29 @@ public sealed interface RegionChange extends StateChange {
             } catch (IllegalArgumentException tooMany) {
                 return Optional.of(String.valueOf(tooMany.getMessage()));
             }
-            return unnamedHolder(state, state.regions())
-                    .map(node ->
-                            "node " + node + " holds partitions and has no region; restart it with --region first");
+            return state.regions().isOn() ? Optional.empty() : objectionToFirst(state);
+        }
+
+        /** A region that the first counts leave out would lose its data. */
+        private Optional<String> objectionToFirst(ClusterState state) {
+            IntPredicate isUnnamed = number -> state.layout().isHolder(number)
+                    && state.regions().named(number).isEmpty();
+            SortedSet<String> holding = holding(state, state.regions());
+            Optional<String> member = state.members().stream()
+                    .filter(each -> isUnnamed.test(each.number()))
+                    .map(each -> "node " + each.node()
+                            + " holds partitions and has no region; restart it with --region first")
+                    .findFirst();
+            Optional<String> departed = state.departures().stream()
+                    .filter(each -> isUnnamed.test(each.number()))
+                    .map(each -> "node " + each.node()
+                            + " is gone and had no region; wait until its partitions have moved to others")
+                    .findFirst();
+            return member.or(() -> departed)
+                    .or(() -> change.regions().containsAll(holding)
+                            ? Optional.empty()
+                            : Optional.of("regions are not on yet, so give a number for each region that holds data: "
+                                    + String.join(", ", holding)));
         }
     }
 
@@ -144,11 +174,11 @@ public sealed interface RegionChange extends StateChange {
         }
     }
 
-    private static Optional<NodeId> unnamedHolder(ClusterState state, Regions regions) {
-        return state.members().stream()
-                .filter(member -> state.layout().isHolder(member.number())
-                        && regions.named(member.number()).isEmpty())
-                .map(RegisteredMember::node)
-                .findFirst();
+    /** The regions that the holders of partitions have named, also departed ones; the empty name if one has none. */
+    private static SortedSet<String> holding(ClusterState state, Regions regions) {
+        return IntStream.range(1, state.nextNumber())
+                .filter(state.layout()::isHolder)
+                .mapToObj(regions::named)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

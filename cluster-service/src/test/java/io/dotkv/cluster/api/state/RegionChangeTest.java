@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.google.common.primitives.Ints;
 import io.dotkv.cluster.api.layout.Formation;
+import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.cluster.register.format.RegisterFormat;
 import io.dotkv.kernel.Bytes;
@@ -141,5 +142,75 @@ class RegionChangeTest {
     void theStateKeepsItsRegionsOnDisk() throws MalformedException {
         ClusterState state = after(ClusterState.first(founded("u=1,e=2", "e1", "e2", "u1")), join("a1"));
         assertThat(RegisterFormat.decodeState(RegisterFormat.encode(state))).isEqualTo(state);
+    }
+
+    @Test
+    void theFirstCountsNameEveryRegionThatHoldsData() {
+        ClusterState state = withoutTheUnnamedHolder();
+
+        assertThat(refusal(state, counts(state, "u=1"))).contains("each region that holds data: e");
+        assertThat(planned(after(state, counts(state, "e=2,u=1")))).containsExactly("eeu");
+    }
+
+    @Test
+    void regionsTurnOnWhenThePartitionsOfTheLastUnnamedHolderHaveMoved() {
+        ClusterState removed = after(
+                States.formedBy("e1", "e2", "e3"),
+                name("e1", "e"),
+                new MemberChange.Remove(node("e3"), "e3-1"),
+                name("e2", "e"));
+        assertThat(removed.regions().isOn()).isFalse();
+        assertThat(refusal(removed, counts(removed, "e=3"))).contains("e3 is gone");
+
+        assertThat(after(moved(removed), name("e1", "e")).regions().replicas()).hasToString("e=3");
+    }
+
+    private static ClusterState withoutTheUnnamedHolder() {
+        return moved(after(
+                States.formedBy("e1", "e2", "e3"),
+                name("e1", "e"),
+                name("e2", "e"),
+                join("u1"),
+                new MemberChange.Remove(node("e3"), "e3-1")));
+    }
+
+    private static ClusterState moved(ClusterState before) {
+        ClusterState state =
+                after(before, new LayoutChange.Move(before.layout().version(), LayoutPlan.of(before, _ -> true)));
+        while (state.layout().isMoving()) {
+            state = after(
+                    state,
+                    new LayoutChange.Advance(
+                            state.layout().version(), state.layout().which(Placement::isMoving)));
+        }
+        return state;
+    }
+
+    @Test
+    void holdersInSeveralRegionsWaitForCountsOrForAMistypedNameToBeCorrected() {
+        ClusterState state =
+                after(States.formedBy("e1", "e2", "e3"), name("e1", "e"), name("e2", "e"), name("e3", "E"));
+        assertThat(state.regions().isOn()).isFalse();
+        assertThat(LayoutPlan.of(state, _ -> true)).isEmpty();
+        assertThat(refusal(state, counts(state, "e=3"))).contains("each region that holds data: E, e");
+
+        assertThat(after(state, name("e3", "e")).regions().replicas()).hasToString("e=3");
+        assertThat(planned(after(state, counts(state, "e=2,E=0")))).containsExactly("ee");
+    }
+
+    @Test
+    void aHolderThatNamesAnotherRegionIsToldHowToGetRidOfItsPartitions() {
+        ClusterState state = States.withRegions("eu=3,us=1", "eu=4,us=1");
+
+        assertThat(refusal(state, name("eu1", "ap"))).contains("capacity 0").doesNotContain("cluster replicas");
+        assertThat(refusal(state, name("us1", "ap"))).contains("dotkv cluster replicas us=0");
+    }
+
+    @Test
+    void aPlainNumberIsLoweredWhereAllRegionsTogetherWouldHaveTooManyReplicas() {
+        assertThat(founded("", "a1", "b1", "c1", "d1", "e1").regions().replicas())
+                .hasToString("a=3,b=3,c=3,d=3,e=3");
+        assertThat(founded("", "a1", "b1", "c1", "d1", "e1", "f1").regions().replicas())
+                .hasToString("a=2,b=2,c=2,d=2,e=2,f=2");
     }
 }

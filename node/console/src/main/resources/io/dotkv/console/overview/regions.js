@@ -26,7 +26,8 @@ export function Regions({ links }) {
   if (!regions.length) return null;
   const without = cluster.members.filter(({ region }) => !region).map(({ node }) => node);
   if (!cluster.regions.length) {
-    const waiting = without.length ? ` Restart ${names(without)} with --region.` : "";
+    const several = regions.length > 1 ? " If several regions hold data, set the replicas of each." : "";
+    const waiting = without.length ? ` Restart ${names(without)} with --region.` : several;
     return note("info", p(`Regions are not on yet.${waiting}`));
   }
   const pairs = pairsOf(cluster, links);

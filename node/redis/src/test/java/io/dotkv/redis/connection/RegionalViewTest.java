@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.bus.FarMembers;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.cluster.api.state.RegionChange;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.AgreeingCluster;
@@ -25,6 +26,7 @@ final class RegionalViewTest {
         Stream.of(NAMES)
                 .forEach(name ->
                         cluster.change(new RegionChange.SetRegion(new NodeId(name), name, name.substring(0, 2))));
+        cluster.change(new RegionChange.SetCounts(RegionReplicas.NONE, RegionReplicas.parse("eu=3,us=4")));
     }
 
     private List<Consistency> levelsWithoutMaster(String... dead) {

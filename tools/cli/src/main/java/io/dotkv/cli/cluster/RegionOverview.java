@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -107,9 +108,9 @@ record RegionOverview(RegionInfo regions, List<RegionLink> links) {
         if (!regions.isOn()) {
             return List.of(
                     without.isEmpty()
-                            ? "All nodes have a region, and the cluster is about to turn regions on."
+                            ? noteOfNamedNodes()
                             : "Regions are not on yet: " + lack
-                                    + ". They are on when all nodes that hold partitions have restarted with --region.");
+                                    + ". They turn on when all nodes that hold partitions have restarted with the same --region.");
         }
         return Stream.concat(
                         regions.names().stream().flatMap(region -> note(region).stream()),
@@ -117,6 +118,19 @@ record RegionOverview(RegionInfo regions, List<RegionLink> links) {
                                 ? Stream.empty()
                                 : Stream.of(lack + ". A node without --region holds nothing."))
                 .toList();
+    }
+
+    private String noteOfNamedNodes() {
+        if (regions.names().size() == 1) {
+            return "All nodes have a region, and the cluster is about to turn regions on.";
+        }
+        return "Regions are not on yet. If the nodes that hold partitions are in several regions, give each of those "
+                + "its number of replicas, as in \"dotkv cluster replicas "
+                + regions.names().stream()
+                        .map(region -> region + "="
+                                + Math.min(regions.membersOf(region).size(), 3))
+                        .collect(Collectors.joining(","))
+                + "\". If a name is mistyped, restart its nodes with the right --region instead.";
     }
 
     private Optional<String> note(String region) {

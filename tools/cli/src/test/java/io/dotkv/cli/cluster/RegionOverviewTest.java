@@ -133,6 +133,8 @@ final class RegionOverviewTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             ''   | eu1 n1  | Regions are not on yet: n1 has no region.
+            ''   | eu1 eu2 | All nodes have a region, and the cluster is about to turn regions on.
+            ''   | eu1 us1 | Regions are not on yet. If the nodes that hold partitions are in several regions
             eu=1 | eu1 n1  | n1 has no region. A node without --region holds nothing.
             eu=1 | eu1 us1 | The region us has 1 node but no count of replicas
             eu=3 | eu1 eu2 | The region eu has 2 nodes for 3 replicas.
