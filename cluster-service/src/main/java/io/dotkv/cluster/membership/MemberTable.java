@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -185,12 +186,27 @@ public final class MemberTable {
         return Optional.of(new Change(before, after));
     }
 
-    private static Member believable(Member heard, Member known) {
+    private Member believable(Member heard, Member known) {
         boolean isOlder = heard.incarnation() < known.incarnation();
         boolean isLegal = isOlder
                 || !known.isLive()
-                || known.health().mayBecome(heard.health(), heard.incarnation() > known.incarnation());
+                || (known.health().mayBecome(heard.health(), heard.incarnation() > known.incarnation())
+                        && !isFarVerdict(heard));
         return heard.health() == Health.DEAD && !isLegal ? heard.asSuspicion() : heard;
+    }
+
+    /** Whether a node of another region has judged one of this region. After a cut, it takes all of these for dead. */
+    private boolean isFarVerdict(Member heard) {
+        if (heard.health() != Health.DEAD
+                || agreement == null
+                || !agreement.state().regions().isOn()) {
+            return false;
+        }
+        Regions regions = agreement.state().regions();
+        Map<String, String> byName = agreement.state().members().stream()
+                .collect(Collectors.toMap(member -> member.node().name(), member -> regions.of(member.number())));
+        String own = byName.getOrDefault(self.name(), "");
+        return own.equals(byName.get(heard.node().name())) && !own.equals(byName.getOrDefault(heard.noticedBy(), own));
     }
 
     public Optional<Member> get(NodeId node) {
