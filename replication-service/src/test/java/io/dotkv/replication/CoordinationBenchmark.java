@@ -153,7 +153,7 @@ final class CoordinationBenchmark {
         }
 
         private CompletionStage<Outcome<AssignmentAck>> assume() {
-            return done(new AssignmentAck(1, Optional.of(ACTOR), 1, 0, "", List.of(), List.of()));
+            return done(new AssignmentAck(1, Optional.of(ACTOR), 1, 0, "", List.of(), List.of(), List.of()));
         }
 
         @Override

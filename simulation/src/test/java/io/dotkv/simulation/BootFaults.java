@@ -1,13 +1,16 @@
 package io.dotkv.simulation;
 
 import io.dotkv.cluster.api.BootGrants;
+import io.dotkv.cluster.api.ClusterPeer;
 import io.dotkv.cluster.api.state.BootChange;
 import io.dotkv.cluster.api.state.MemberChange;
 import io.dotkv.simulation.machine.FaultHooks;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** What can be planted in the boots that a region gives without the register. */
 public final class BootFaults {
@@ -30,6 +33,8 @@ public final class BootFaults {
         private final List<Runnable> held = new ArrayList<>();
         private boolean areKeepersHeld;
         private boolean isRegisterHeld;
+        private ClusterPeer.@Nullable Proposal oldest;
+        private @Nullable ClusterPeer newestPeer;
 
         public FaultHooks hooks() {
             return MemberFaults.ofTransport(node -> true, (address, real) -> new TamperedPeer(real) {
@@ -47,6 +52,8 @@ public final class BootFaults {
                     }
                     CompletableFuture<Boolean> release = new CompletableFuture<>();
                     held.add(() -> release.complete(true));
+                    oldest = oldest == null ? proposal : oldest;
+                    newestPeer = real;
                     return release.thenCompose(released -> real.propose(proposal));
                 }
             });
@@ -63,6 +70,11 @@ public final class BootFaults {
         /** The oldest request that is held reaches the register. */
         public void releaseOne() {
             held.removeFirst().run();
+        }
+
+        /** The oldest request reaches the register although its process has ended. */
+        public void deliverOldest() {
+            var _ = Objects.requireNonNull(newestPeer).propose(Objects.requireNonNull(oldest));
         }
 
         public void releaseAll() {

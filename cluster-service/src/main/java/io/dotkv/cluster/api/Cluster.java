@@ -68,7 +68,8 @@ public interface Cluster {
      *
      * @param life 64 random bits of the process, durable at its storage before it asks; never 0
      * @param storageId the id of its engine files
-     * @param above the highest boot that its disk remembers, 0 for none
+     * @param above the highest boot that its disk remembers, 0 for none. With an unrecorded boot, it can be a higher
+     *     one that the register has given to an earlier process of that disk
      * @param unrecorded the boot that the process has from its keepers, and wants to have recorded; 0 if it wants a
      *     boot
      */

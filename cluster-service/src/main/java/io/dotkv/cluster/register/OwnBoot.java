@@ -89,7 +89,9 @@ final class OwnBoot {
         }
         BootRequest request = wishes.getLast().request;
         if (request.unrecorded() > 0) {
-            effects.addAll(record(self, request, request.unrecorded(), now));
+            boolean isToPass = request.unrecorded() < self.boot() && self.boot() <= request.above();
+            effects.addAll(
+                    isToPass ? askRegister(self, request, now) : record(self, request, request.unrecorded(), now));
             return effects;
         }
         // An empty disk cannot tell which numbers it has had.

@@ -62,6 +62,7 @@ public final class StorageBootstrap {
     private boolean hasActor;
     private boolean newIsRecorded = true;
     private boolean isRecorded = true;
+    private List<Long> lives = List.of();
     private final Set<ReleasedPartition> handedOver = new LinkedHashSet<>();
     private boolean isToldOfHandOver = true;
     private long retryNanos = FIRST_RETRY_NANOS;
@@ -169,6 +170,7 @@ public final class StorageBootstrap {
             process = present;
             boot = null;
         }
+        lives = ack.lives();
         List<Effect> effects = new ArrayList<>();
         if (ack.actor().isPresent()) {
             hasActor = true;
@@ -256,7 +258,7 @@ public final class StorageBootstrap {
             return List.of();
         }
         RegisteredMember self = agreement.state().member(current.self()).orElseThrow();
-        if (isSuperseded(self)) {
+        if (isSuperseded(self) && !isOfFormerProcess(self, agreement.state().retirements())) {
             return List.of(new Effect.Stop("Another process has replaced this one as node " + current.self()
                     + ", with a copy of its data folder. No acknowledged write is lost. Restart this "
                     + "process after the other is stopped, or move its folder away and choose another "
@@ -277,7 +279,9 @@ public final class StorageBootstrap {
                 && agreement.layout().version() == placement
                 && retirements.at(known.version()).equals(known);
         if (isKnown && (hasActor || boot == null)) {
-            return (hasActor && isRecorded) || requestingBoot || process == null ? List.of() : requestBoot(process);
+            return (hasActor && isRecorded) || requestingBoot || process == null
+                    ? List.of()
+                    : requestBoot(process, self);
         }
         hasMet = hasMet
                 || agreement.nodes().size() == 1
@@ -313,6 +317,19 @@ public final class StorageBootstrap {
                 && member.life() != process.life();
     }
 
+    /**
+     * Whether the register's boot is for an earlier process of this disk, whose request was decided only after this one
+     * had taken a number from its keepers. This process may pass that boot, as it would have if it had started a moment
+     * later.
+     */
+    private boolean isOfFormerProcess(RegisteredMember member, Retirements retirements) {
+        int firstUnretired = retirements
+                .of(member.number())
+                .map(pending -> pending.first().boot())
+                .orElse(retirements.floorOf(member.number()));
+        return !isRecorded && boot != null && boot.number() >= firstUnretired && lives.contains(member.life());
+    }
+
     /** Whether no boot of this process waits for its record. */
     private boolean isRecorded(RegisteredMember member) {
         return boot == null
@@ -321,9 +338,11 @@ public final class StorageBootstrap {
                 || member.hasRecorded(process.life(), boot.number());
     }
 
-    private List<Effect> requestBoot(BootRequest request) {
+    private List<Effect> requestBoot(BootRequest request, RegisteredMember self) {
         requestingBoot = true;
-        return List.of(new Effect.RequestBoot(boot == null ? request : request.toRecord(boot.number())));
+        BootRequest passing =
+                isSuperseded(self) ? new BootRequest(request.life(), request.storageId(), self.boot()) : request;
+        return List.of(new Effect.RequestBoot(boot == null ? request : passing.toRecord(boot.number())));
     }
 
     private boolean isOtherAlive(Member member) {

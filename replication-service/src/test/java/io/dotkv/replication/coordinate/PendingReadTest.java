@@ -92,8 +92,8 @@ class PendingReadTest {
         public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
             return switch (call) {
                 case Requests.Assume it ->
-                    it.answeredBy(CompletableFuture.completedFuture(Outcome.done(
-                            new AssignmentAck(1, Optional.of(DOT.actor()), 1, 0, "", List.of(), List.of()))));
+                    it.answeredBy(CompletableFuture.completedFuture(Outcome.done(new AssignmentAck(
+                            1, Optional.of(DOT.actor()), 1, 0, "", List.of(), List.of(), List.of()))));
                 case Requests.Read it -> {
                     reads.add(it);
                     yield it.answeredBy(row);

@@ -163,7 +163,9 @@ class StorageBootstrapTest {
         assertThat(bootstrap.booted(PROCESS, new AgreedBoot(5, FORMER_LIFE), 0)).isEmpty();
         BootRequest other = new BootRequest(78, "disk", 4);
         assertThat(bootstrap.assigned(
-                        Outcome.done(new AssignmentAck(1, Optional.empty(), 78, 4, "disk", List.of(), List.of())), 0))
+                        Outcome.done(
+                                new AssignmentAck(1, Optional.empty(), 78, 4, "disk", List.of(), List.of(), List.of())),
+                        0))
                 .containsExactly(new Effect.RequestBoot(other));
     }
 
@@ -250,12 +252,13 @@ class StorageBootstrapTest {
     }
 
     private static Outcome<AssignmentAck> opened() {
-        return Outcome.done(new AssignmentAck(1, Optional.empty(), PROCESS.life(), 4, "disk", List.of(), List.of()));
+        return Outcome.done(
+                new AssignmentAck(1, Optional.empty(), PROCESS.life(), 4, "disk", List.of(), List.of(), List.of()));
     }
 
     private static Outcome<AssignmentAck> working(int boot) {
-        return Outcome.done(
-                new AssignmentAck(1, Optional.of(new Actor(1, boot)), PROCESS.life(), 4, "disk", List.of(), List.of()));
+        return Outcome.done(new AssignmentAck(
+                1, Optional.of(new Actor(1, boot)), PROCESS.life(), 4, "disk", List.of(), List.of(), List.of()));
     }
 
     @Test

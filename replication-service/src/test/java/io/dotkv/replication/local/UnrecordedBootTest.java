@@ -52,7 +52,8 @@ class UnrecordedBootTest {
 
     private List<Effect> acknowledges(Optional<Actor> actor) {
         return bootstrap.assigned(
-                Outcome.done(new AssignmentAck(1, actor, PROCESS.life(), 1, "disk", List.of(), List.of())), 0);
+                Outcome.done(new AssignmentAck(1, actor, PROCESS.life(), 1, "disk", List.of(), List.of(), List.of())),
+                0);
     }
 
     private List<Effect> works() {

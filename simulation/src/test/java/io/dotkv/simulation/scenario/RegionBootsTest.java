@@ -265,4 +265,31 @@ class RegionBootsTest {
         assertThat(takesPartInStrictKeys(c, us1)).isTrue();
         c.close();
     }
+
+    @Test
+    void aLateRequestOfAnEarlierProcessDoesNotStopThePresentOne() {
+        BootFaults.Delays delays = new BootFaults.Delays();
+        SimulatedCluster c = SimulatedCluster.of(SETUP.with(delays.hooks()));
+        ScriptedNode us1 = c.node("us1");
+        delays.holdKeepers(true);
+        delays.holdRegister();
+        us1.kill();
+        us1.start();
+        c.pass(2_500 * MILLI);
+        us1.kill();
+        delays.holdKeepers(false);
+        us1.start();
+        c.awaitReady();
+
+        delays.deliverOldest();
+        c.passUntil(() -> registered(c, us1).boot() == 66);
+        c.pass(SECOND);
+        delays.releaseAll();
+        c.pass(30 * SECOND);
+
+        assertThat(us1.locally().put("k", "v").dot().orElseThrow().actor().boot())
+                .isEqualTo(2);
+        assertThat(takesPartInStrictKeys(c, us1)).isTrue();
+        c.close();
+    }
 }

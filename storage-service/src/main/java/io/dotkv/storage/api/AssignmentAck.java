@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param storageId the id of its engine files
  * @param notVoting held partitions that may lack acknowledged writes and do not take part in reads yet
  * @param released partitions that the storage holds no longer, and whose data it keeps until they are handed over
+ * @param lives those of the latest processes whose writes this disk has, or knows that it lacks
  */
 public record AssignmentAck(
         int nodeNumber,
@@ -23,9 +24,11 @@ public record AssignmentAck(
         int lastBoot,
         String storageId,
         List<PartitionId> notVoting,
-        List<ReleasedPartition> released) {
+        List<ReleasedPartition> released,
+        List<Long> lives) {
     public AssignmentAck {
         notVoting = List.copyOf(notVoting);
         released = List.copyOf(released);
+        lives = List.copyOf(lives);
     }
 }

@@ -43,6 +43,7 @@ final class AssignedReplicas {
     private boolean losesVotes;
     private boolean beganEmpty;
     private long life;
+    private List<Long> lives = List.of();
     private int lastBoot;
     private long bootEpoch = -1;
     private String storageId = "";
@@ -263,6 +264,7 @@ final class AssignedReplicas {
         beganEmpty = result.isEmpty();
         result.cause().ifPresent(cause -> loss.found(cause, assignment));
         life = identity.lives().getFirst();
+        lives = identity.lives();
         lastBoot = identity.boot();
         storageId = identity.storageId();
         StorageState taken = take(assignment, null, identity.behind());
@@ -310,7 +312,8 @@ final class AssignedReplicas {
                 lastBoot,
                 storageId,
                 notVoting(state),
-                released.partitions());
+                released.partitions(),
+                lives);
     }
 
     private static List<PartitionId> notVoting(StorageState state) {

@@ -79,7 +79,14 @@ class UnaryTest {
     void everyCallArrivesAsItWasMadeAndAnswersAsTheStorageDid() {
         Assignment mandate = Messages.mandate(random);
         both.storage.assumed = Outcome.done(new AssignmentAck(
-                3, Optional.of(new Actor(3, 4)), 77, 2, "disk", List.of(new PartitionId(5)), List.of()));
+                3,
+                Optional.of(new Actor(3, 4)),
+                77,
+                2,
+                "disk",
+                List.of(new PartitionId(5)),
+                List.of(),
+                List.of(77L, -3L)));
         assertThat(both.remote.call(new Requests.Assume(mandate))).isCompletedWithValue(both.storage.assumed);
         assertThat(both.storage.others.remove()).isEqualTo(mandate);
 

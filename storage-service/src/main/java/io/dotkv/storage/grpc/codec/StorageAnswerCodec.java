@@ -169,6 +169,7 @@ public final class StorageAnswerCodec {
                 .setStorageId(assumed.storageId())
                 .addAllNotVoting(StorageRequestCodec.numbers(assumed.notVoting()))
                 .addAllReleased(StorageRequestCodec.encode(assumed.released()))
+                .addAllLives(assumed.lives())
                 .build();
     }
 
@@ -183,7 +184,8 @@ public final class StorageAnswerCodec {
                     StorageRequestCodec.notNegative("last_boot", assumed.getLastBoot()),
                     assumed.getStorageId(),
                     List.copyOf(StorageRequestCodec.partitions(assumed.getNotVotingList())),
-                    StorageRequestCodec.decode(assumed.getReleasedList()));
+                    StorageRequestCodec.decode(assumed.getReleasedList()),
+                    assumed.getLivesList());
         } catch (IllegalArgumentException e) {
             throw AlgebraCodec.malformed(e);
         }
