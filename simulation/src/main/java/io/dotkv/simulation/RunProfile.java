@@ -175,11 +175,11 @@ public record RunProfile(
                 new StorageSettings.Threads(shards, 4),
                 new ShardSettings(!periodic, 256, 1 << 20, Duration.ofMinutes(1)),
                 // Short logs make full answers, and with one row in a message these are interrupted.
-                // Each message waits for a round trip, so between regions it has a few rows.
+
                 new ReplicaSettings(
                         limits,
                         logRetention,
-                        logRetention >= 40 ? 64 << 10 : options.regions() ? 512 : 1,
+                        logRetention < 40 ? 1 : 64 << 10,
                         options.workload() == RunOptions.Workload.FEEDS
                                 ? history(shards == 3 ? 2_000 : 0)
                                 : Retention.NONE,

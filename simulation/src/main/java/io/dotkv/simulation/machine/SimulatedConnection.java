@@ -43,6 +43,10 @@ final class SimulatedConnection {
         return server;
     }
 
+    boolean crossesALink() {
+        return network.links().delayNanos(client.host(), server.host()) > 0;
+    }
+
     boolean isBetween(Host one, Host other) {
         return (client.host() == one && server.host() == other) || (client.host() == other && server.host() == one);
     }

@@ -13,7 +13,6 @@ import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.PaxosReply;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -196,43 +195,22 @@ final class SimulatedStorage implements Storage {
         }
         CompletableFuture<Outcome<Integer>> answer = new CompletableFuture<>();
         long call = through.begin(why -> answer.complete(Outcome.unknown(why)));
+        SimulatedPull stream = new SimulatedPull(through, call, taker);
         through.toServer("pull", () -> {
             Storage there = through.server().services().storage();
-            var _ = there.pull(request, message -> hand(through, call, message, taker))
-                    .whenComplete((outcome, failure) -> {
-                        through.served(call);
-                        through.toClient("pull ended", () -> {
+            var _ = there.pull(request, stream::hand).whenComplete((outcome, failure) -> {
+                through.served(call);
+                through.toClient(
+                        "pull ended",
+                        () -> stream.afterAll(refusal -> {
                             if (through.end(call)) {
-                                answer.complete(failure == null ? outcome : Outcome.unknown("failed: " + failure));
+                                Throwable trouble = failure == null ? refusal : failure;
+                                answer.complete(trouble == null ? outcome : Outcome.unknown("failed: " + trouble));
                             }
-                        });
-                    });
+                        }));
+            });
         });
         return answer;
-    }
-
-    /** Hands one message to the puller; taken when the puller says so, failed when it or the connection is gone. */
-    private static CompletionStage<?> hand(
-            SimulatedConnection through,
-            long call,
-            PullMessage message,
-            Function<PullMessage, CompletionStage<?>> taker) {
-        CompletableFuture<Boolean> taken = new CompletableFuture<>();
-        through.serve(call, why -> taken.completeExceptionally(new CancellationException(why)));
-        through.toClient("pull brings " + TraceText.of(message), () -> {
-            if (!through.isWaiting(call)) {
-                return;
-            }
-            taker.apply(message)
-                    .whenComplete((done, failure) -> through.toServer("pull is taken", () -> {
-                        if (failure == null) {
-                            taken.complete(true);
-                        } else {
-                            taken.completeExceptionally(failure);
-                        }
-                    }));
-        });
-        return taken;
     }
 
     @Override

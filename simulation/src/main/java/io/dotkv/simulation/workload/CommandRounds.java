@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 final class CommandRounds {
 
     private static final int SWEEP_SECONDS = 90;
+    private static final int CROSSING_SECONDS = 3;
 
     private final ClientPorts ports;
     private final RedisSessions sessions;
@@ -94,6 +95,14 @@ final class CommandRounds {
                     }
                     next.accept(!answer.isDone());
                 }));
+    }
+
+    /** The last reads of a consumer group write too, and a delete in another region would miss what is on its way. */
+    CompletableFuture<?> awaitOtherRegions() {
+        long endNanos = ports.nowNanos() + CROSSING_SECONDS * 1_000 * ClientPorts.MILLI;
+        return ports.place().regions().isEmpty()
+                ? CompletableFuture.completedFuture(true)
+                : repeat(1_000, next -> next.accept(ports.nowNanos() < endNanos));
     }
 
     /** Waits until no member has a row of the collections that commands have written. */

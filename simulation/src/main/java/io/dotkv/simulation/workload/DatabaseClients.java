@@ -80,6 +80,7 @@ public final class DatabaseClients implements CheckedClients {
         return CommandRounds.all(clients.stream())
                 .thenCompose(_ -> CommandRounds.all(
                         checks.stream().map(each -> rounds.check(each.history, each.invariant, each.sentence))))
+                .thenCompose(_ -> rounds.awaitOtherRegions())
                 .thenCompose(_ -> CommandRounds.all(SeveralDatabases.NUMBERS.stream()
                         .map(database -> rounds.insist(new Pipeline(database, deletion, _ -> {})))))
                 .thenCompose(_ -> rounds.awaitSweeps());
