@@ -111,8 +111,8 @@ public final class FailureMessages {
     public static Failure tooFew(String subject, Candidates candidates, Quorum quorum, long reachable) {
         return new Failure(
                 Reason.TOO_FEW_REPLICAS,
-                subject + " was not done: " + level(candidates, quorum) + ", and " + count(candidates.which(reachable))
-                        + " can be reached; not "
+                subject + " was not done: " + level(candidates, quorum) + ", and "
+                        + count(candidates.which(quorum.counting() & reachable)) + " can be reached; not "
                         + names(candidates.which(quorum.counting() & ~reachable))
                         + ". Retry when more of them are back, or use a lower consistency level.");
     }

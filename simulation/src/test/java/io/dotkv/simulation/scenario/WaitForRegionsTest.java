@@ -46,6 +46,9 @@ class WaitForRegionsTest {
             assertThat(client.call("WAIT 5 0")).isEqualTo(Reply.of(5));
 
             assertThat(client.call("SET a 1", "SET b 0", "WAIT 5 0")).isEqualTo(Reply.of(5));
+            assertThat(client.call("SET b 0", "WAIT 9 0"))
+                    .as("there are no more replicas to wait for")
+                    .isEqualTo(Reply.of(5));
             assertThat(client.tookNanos).isBetween(80 * MILLI, 110 * MILLI);
 
             c.region("us").cutOff();

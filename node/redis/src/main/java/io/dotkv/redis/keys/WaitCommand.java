@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code WAIT}. One copy stands for the primary of Redis, and is not counted. Without regions it answers at once, since
- * a write is answered when its level is reached. With regions it asks the replicas until enough of them have the writes
- * of the connection. It runs on the session's scheduler.
+ * a write is answered when its level is reached. With regions it asks the replicas until enough of them, or all, have
+ * the writes of the connection. It runs on the session's scheduler.
  */
 final class WaitCommand {
 
@@ -45,7 +45,7 @@ final class WaitCommand {
         long timeoutMillis = timeoutOf(request);
         this.session = session;
         this.replicas = replicas;
-        this.wanted = 1 + Math.clamp(Argument.integer(request.words().get(1)), 0, Integer.MAX_VALUE - 1);
+        this.wanted = 1 + Math.clamp(Argument.integer(request.words().get(1)), 0, Math.max(0, replicas - 1));
         this.deadlineNanos = session.nowNanos()
                 + TimeUnit.MILLISECONDS.toNanos(
                         timeoutMillis == 0 ? ENDLESS_MILLIS : Math.min(timeoutMillis, ENDLESS_MILLIS));

@@ -140,7 +140,8 @@ record RegionOverview(RegionInfo regions, List<RegionLink> links) {
         if (replicas == 0) {
             return Optional.of(has
                     + " but no count of replicas, so it is to hold nothing. To give it data, run \"dotkv cluster replicas "
-                    + region + "=" + Math.min(members, 3) + "\".");
+                    + region + "=" + (members < 3 ? 1 : 3)
+                    + "\". To remove it, run \"dotkv cluster leave\" for each of its nodes.");
         }
         return members < replicas
                 ? Optional.of(has + " for " + replicas + " replicas. Start more nodes with --region " + region
