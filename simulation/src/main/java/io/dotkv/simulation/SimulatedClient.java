@@ -50,8 +50,8 @@ final class SimulatedClient {
     private long acknowledged;
     private long answered;
 
-    /** A context with the events that its answer showed or made. */
-    private record Session(ContextToken context, List<Dot> seen) {}
+    /** A context with the events that its answer showed or made, and the region that gave the answer. */
+    private record Session(ContextToken context, List<Dot> seen, String region) {}
 
     SimulatedClient(String name, World world) {
         this.name = name;
@@ -199,7 +199,7 @@ final class SimulatedClient {
     /** A write was acknowledged. */
     void wrote(Key key, ContextToken context, Optional<Dot> dot) {
         acknowledged++;
-        sessions.put(key, new Session(context, dot.stream().toList()));
+        sessions.put(key, new Session(context, dot.stream().toList(), region));
         if (random.nextInt(2) == 0) {
             contexts.put(key, context);
         }
@@ -226,7 +226,11 @@ final class SimulatedClient {
                                 node.read(new Operation.Read(key, level, context, monotonic, deadlineNanos)))
                 .whenComplete((result, failure) -> {
                     if (result instanceof Result.Done<PlainValues>(PlainValues plain)) {
-                        List<Dot> seen = session.map(Session::seen).orElse(List.of());
+                        // The writes of a region that is given up may never reach another.
+                        List<Dot> seen = session.filter(earlier -> earlier.region.equals(region)
+                                        || !world.shape().regions().mayLose(earlier.region))
+                                .map(Session::seen)
+                                .orElse(List.of());
                         saw(key, level, beganNanos, seen, monotonic, plain.values(), plain.context());
                     } else {
                         world.trace().event(name, "get " + TraceText.of(key) + " fails");
@@ -245,7 +249,7 @@ final class SimulatedClient {
             ContextToken context) {
         answered++;
         contexts.put(key, context);
-        sessions.put(key, new Session(context, values.stream().map(Leaf::dot).toList()));
+        sessions.put(key, new Session(context, values.stream().map(Leaf::dot).toList(), region));
         world.trace().event(name, "got " + TraceText.of(key) + " at " + level + ": " + TraceText.of(values));
         world.read(new ClientRead(
                 name,

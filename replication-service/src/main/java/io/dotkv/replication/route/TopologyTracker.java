@@ -33,12 +33,20 @@ public final class TopologyTracker {
         this.settings = settings;
     }
 
-    /** The topology of a view; empty while no cluster has formed. */
+    /**
+     * The topology of a view; empty while no cluster has formed. With regions it is also empty until this node is a
+     * member, because its requests would count for the wrong region.
+     */
     public Optional<Topology> of(ClusterView view) {
         if (view.agreement().isEmpty()) {
             return Optional.empty();
         }
         Agreement agreement = view.agreement().get();
+        if (latest == null
+                && agreement.state().regions().isOn()
+                && agreement.numberOf(view.self()).isEmpty()) {
+            return Optional.empty();
+        }
         boolean isSame = latest != null && latest.agreement().equals(agreement);
         String ownRegion = agreement.regionOf(view.self());
         String ownZone = zoneOf(agreement, view.self());

@@ -26,8 +26,8 @@ public record CollectionPorts(RowWriter rows, ElementIndexes indexes, HistoryWri
         /** Whether a node is one of them, in another region. */
         boolean isFar(int node);
 
-        /** Whether the partition has replicas in another region. */
-        boolean hasFar();
+        /** The longest time for which one in another region has not reported; 0 without regions. */
+        long farSilenceMillis();
 
         /** Whether all are known to have a feature. */
         boolean support(Feature feature);

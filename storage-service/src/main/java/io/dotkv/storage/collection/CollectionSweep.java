@@ -115,17 +115,14 @@ public final class CollectionSweep {
         if (!isHeadRight) {
             return new Progress(0, turn.nowMillis + AGAIN_MILLIS);
         }
-        return new Progress(0, areMarksDone ? 0 : turn.nowMillis + pauseMillis(control, turn));
+        return new Progress(0, areMarksDone ? 0 : turn.nowMillis + pauseMillis(control));
     }
 
     /** Another region can be away for days, so marks that wait for it are looked at ever more rarely. */
-    private long pauseMillis(Row control, Turn turn) {
-        List<Leaf> swept = LargeCollections.sweptMarks(control);
-        if (swept.isEmpty() || !ports.peers().hasFar()) {
-            return AGAIN_MILLIS;
-        }
-        long waitedMillis = turn.nowMillis
-                - Collections.min(swept, Leaf.NEWEST_FIRST).time().millis();
+    private long pauseMillis(Row control) {
+        long waitedMillis = LargeCollections.sweptMarks(control).isEmpty()
+                ? 0
+                : ports.peers().farSilenceMillis();
         return Math.clamp(waitedMillis / PAUSES_PER_WAIT, AGAIN_MILLIS, LONGEST_PAUSE_MILLIS);
     }
 

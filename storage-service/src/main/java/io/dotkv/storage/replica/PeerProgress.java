@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +105,19 @@ public final class PeerProgress implements CollectionPorts.Peers {
     }
 
     @Override
+    public synchronized long farSilenceMillis() {
+        long nowNanos =
+                newestFirst.isEmpty() ? beganNanos : newestFirst.getFirst().nanos();
+        return others.stream()
+                .filter(this::isFar)
+                .map(peers::get)
+                .mapToLong(peer ->
+                        TimeUnit.NANOSECONDS.toMillis(nowNanos - (peer == null ? beganNanos : peer.reportedNanos)))
+                .max()
+                .orElse(0);
+    }
+
+    /** Whether the partition has replicas in another region. */
     public synchronized boolean hasFar() {
         return regional.isPresent() && !regional.get().far().isEmpty();
     }
