@@ -49,6 +49,9 @@ final class RegionLossOperator {
 
     private void cut() {
         if (!world.nodes().stream().allMatch(SimulatedNode::isMember)
+                || survivors.stream()
+                        .flatMap(node -> node.view().stream())
+                        .anyMatch(view -> view.agreement().isEmpty())
                 || world.agreed()
                         .filter(state -> state.members().size() == world.nodes().size())
                         .isEmpty()) {
