@@ -36,7 +36,8 @@ def parse(arguments: list[str]) -> argparse.Namespace:
     parser.add_argument("--node-flags", type=shlex.split, default=[], help="further options of the nodes")
     parser.add_argument("--keep", type=Path, help="a new folder in which the data and logs of the nodes stay")
     options = parser.parse_args(arguments)
-    if options.delay < 0 or min(options.scale, options.rate) <= 0 or options.keys < 5_000 or not 0 < options.port < 65_510:
+    are_positive = options.scale > 0 and options.rate > 0
+    if options.delay < 0 or not are_positive or options.keys < 5_000 or not 0 < options.port < 65_510:
         parser.error("--delay is 0 or more, --scale and --rate above 0, --keys 5000 or more, and --port 1 to 65509")
     return options
 
