@@ -1,5 +1,6 @@
 package io.dotkv.cli.cluster;
 
+import com.google.common.collect.Comparators;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.EndpointOption;
@@ -38,6 +39,9 @@ final class ClusterConvergeCommand extends ConsoleCommand {
 
     private static final Duration CALL = Duration.ofSeconds(5);
 
+    /** One call that fails ends the wait, so a busy node gets so much of the time to wait for its answer. */
+    private static final Duration LONGEST_CALL = Duration.ofSeconds(20);
+
     private List<String> said = List.of();
 
     @Option(names = "--wait", description = "Wait until all replicas have the data written before the call.")
@@ -58,7 +62,8 @@ final class ClusterConvergeCommand extends ConsoleCommand {
 
     @Override
     public Integer call() {
-        try (DotKv db = endpoint.open(CALL)) {
+        Duration call = wait ? Comparators.max(CALL, Comparators.min(timeout, LONGEST_CALL)) : CALL;
+        try (DotKv db = endpoint.open(call)) {
             ConvergeResult result = db.admin().cluster().converge(wait ? timeout : Duration.ZERO, this::sayIfNew);
             show(result);
             return wait && !result.isConverged() ? ExitCode.UNAVAILABLE : ExitCode.OK;
