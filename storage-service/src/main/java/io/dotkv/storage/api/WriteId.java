@@ -71,6 +71,14 @@ public record WriteId(long firstHalf, long secondHalf) {
         return hashOf(hashed);
     }
 
+    /** A name that no request has: of the event that removes the superseded attempts of this write. */
+    public WriteId ofReduction() {
+        return hashOf(encodeTo(ByteBuffer.allocate(Integer.BYTES + BYTES)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .putInt(-2))
+                .array());
+    }
+
     private static byte[] endingWith(Key key, int bytesBefore) {
         byte[] bytes = new byte[bytesBefore + key.bytes().length()];
         System.arraycopy(key.bytes().array(), 0, bytes, bytesBefore, key.bytes().length());

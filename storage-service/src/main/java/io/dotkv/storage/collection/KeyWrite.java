@@ -18,6 +18,7 @@ import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.RowEdit;
 import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.WriteId;
+import io.dotkv.storage.replica.retry.Pasts;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -261,7 +262,7 @@ final class KeyWrite {
         rows.join(delta, part.before);
         rows.writeIds().end();
         if (isComparable) {
-            rows.writes().replaced(name, writer.own, rows.clock());
+            rows.writes().replaced(name, writer.own, Pasts.ofOwn(delta, part.before, rows.clock()));
         }
         rows.writes().took(name, List.copyOf(part.edit.additions()));
         return delta;

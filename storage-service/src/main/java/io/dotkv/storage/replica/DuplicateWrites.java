@@ -1,8 +1,11 @@
 package io.dotkv.storage.replica;
 
+import com.google.common.base.Suppliers;
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -20,8 +23,12 @@ import io.dotkv.storage.replica.retry.WriteIdTable;
 import io.dotkv.storage.replica.retry.WriteRecord;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.write.RowWriter;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Applies {@link DuplicateWriteRules} to writes that have events of several attempts.
@@ -29,10 +36,15 @@ import java.util.Optional;
  * <p>One thread, the shard's.
  */
 final class DuplicateWrites {
+    /** About half a minute: a node that has not sent an event or a name by then may not come back. */
+    private static final int MOST_TURNS = 30;
+
     private final RowWriter rows;
     private final WriteIdTable writes;
     private final PeerProgress peers;
     private final HistoryWriter history;
+    /** For how many turns the removal of the superseded attempts of each write has been put off. */
+    private Map<WriteId, Integer> waited = Map.of();
 
     DuplicateWrites(RowWriter rows, PeerProgress peers, HistoryWriter history) {
         this.history = history;
@@ -43,10 +55,12 @@ final class DuplicateWrites {
 
     /** Stages what is to be done. */
     void settle(Actor own, long wallMillis) {
+        Map<WriteId, Integer> before = waited;
+        waited = new HashMap<>();
         writes.unsettled().forEach((key, names) -> {
             try {
                 for (WriteId name : names) {
-                    settle(own, wallMillis, name, key);
+                    settle(own, wallMillis, name, key, before.getOrDefault(name, 0));
                 }
             } catch (DamagedRowException | DamagedDataException e) {
                 // The reader of the row is told, and the engine has noted its damage.
@@ -54,7 +68,7 @@ final class DuplicateWrites {
         });
     }
 
-    private void settle(Actor own, long wallMillis, WriteId name, Key key) throws DamagedRowException {
+    private void settle(Actor own, long wallMillis, WriteId name, Key key, int turns) throws DamagedRowException {
         WriteRecord record = writes.find(name);
         Optional<DuplicateWriteRules> rules = DuplicateWriteRules.of(record);
         if (rules.isEmpty()) {
@@ -62,17 +76,12 @@ final class DuplicateWrites {
             return;
         }
         Row row = rows.row(key);
-        List<Dot> going = rules.get().superseded(row);
-        if (!going.isEmpty()) {
-            history.rewrite(
-                    own,
-                    key,
-                    row,
-                    row.leaves().stream()
-                            .filter(leaf -> !going.contains(leaf.dot()))
-                            .toList(),
-                    wallMillis,
-                    false);
+        List<Dot> going = rules.get().superseded(row, Suppliers.memoize(() -> writes.rivals(name, key)));
+        boolean waits = !going.isEmpty() && ((turns < MOST_TURNS && mayMissRivals(row)) || mayMeetRemoval(row, going));
+        if (waits) {
+            waited.put(name, turns + 1);
+        } else if (!going.isEmpty()) {
+            remove(own, wallMillis, name, key, row, going);
         }
         List<Addition> additions = writes.additions(record);
         Optional<WriteRecord.Try> toGiveBack = rules.get().toGiveBack(own.node());
@@ -85,9 +94,38 @@ final class DuplicateWrites {
             }
             givesBack = false;
         }
-        if (!givesBack) {
+        if (!givesBack && !waits) {
             writes.settled(name);
         }
+    }
+
+    /** Whether events that have changed the row, or the names of any events, are still to come. */
+    private boolean mayMissRivals(Row row) {
+        return !rows.clock().containsAll(row.context())
+                || !rows.writeIds().unknown().isEmpty();
+    }
+
+    /**
+     * Whether the leaves would go in favour of a value that a rival has replaced elsewhere, where the rival goes in
+     * turn. If both replicas wait until a majority has what they remove, one of them learns of the other's leaf first.
+     */
+    private boolean mayMeetRemoval(Row row, List<Dot> going) {
+        Set<Bytes> paths = new HashSet<>();
+        going.forEach(dot -> row.leaf(dot).ifPresent(leaf -> paths.add(leaf.path())));
+        return row.leaves().stream().anyMatch(leaf -> !going.contains(leaf.dot()) && paths.contains(leaf.path()))
+                && !peers.isWithMajority(DotSet.of(going), rows.clock());
+    }
+
+    /** The first such event has a name, by which all replicas learn that the write has been reduced. */
+    private void remove(Actor own, long wallMillis, WriteId name, Key key, Row row, List<Dot> going) {
+        if (writes.find(name.ofReduction()).tries().isEmpty()) {
+            rows.writeIds().begin(List.of(history.next(own, key)), name.ofReduction());
+        }
+        List<Leaf> staying = row.leaves().stream()
+                .filter(leaf -> !going.contains(leaf.dot()))
+                .toList();
+        history.rewrite(own, key, row, staying, wallMillis, false);
+        rows.writeIds().end();
     }
 
     private void giveBack(Actor own, long wallMillis, Key key, Addition addition, WriteRecord.Try mine)

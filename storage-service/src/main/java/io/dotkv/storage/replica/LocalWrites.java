@@ -26,6 +26,7 @@ import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.collection.CollectionPorts;
 import io.dotkv.storage.collection.LargeUpdates;
 import io.dotkv.storage.feed.HistoryWriter;
+import io.dotkv.storage.replica.retry.Pasts;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.write.RowSummary;
 import io.dotkv.storage.replica.write.RowWriter;
@@ -140,9 +141,7 @@ public final class LocalWrites {
         }
         StampedWrite made = join(draft.delta(peers.everywhere(rows.clock())), before, time, name);
         if (name != null) {
-            // The whole clock counts as replaced, and not only what the delta covers: a leaf that is missing here may
-            // have been replaced by an earlier attempt of this write, which this attempt replaces in turn.
-            rows.writes().replaced(name, own, rows.clock());
+            rows.writes().replaced(name, own, Pasts.ofOwn(made.delta(), before, rows.clock()));
             rows.writes().took(name, Addition.of(update));
         }
         return made;

@@ -298,10 +298,19 @@ public final class PeerProgress implements CollectionPorts.Peers {
     /** Whether so many peers have these events that with the own replica they are a majority: of the own region, if the events are of that region.
      */
     synchronized boolean isWithMajority(DotSet events) {
+        return isWithMajority(events, _ -> true);
+    }
+
+    /** The same, of the peers that have reported nothing beyond a clock. */
+    synchronized boolean isWithMajority(DotSet events, DotSet clock) {
+        return isWithMajority(events, peer -> clock.containsAll(peer.reported.clock()));
+    }
+
+    private boolean isWithMajority(DotSet events, Predicate<Peer> counts) {
         Collection<Integer> asked = events.actors().stream().anyMatch(actor -> isFar(actor.node())) ? others : near();
         long with = asked.stream()
                 .map(peers::get)
-                .filter(peer -> peer != null && peer.reported.complete().containsAll(events))
+                .filter(peer -> peer != null && peer.reported.complete().containsAll(events) && counts.test(peer))
                 .count();
         return with >= (asked.size() + 1) / 2;
     }

@@ -76,6 +76,31 @@ class CommandRetriesTest {
     }
 
     @Test
+    void aDeletedFieldStaysAwayThoughTheNodeOfTheOtherAttemptHasLostThePartition() {
+        meet();
+        run(a, 1, FIRST, "hsetex", "EX", "100", "FIELDS", "1", "f", "v");
+        run(b, 1, RETRY, "hsetex", "EX", "100", "FIELDS", "1", "f", "v");
+        run(b, 2, FIRST, "hdel", "f");
+        b.pull(a);
+
+        b.settleDuplicates();
+
+        assertThat(run(b, 3, FIRST, "hget", "f").reply()).isEqualTo(Reply.NIL);
+    }
+
+    @Test
+    void aRetryStaysThatReplacedTheWriteWhichHadReplacedItsFirstAttempt() {
+        meet();
+        run(a, 1, FIRST, "hset", "f", "retried");
+        send(run(a, 2, FIRST, "hset", "f", "between"), b);
+        run(b, 1, RETRY, "hset", "f", "retried");
+
+        settle();
+
+        assertThat(run(a, 3, FIRST, "hget", "f").reply()).isEqualTo(Reply.text("retried"));
+    }
+
+    @Test
     void aRenewedAttemptOfAPushOutlivesTheOtherThoughTheirPositionsDiffer() {
         meet();
         send(run(a, 1, FIRST, "rpush", "first"), b);

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 class DuplicateWritesTest {
     private static final Key KEY = Key.of("k");
     private static final WriteId NAME = Objects.requireNonNull(WriteId.of("request 1", KEY));
+    private static final WriteId RIVAL = Objects.requireNonNull(WriteId.of("rival", KEY));
     private static final Place COUNTER = new Place(List.of(), DataType.COUNTER);
     private static final Step RENEW = new Step(Place.PLAIN, new TypeChange.Renew(true));
 
@@ -39,6 +40,11 @@ class DuplicateWritesTest {
 
     private static Delta put(Peer peer, String value) {
         return peer.mutate(KEY, Bytes.utf8(value), Optional.empty(), NAME).delta();
+    }
+
+    /** Puts a value as another request that is retried too. */
+    private static Delta rival(Peer peer, String value) {
+        return peer.mutate(KEY, Bytes.utf8(value), Optional.empty(), RIVAL).delta();
     }
 
     /** Puts a value that replaces nothing. */
@@ -400,6 +406,89 @@ class DuplicateWritesTest {
         put(ben, "v");
         converge();
         assertThat(ann.values("k")).containsExactly("v");
+    }
+
+    @Test
+    void aRetriedElementStaysThatReplacedTheLastOfSeveralLaterAdditions() {
+        Step add = new Step(new Place(List.of(), DataType.ADD_WINS_SET), new TypeChange.Add(Bytes.utf8("e")));
+        ann.update(KEY, add, NAME);
+        ann.update(KEY, add);
+        ben.apply(ann.update(KEY, add).delta());
+        Delta retry = ben.update(KEY, add, NAME).delta();
+        converge();
+        assertThat(ann.row(KEY).leaves()).isEqualTo(retry.leaves());
+    }
+
+    @Test
+    void twoRetriedWritesThatHaveReplacedEachOtherBothStay() {
+        put(ann, "one");
+        rival(ann, "two");
+        rival(ben, "two");
+        put(ben, "one");
+        converge();
+        assertThat(ann.values("k")).containsExactlyInAnyOrder("one", "two");
+    }
+
+    @Test
+    void aTryStaysThatReplacedTheValueForWhichItsRivalWasRemoved() {
+        upgrade();
+        put(ben, "one");
+        rival(ben, "two");
+        rival(ann, "two");
+        ann.put("k", "three");
+        cyd.pull(ben);
+        ben.pull(ann);
+        ben.hears(cyd.node(), cyd.clock());
+        ben.settleDuplicates();
+        assertThat(ben.values("k")).containsExactly("three");
+        put(ann, "one");
+        converge();
+        assertThat(ann.values("k")).containsExactly("one");
+    }
+
+    @Test
+    void aRetryAfterAnotherRetryDoesNotComeBackAfterADelete() {
+        upgrade();
+        rival(ann, "one");
+        put(ann, "two");
+        rival(ben, "one");
+        put(ben, "two");
+        ben.delete("k");
+        ann.pull(ben);
+        ann.settleDuplicates();
+        assertThat(ann.values("k")).isEmpty();
+    }
+
+    @Test
+    void aSupersededTryGoesThoughAnEventOfItsRowNeverComes() {
+        upgrade();
+        put(ann, "v");
+        put(ben, "v");
+        ben.delete("k");
+        ann.pull(ben);
+        cyd.put("k", "lost");
+        ann.apply(cyd.delete("k"));
+        ann.settleDuplicates();
+        assertThat(ann.values("k")).containsExactly("v");
+        for (int turn = 0; turn < 30; turn++) {
+            ann.settleDuplicates();
+        }
+        assertThat(ann.values("k")).isEmpty();
+    }
+
+    @Test
+    void twoReplicasDoNotRemoveRivalsInFavourOfValuesThatTheseHaveReplaced() {
+        upgrade();
+        List<Delta> ofAnn = List.of(rival(ann, "two"), ann.put("k", "after two"));
+        List<Delta> ofBen = List.of(put(ben, "one"), ben.put("k", "after one"));
+        put(ann, "one");
+        rival(ben, "two");
+        ann.takes(ofBen.getFirst(), NAME);
+        ben.takes(ofAnn.getFirst(), RIVAL);
+        ann.apply(ofBen.getLast()).settleDuplicates();
+        ben.apply(ofAnn.getLast()).settleDuplicates();
+        converge();
+        assertThat(ann.values("k")).containsExactlyInAnyOrder("one", "two");
     }
 
     @Test

@@ -103,6 +103,12 @@ public final class ElementLeaves {
         return pathOf(Kind.HASH, field).concat(PlainLeaves.DECIMAL);
     }
 
+    /** Whether a leaf has the value of a field or a score, and not a share of its increments. */
+    public static boolean isFieldOrScore(Leaf leaf) {
+        Kind kind = kindOf(leaf);
+        return (kind == Kind.HASH || kind == Kind.SORTED_SET) && leaf.path().equals(valuePath(kind, nameOf(leaf)));
+    }
+
     /** Whether the leaves at a path are shares of the decimal increments of a key or a field. */
     public static boolean isDecimal(Bytes path) {
         return !path.isEmpty()

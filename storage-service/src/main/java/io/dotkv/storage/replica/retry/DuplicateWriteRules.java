@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Determines how to settle a write that has events of several attempts, because the replicas of later attempts did not
@@ -18,7 +19,8 @@ import java.util.Optional;
  *
  * <p>Of values all stay, since to take one of two away could meet the taking away of the other. But when one was
  * replaced or removed by somebody else, the write is superseded, and the others go. They must not when one of them may
- * itself be what replaced it. Whoever knows that does it: what two take away is gone once.
+ * itself be what replaced it, directly or through {@link Rivals}. Whoever knows that does it: what two take away is
+ * gone once.
  *
  * <p>Of counters all tries but the first in the order of dots give back what they added. Each node gives back what its
  * own try did: then nothing is given back twice.
@@ -35,19 +37,23 @@ public final class DuplicateWriteRules {
         return record.tries().size() > 1 ? Optional.of(new DuplicateWriteRules(record)) : Optional.empty();
     }
 
-    /** The leaves that go, since the write is superseded. */
-    public List<Dot> superseded(Row row) {
+    /**
+     * The leaves that go, since the write is superseded.
+     *
+     * @param rivals is asked only if some would go
+     */
+    public List<Dot> superseded(Row row, Supplier<Rivals> rivals) {
         int length = record.tries().getFirst().length();
         List<Dot> going = new ArrayList<>();
         if (record.tries().stream().allMatch(each -> each.length() == length)) {
             for (int step = 0; step < length; step++) {
-                going.addAll(superseded(row, step));
+                going.addAll(superseded(row, step, rivals));
             }
         }
         return going;
     }
 
-    private List<Dot> superseded(Row row, int step) {
+    private List<Dot> superseded(Row row, int step, Supplier<Rivals> rivals) {
         List<Try> there = new ArrayList<>();
         List<Dot> gone = new ArrayList<>();
         List<Leaf> leaves = new ArrayList<>();
@@ -67,7 +73,10 @@ public final class DuplicateWriteRules {
                 && (record.areTriesKept() || leaves.stream().allMatch(leaf -> leaf.renewal() == null))
                 && there.stream().allMatch(each -> gone.stream().allMatch(each::hasSpared))
                 // Of a try that is not known as one the value shows here, if it has replaced another.
-                && row.leaves().stream().noneMatch(leaf -> !leaves.contains(leaf) && isSame(leaf, leaves.getFirst()));
+                && row.leaves().stream().noneMatch(leaf -> !leaves.contains(leaf) && isSame(leaf, leaves.getFirst()))
+                && there.stream()
+                        .allMatch(each -> rivals.get()
+                                .hasSpared(each, gone, row, leaves.getFirst().path()));
         return isSuperseded ? leaves.stream().map(Leaf::dot).toList() : List.of();
     }
 

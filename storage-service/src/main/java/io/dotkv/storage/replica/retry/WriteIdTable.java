@@ -15,6 +15,7 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.replica.store.EngineKeys;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -118,6 +119,25 @@ public final class WriteIdTable {
     /** Whether a write of this key is known to have got the events of several tries. */
     public boolean hasDuplicate(Key key) {
         return ofKey.containsKey(key);
+    }
+
+    /**
+     * The other writes of a key that got the events of several tries.
+     *
+     * @throws DamagedDataException if one of their records is unreadable
+     */
+    public Rivals rivals(WriteId name, Key key) {
+        List<WriteRecord> records = new ArrayList<>();
+        Set<WriteRecord> reduced = new HashSet<>();
+        for (WriteId other : ofKey.getOrDefault(key, Set.of())) {
+            if (!other.equals(name)) {
+                records.add(find(other));
+                if (!find(other.ofReduction()).tries().isEmpty()) {
+                    reduced.add(records.getLast());
+                }
+            }
+        }
+        return new Rivals(records, reduced);
     }
 
     /**

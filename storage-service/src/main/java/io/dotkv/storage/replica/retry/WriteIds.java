@@ -167,6 +167,19 @@ public final class WriteIds {
         return false;
     }
 
+    /**
+     * A delta of another replica has been applied. With the pasts that it tells, this replica can settle a retry, also
+     * when the node that accepted the attempt holds the partition no longer.
+     */
+    public void notePasts(Delta delta) {
+        for (Leaf leaf : delta.leaves()) {
+            WriteId name = names.get(leaf.dot());
+            if (name != null && Pasts.isInContext(delta.key(), leaf)) {
+                writes.replaced(name, leaf.dot().actor(), delta.context());
+            }
+        }
+    }
+
     /** The events whose names are to be found out. */
     public DotSet unknown() {
         return unknown;

@@ -181,7 +181,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         } else {
             joinForeign(delta, row(delta.key()), isWrite);
         }
-        notePuts(delta);
+        writeIds.notePasts(delta);
         return staging.eventCount() - before;
     }
 
@@ -208,19 +208,6 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
             }
         }
         return false;
-    }
-
-    /**
-     * A put has replaced at most what the delta that brings it covers, also if that is a whole row. With this, any
-     * replica can settle a retry, also when the node that accepted it holds the partition no longer.
-     */
-    private void notePuts(Delta delta) {
-        for (Leaf leaf : delta.leaves()) {
-            WriteId name = leaf.path().isEmpty() ? writeIds.nameOf(leaf.dot()) : null;
-            if (name != null) {
-                writes.replaced(name, leaf.dot().actor(), delta.context());
-            }
-        }
     }
 
     @Override
