@@ -128,6 +128,7 @@ soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, a
 	.ci/soak/openapi-check
 	.ci/soak/cache-check || [ $$? = 77 ]
 	.ci/clients-check
+	.ci/console-check
 	.ci/python-check --long
 	.ci/peers-check
 	$(MAKE) dist && { .ci/soak/kubernetes-trial $(ARCHIVE) || [ $$? = 77 ]; }
