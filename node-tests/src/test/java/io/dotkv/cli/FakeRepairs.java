@@ -8,6 +8,8 @@ import io.dotkv.proto.replication.v1.GetPullsResponse;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc.ReplicationServiceImplBase;
 import io.dotkv.proto.replication.v1.ScrubRequest;
 import io.dotkv.proto.replication.v1.ScrubResponse;
+import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;
 import java.util.Deque;
 import java.util.List;
@@ -22,11 +24,14 @@ final class FakeRepairs extends ReplicationServiceImplBase {
 
     final Queue<ByteString> goals = new ConcurrentLinkedQueue<>();
 
+    final Queue<Deadline> deadlines = new ConcurrentLinkedQueue<>();
+
     volatile List<ScrubResponse> scrub = List.of();
 
     @Override
     public void converge(ConvergeRequest request, StreamObserver<ConvergeResponse> answers) {
         goals.add(request.getGoal());
+        deadlines.add(Context.current().getDeadline());
         answers.onNext(convergences.size() > 1 ? convergences.removeFirst() : convergences.getFirst());
         answers.onCompleted();
     }

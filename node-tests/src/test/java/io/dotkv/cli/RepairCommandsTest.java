@@ -7,7 +7,9 @@ import com.google.protobuf.TextFormat;
 import io.dotkv.launcher.Run;
 import io.dotkv.proto.replication.v1.ConvergeResponse;
 import io.dotkv.proto.replication.v1.ScrubResponse;
+import io.grpc.Deadline;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +35,14 @@ class RepairCommandsTest extends FakeClusterTest {
         cluster.node(1).replication.scrub = List.of(
                 TextFormat.parse("partitions: 256 partitions_done: 17", ScrubResponse.class),
                 TextFormat.parse("partitions: 256 rows: 1234 bytes: 5600000 " + end, ScrubResponse.class));
+    }
+
+    @Test
+    void withWaitASlowNodeGetsMoreTimeForItsAnswer() throws Exception {
+        converges(REACHED);
+        Deadline soon = Deadline.after(19, TimeUnit.SECONDS);
+        expect(0, "cluster converge --wait");
+        assertThat(cluster.node(1).replication.deadlines).isNotEmpty().allMatch(soon::isBefore);
     }
 
     @Test

@@ -22,11 +22,8 @@ import io.grpc.CallOptions;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -68,7 +65,7 @@ class ExportedMetricsTest {
             operationsAreCountedOnEachPath(node);
             siblingsAreCounted(node);
             groupsLocksAndBackupsShow(node, folder);
-            matchesTheList(scrape(node));
+            matchesTheList(node.metrics());
             cluster.node(2).kill();
             theLossOfTheMajorityShows(node);
 
@@ -135,7 +132,7 @@ class ExportedMetricsTest {
     }
 
     private static void groupsLocksAndBackupsShow(RunningNode node, Path folder) {
-        assertThat(scrape(node)).doesNotContain("dotkv_backup_age", "dotkv_feed_group");
+        assertThat(node.metrics()).doesNotContain("dotkv_backup_age", "dotkv_feed_group");
         for (String line : List.of(
                 "put brief v --ttl 1ms",
                 "watch k --group mailer --once",
@@ -198,17 +195,7 @@ class ExportedMetricsTest {
     private static void awaitLines(RunningNode node, String... lines) {
         for (String line : lines) {
             Pattern pattern = Pattern.compile(line.replace("{", "\\{"));
-            Calls.await(line, () -> scrape(node).lines().anyMatch(pattern.asMatchPredicate()));
-        }
-    }
-
-    private static String scrape(RunningNode node) {
-        String url = matches("has metrics at (\\S+)", String.join("\n", node.logLines()))
-                .getFirst();
-        try (InputStream in = URI.create(url).toURL().openStream()) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            Calls.await(line, () -> node.metrics().lines().anyMatch(pattern.asMatchPredicate()));
         }
     }
 }

@@ -1,6 +1,9 @@
 package io.dotkv.acceptance;
 
+import io.dotkv.launcher.RespClient;
 import io.dotkv.proto.cluster.v1.Health;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -42,6 +45,7 @@ final class RegionDrillTest {
                     clients.awaitProgress();
                     ledger.shareAfter(() -> converge(network));
                     cut(network, first, second);
+                    awaitLink(second.getFirst(), false);
                     clients.awaitProgress();
                     restartInCut(inCut, clients);
                     RunningNode atEnd = second.get(random.nextInt(SIZE));
@@ -52,6 +56,7 @@ final class RegionDrillTest {
                     clients.awaitProgress();
                 }
                 converge(network);
+                awaitLink(eu.getFirst(), true);
                 workloads.forEach(Workload::check);
                 ledger.checkEqual(eu.getFirst(), us.getFirst());
             }
@@ -60,7 +65,7 @@ final class RegionDrillTest {
 
     private static void start(RunningNode node) {
         String region = Integer.parseInt(node.name().substring(1)) <= SIZE ? "eu" : "us";
-        node.with("--region", region, "--partitions", "4", "--memory-mib", "512")
+        node.with("--region", region, "--partitions", "4", "--memory-mib", "512", "--metrics", "127.0.0.1:0")
                 .withRedis()
                 .start();
     }
@@ -70,6 +75,18 @@ final class RegionDrillTest {
         Calls.await(
                 "the cut is noticed",
                 () -> other.stream().noneMatch(far -> one.getFirst().sees(far.name(), Health.ALIVE)));
+    }
+
+    /** Waits until the metrics and the command INFO of a node show a state of the link. */
+    private static void awaitLink(RunningNode node, boolean isUp) {
+        String metric = "dotkv_region_link_up{from=\"eu\",to=\"us\"} " + (isUp ? 1 : 0);
+        Calls.await(metric, () -> node.metrics().contains(metric));
+        String line = "from=eu,to=us,state=" + (isUp ? "up" : "down") + ",lag_ms=";
+        try (RespClient redis = node.connectRedis()) {
+            Calls.await(line, () -> redis.text("INFO", "replication").contains(line));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static void restartInCut(List<RunningNode> nodes, Clients clients) {

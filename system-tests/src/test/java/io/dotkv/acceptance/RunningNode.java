@@ -11,6 +11,7 @@ import io.dotkv.proto.cluster.v1.Member;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.storage.v1.DescribeRequest;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
+import io.dotkv.telemetry.metrics.DocumentedMetric;
 import io.dotkv.tls.TlsFiles;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -23,8 +24,11 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -252,6 +256,17 @@ final class RunningNode implements AutoCloseable {
     List<String> logLines() {
         try {
             return Files.readAllLines(log);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The page of metrics of a node that was started with {@code --metrics}. */
+    String metrics() {
+        String url = DocumentedMetric.matches("has metrics at (\\S+)", String.join("\n", logLines()))
+                .getLast();
+        try (InputStream in = URI.create(url).toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

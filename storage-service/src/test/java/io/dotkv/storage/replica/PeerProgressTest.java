@@ -58,6 +58,17 @@ class PeerProgressTest {
     }
 
     @Test
+    void theSilenceOfOtherRegionsIsThatOfTheFarPeerWhichWasHeardLeastRecently() {
+        inRegions();
+        peers.sample(clock(1).clock(), 0);
+        peers.reported(4, clock(1), 10 * SECOND);
+        peers.reported(5, clock(1), 40 * SECOND);
+        peers.reported(6, clock(1), 40 * SECOND);
+        peers.sample(clock(1).clock(), 100 * SECOND);
+        assertThat(peers.farSilenceMillis()).isEqualTo(90_000);
+    }
+
+    @Test
     void anAttemptOfTheOwnRegionIsSettledByItsMajority() {
         inRegions();
         DotSet far = DotSet.upTo(new Actor(4, 1), 1);
