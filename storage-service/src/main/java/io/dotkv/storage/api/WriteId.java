@@ -1,5 +1,6 @@
 package io.dotkv.storage.api;
 
+import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -71,11 +72,13 @@ public record WriteId(long firstHalf, long secondHalf) {
         return hashOf(hashed);
     }
 
-    /** A name that no request has: of the event that removes the superseded attempts of this write. */
-    public WriteId ofReduction() {
-        return hashOf(encodeTo(ByteBuffer.allocate(Integer.BYTES + BYTES)
-                        .order(ByteOrder.LITTLE_ENDIAN)
-                        .putInt(-2))
+    /** A name that no request has: of the first event that removes an actor's attempt of this write as superseded. */
+    public WriteId ofRemoval(Actor actor) {
+        ByteBuffer hashed =
+                ByteBuffer.allocate(Integer.BYTES + BYTES + 2 * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        return hashOf(encodeTo(hashed.putInt(-2))
+                .putLong(actor.node())
+                .putLong(actor.boot())
                 .array());
     }
 

@@ -1,6 +1,7 @@
 package io.dotkv.storage.replica;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Multimaps;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
@@ -19,6 +20,7 @@ import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.feed.HistoryWriter;
 import io.dotkv.storage.replica.retry.DuplicateWriteRules;
+import io.dotkv.storage.replica.retry.Rivals;
 import io.dotkv.storage.replica.retry.WriteIdTable;
 import io.dotkv.storage.replica.retry.WriteRecord;
 import io.dotkv.storage.replica.store.DamagedRowException;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Applies {@link DuplicateWriteRules} to writes that have events of several attempts.
@@ -46,6 +49,9 @@ final class DuplicateWrites {
     /** For how many turns the removal of the superseded attempts of each write has been put off. */
     private Map<WriteId, Integer> waited = Map.of();
 
+    /** @param turns for how long it has been put off */
+    private record Unsettled(WriteId name, Key key, int turns, Supplier<Rivals> rivals) {}
+
     DuplicateWrites(RowWriter rows, PeerProgress peers, HistoryWriter history) {
         this.history = history;
         this.rows = rows;
@@ -59,8 +65,9 @@ final class DuplicateWrites {
         waited = new HashMap<>();
         writes.unsettled().forEach((key, names) -> {
             try {
+                Supplier<Rivals> rivals = Suppliers.memoize(() -> writes.rivals(key));
                 for (WriteId name : names) {
-                    settle(own, wallMillis, name, key, before.getOrDefault(name, 0));
+                    settle(own, wallMillis, new Unsettled(name, key, before.getOrDefault(name, 0), rivals));
                 }
             } catch (DamagedRowException | DamagedDataException e) {
                 // The reader of the row is told, and the engine has noted its damage.
@@ -68,7 +75,9 @@ final class DuplicateWrites {
         });
     }
 
-    private void settle(Actor own, long wallMillis, WriteId name, Key key, int turns) throws DamagedRowException {
+    private void settle(Actor own, long wallMillis, Unsettled write) throws DamagedRowException {
+        WriteId name = write.name;
+        Key key = write.key;
         WriteRecord record = writes.find(name);
         Optional<DuplicateWriteRules> rules = DuplicateWriteRules.of(record);
         if (rules.isEmpty()) {
@@ -76,12 +85,16 @@ final class DuplicateWrites {
             return;
         }
         Row row = rows.row(key);
-        List<Dot> going = rules.get().superseded(row, Suppliers.memoize(() -> writes.rivals(name, key)));
-        boolean waits = !going.isEmpty() && ((turns < MOST_TURNS && mayMissRivals(row)) || mayMeetRemoval(row, going));
+        List<Dot> going = rules.get().superseded(row, write.rivals);
+        boolean waits =
+                !going.isEmpty() && ((write.turns < MOST_TURNS && mayMissRivals(row)) || mayMeetRemoval(row, going));
         if (waits) {
-            waited.put(name, turns + 1);
+            waited.put(name, write.turns + 1);
         } else if (!going.isEmpty()) {
-            remove(own, wallMillis, name, key, row, going);
+            for (List<Dot> attempt :
+                    Multimaps.asMap(Multimaps.index(going, Dot::actor)).values()) {
+                remove(own, wallMillis, write, attempt);
+            }
         }
         List<Addition> additions = writes.additions(record);
         Optional<WriteRecord.Try> toGiveBack = rules.get().toGiveBack(own.node());
@@ -116,15 +129,17 @@ final class DuplicateWrites {
                 && !peers.isWithMajority(DotSet.of(going), rows.clock());
     }
 
-    /** The first such event has a name, by which all replicas learn that the write has been reduced. */
-    private void remove(Actor own, long wallMillis, WriteId name, Key key, Row row, List<Dot> going) {
-        if (writes.find(name.ofReduction()).tries().isEmpty()) {
-            rows.writeIds().begin(List.of(history.next(own, key)), name.ofReduction());
+    /** Removes leaves of one attempt. The first such event has a name, by which all replicas learn of the removal. */
+    private void remove(Actor own, long wallMillis, Unsettled write, List<Dot> going) throws DamagedRowException {
+        Row row = rows.row(write.key);
+        WriteId removal = write.name.ofRemoval(going.getFirst().actor());
+        if (writes.find(removal).tries().isEmpty()) {
+            rows.writeIds().begin(List.of(history.next(own, write.key)), removal);
         }
         List<Leaf> staying = row.leaves().stream()
                 .filter(leaf -> !going.contains(leaf.dot()))
                 .toList();
-        history.rewrite(own, key, row, staying, wallMillis, false);
+        history.rewrite(own, write.key, row, staying, wallMillis, false);
         rows.writeIds().end();
     }
 

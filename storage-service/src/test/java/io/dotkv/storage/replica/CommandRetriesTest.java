@@ -12,6 +12,9 @@ import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Retirements;
+import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.collection.CommandRunner;
@@ -98,6 +101,52 @@ class CommandRetriesTest {
         settle();
 
         assertThat(run(a, 3, FIRST, "hget", "f").reply()).isEqualTo(Reply.text("retried"));
+    }
+
+    @Test
+    void aDeletedHashStaysAwayThoughTwoRetriedWritesOfItMet() {
+        meet();
+        for (Peer peer : List.of(a, b)) {
+            run(peer, 1, RETRY, "hset", "f", "1", "g", "1");
+            run(peer, 2, RETRY, "hset", "g", "2");
+        }
+        run(b, 3, FIRST, "del");
+
+        settle();
+
+        assertThat(run(a, 4, FIRST, "hlen").reply()).isEqualTo(Reply.of(0));
+    }
+
+    @Test
+    void aRemovedFieldStaysAwayBesideAnotherRetriedField() {
+        meet();
+        send(run(a, 1, FIRST, "hset", "g", "0"), b);
+        for (Peer peer : List.of(a, b)) {
+            run(peer, 2, RETRY, "hset", "f", "1");
+            run(peer, 3, RETRY, "hset", "g", "2");
+        }
+        run(b, 4, FIRST, "hdel", "g");
+
+        settle();
+
+        assertThat(run(a, 5, FIRST, "hkeys").reply()).isEqualTo(Reply.array(List.of(Reply.text("f"))));
+    }
+
+    @Test
+    void theClearMarkOfARetriedDeleteStaysThoughThatOfItsFirstAttemptWasReplaced() {
+        meet();
+        String large = "v".repeat(20_000);
+        send(run(a, 1, FIRST, "hset", "first", large), b);
+        run(b, 2, FIRST, "hset", "deleted", large);
+        run(a, 3, FIRST, "del");
+        run(b, 3, RETRY, "del");
+        run(a, 4, FIRST, "hset", "again", large);
+        run(a, 5, FIRST, "del");
+
+        settle();
+
+        assertThat(LargeCollections.clearMarks(b.row(new ElementRows(KEY, Kind.HASH).control())))
+                .hasSize(2);
     }
 
     @Test

@@ -430,6 +430,24 @@ class DuplicateWritesTest {
     }
 
     @Test
+    void twoRetriedUpdatesThatHaveClearedEachOthersElementsBothStay() {
+        refill(ann, "a", NAME);
+        refill(ann, "b", RIVAL);
+        refill(ben, "b", RIVAL);
+        refill(ben, "a", NAME);
+        upgrade();
+        assertThat(ann.row(KEY).leaves()).hasSize(2);
+    }
+
+    private static void refill(Peer peer, String element, WriteId name) {
+        Place set = new Place(List.of(), DataType.ADD_WINS_SET);
+        peer.update(
+                KEY,
+                List.of(new Step(set, new TypeChange.Clear()), new Step(set, new TypeChange.Add(Bytes.utf8(element)))),
+                name);
+    }
+
+    @Test
     void aTryStaysThatReplacedTheValueForWhichItsRivalWasRemoved() {
         upgrade();
         put(ben, "one");

@@ -193,10 +193,14 @@ public final class Peer {
     }
 
     StampedWrite update(Key key, Step step, @Nullable WriteId name) {
+        return update(key, List.of(step), name);
+    }
+
+    StampedWrite update(Key key, List<Step> steps, @Nullable WriteId name) {
         StampedWrite stamped = damageFree(() -> {
             try {
                 return replica.localWrites()
-                        .update(actor(), HybridTime.ofMillis(++millis), millis, key, new Update(List.of(step)), name);
+                        .update(actor(), HybridTime.ofMillis(++millis), millis, key, new Update(steps), name);
             } catch (ImpossibleChangeException e) {
                 throw new AssertionError(e);
             }

@@ -27,9 +27,9 @@ import io.dotkv.storage.collection.NotServedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Several requests write one value or element, each with attempts at any replicas, and messages are late or lost.
@@ -57,20 +57,26 @@ class RetryLawsTest {
         });
     }
 
-    @Test
-    void anElementThatUpdatesAddStays() {
-        Step add = new Step(new Place(List.of(), DataType.ADD_WINS_SET), new TypeChange.Add(Bytes.utf8("e")));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anElementThatUpdatesAddStays(boolean clears) {
+        Place set = new Place(List.of(), DataType.ADD_WINS_SET);
         Write write = (at, request) -> {
+            List<Step> steps = clears
+                    ? List.of(
+                            new Step(set, new TypeChange.Clear()),
+                            new Step(set, new TypeChange.Add(Bytes.utf8("e" + request))))
+                    : List.of(new Step(set, new TypeChange.Add(Bytes.utf8("e"))));
             WriteId name = WriteId.of("request " + request, KEY);
             List<Dot> known = at.replica.localWrites().known(name);
             Delta delta = known.isEmpty()
-                    ? at.update(KEY, add, name).delta()
+                    ? at.update(KEY, steps, name).delta()
                     : Peer.damageFree(() -> at.replica.localWrites().repeat(known, KEY))
                             .delta();
             return to -> to.takes(delta, name);
         };
         Seeds.run(
-                5 * RUNS,
+                2 * RUNS,
                 random -> assertThat(play(random, write))
                         .allSatisfy(peer -> assertThat(peer.row(KEY).leaves()).isNotEmpty()));
     }

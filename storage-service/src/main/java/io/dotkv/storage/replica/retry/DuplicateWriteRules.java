@@ -6,6 +6,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.Addition;
+import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.storage.replica.retry.WriteRecord.Try;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -69,15 +70,20 @@ public final class DuplicateWriteRules {
         boolean isSuperseded = !leaves.isEmpty()
                 && !gone.isEmpty()
                 && !Addition.isCounter(leaves.getFirst().path())
+                // The marks of two tries delete different elements, and a sweep may have begun with either.
+                && !LargeCollections.clearMarks(row).contains(leaves.getFirst())
                 // Unless it is kept, a try that the renewal did not see expires before the one that it saw.
                 && (record.areTriesKept() || leaves.stream().allMatch(leaf -> leaf.renewal() == null))
-                && there.stream().allMatch(each -> gone.stream().allMatch(each::hasSpared))
+                && there.stream().allMatch(each -> spares(each.past(), gone))
                 // Of a try that is not known as one the value shows here, if it has replaced another.
                 && row.leaves().stream().noneMatch(leaf -> !leaves.contains(leaf) && isSame(leaf, leaves.getFirst()))
-                && there.stream()
-                        .allMatch(each -> rivals.get()
-                                .hasSpared(each, gone, row, leaves.getFirst().path()));
+                && there.stream().allMatch(each -> spares(rivals.get().pastOf(each, row), gone));
         return isSuperseded ? leaves.stream().map(Leaf::dot).toList() : List.of();
+    }
+
+    /** Whether a past is known, and has none of some events. */
+    private static boolean spares(DotSet past, List<Dot> events) {
+        return !past.isEmpty() && events.stream().noneMatch(past::contains);
     }
 
     private static boolean isSame(Leaf leaf, Leaf other) {

@@ -1,61 +1,62 @@
 package io.dotkv.storage.replica.retry;
 
-import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Row;
-import java.util.ArrayList;
+import io.dotkv.storage.api.WriteId;
+import io.dotkv.storage.replica.retry.WriteRecord.Try;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The other writes of a key that have several attempts. Two such writes can supersede each other: one replica applies
- * the first and then the second, and another applies them the other way round. If both were settled, the key would be
- * left without a value, though nobody has deleted it.
+ * The writes of a key that have several attempts. Two such writes can supersede each other: one replica applies the
+ * first and then the second, and another applies them the other way round. If both were settled, the key would be left
+ * without a value, though nobody has deleted it.
  *
  * <p>An attempt that has replaced one attempt of a rival causes the removal of the rival's other attempts. So it
  * answers for all that those have replaced, too.
  *
- * @param records of all rivals
- * @param reduced those of them of which an attempt has been removed as superseded
+ * @param isKnown whether an event with this name has been applied
  */
-public record Rivals(List<WriteRecord> records, Set<WriteRecord> reduced) {
+public record Rivals(Map<WriteId, WriteRecord> records, Predicate<WriteId> isKnown) {
 
-    /** Whether an attempt with a leaf at this path has replaced none of some events, not even through rivals. */
-    boolean hasSpared(WriteRecord.Try attempt, List<Dot> events, Row row, Bytes path) {
-        List<WriteRecord> left = new ArrayList<>(records);
-        left.removeIf(rival -> !reduced.contains(rival) && !isAt(path, rival, row));
+    /** All that an attempt may have replaced, itself or through rivals; empty if that is not known. */
+    DotSet pastOf(Try attempt, Row row) {
         DotSet reached = attempt.past();
-        for (WriteRecord rival = take(left, reached); rival != null; rival = take(left, reached)) {
-            for (WriteRecord.Try other : rival.tries()) {
-                if (!isIn(reached, other)) {
-                    if (other.past().isEmpty()) {
-                        return false;
-                    }
-                    reached = reached.union(other.past());
-                }
+        for (Try next = next(attempt, reached, row); next != null; next = next(attempt, reached, row)) {
+            if (next.past().isEmpty()) {
+                return DotSet.EMPTY;
             }
+            reached = reached.union(next.past()).union(DotSet.of(next.dots()));
         }
-        return events.stream().noneMatch(reached::contains);
+        return reached;
     }
 
-    private static boolean isAt(Bytes path, WriteRecord rival, Row row) {
-        return row.leaves().stream().anyMatch(leaf -> leaf.path().equals(path) && rival.has(leaf.dot()));
-    }
-
-    /** Removes and returns a rival that has an attempt among some events. */
-    private static @Nullable WriteRecord take(List<WriteRecord> rivals, DotSet events) {
-        for (int index = 0; index < rivals.size(); index++) {
-            if (rivals.get(index).tries().stream()
-                    .anyMatch(each -> each.dots().stream().anyMatch(events::contains))) {
-                return rivals.remove(index);
+    /** An attempt outside of some events that has been removed, or may be, because one among them is gone. */
+    private @Nullable Try next(Try attempt, DotSet reached, Row row) {
+        for (Map.Entry<WriteId, WriteRecord> rival : records.entrySet()) {
+            WriteRecord record = rival.getValue();
+            for (Try other : record.has(attempt.dot(0)) ? List.<Try>of() : record.tries()) {
+                for (int step = 0; step < other.length(); step++) {
+                    Dot dot = other.dot(step);
+                    if (!reached.contains(dot)
+                            && hasLost(record, step, reached, row)
+                            && (row.leaf(dot).isPresent()
+                                    || isKnown.test(rival.getKey().ofRemoval(other.actor())))) {
+                        return other;
+                    }
+                }
             }
         }
         return null;
     }
 
-    private static boolean isIn(DotSet events, WriteRecord.Try attempt) {
-        return attempt.dots().stream().allMatch(events::contains);
+    private static boolean hasLost(WriteRecord rival, int step, DotSet reached, Row row) {
+        return rival.tries().stream()
+                .anyMatch(each -> step < each.length()
+                        && reached.contains(each.dot(step))
+                        && row.leaf(each.dot(step)).isEmpty());
     }
 }

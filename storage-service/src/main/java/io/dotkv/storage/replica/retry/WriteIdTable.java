@@ -15,7 +15,6 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.replica.store.EngineKeys;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -122,22 +121,14 @@ public final class WriteIdTable {
     }
 
     /**
-     * The other writes of a key that got the events of several tries.
+     * The writes of a key that got the events of several tries.
      *
      * @throws DamagedDataException if one of their records is unreadable
      */
-    public Rivals rivals(WriteId name, Key key) {
-        List<WriteRecord> records = new ArrayList<>();
-        Set<WriteRecord> reduced = new HashSet<>();
-        for (WriteId other : ofKey.getOrDefault(key, Set.of())) {
-            if (!other.equals(name)) {
-                records.add(find(other));
-                if (!find(other.ofReduction()).tries().isEmpty()) {
-                    reduced.add(records.getLast());
-                }
-            }
-        }
-        return new Rivals(records, reduced);
+    public Rivals rivals(Key key) {
+        Map<WriteId, WriteRecord> records = new LinkedHashMap<>();
+        ofKey.getOrDefault(key, Set.of()).forEach(name -> records.put(name, find(name)));
+        return new Rivals(records, name -> !find(name).tries().isEmpty());
     }
 
     /**

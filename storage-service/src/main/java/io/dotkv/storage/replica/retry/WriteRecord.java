@@ -51,10 +51,6 @@ public record WriteRecord(Bytes key, List<Try> tries, List<Addition> additions, 
      * @param past all that it may have replaced, and itself; empty when that is not known here
      */
     public record Try(Actor actor, long first, long last, DotSet past) {
-        /** Whether it is known not to have replaced an event. */
-        boolean hasSpared(Dot dot) {
-            return !past.isEmpty() && !past.contains(dot);
-        }
 
         int length() {
             return (int) (last - first + 1);
