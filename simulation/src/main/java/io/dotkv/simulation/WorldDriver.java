@@ -21,6 +21,7 @@ import java.util.function.BooleanSupplier;
 /** Lets time pass in a world, gives up a run that stands still, and finds out whether the cluster is at rest. */
 final class WorldDriver {
     private static final long REST_NANOS = 240 * World.SECOND;
+    private static final int MOST_RESTARTS = 10;
 
     /** After so long, several tries of a write are settled if they ever are. */
     private static final long TRIES_SETTLE_NANOS = 40 * World.SECOND;
@@ -66,17 +67,30 @@ final class WorldDriver {
         return rest;
     }
 
-    /** Lets time pass until nothing is left to be done, or far too long. */
+    /**
+     * Lets time pass until nothing is left to be done, or far too long. A run whose messages hold one row needs minutes
+     * for each move, so the first steps of moves restart the limit.
+     */
     FinalState settle() {
         pass(SETTLE_NANOS);
         long end = world.time().monotonicNanos() + REST_NANOS;
         triesAreSettledNanos = world.time().monotonicNanos() + TRIES_SETTLE_NANOS;
         FinalState rest = look();
+        long layout = layoutVersion();
+        int restarts = 0;
         while (!isAtRest(rest) && world.time().monotonicNanos() < end && !world.isViolated()) {
             pass(LOOK_NANOS);
             rest = look();
+            if (layoutVersion() != layout && restarts++ < MOST_RESTARTS) {
+                layout = layoutVersion();
+                end = world.time().monotonicNanos() + REST_NANOS;
+            }
         }
         return rest;
+    }
+
+    private long layoutVersion() {
+        return world.agreed().map(state -> state.layout().version()).orElse(0L);
     }
 
     /** Whether these nodes have been ready for a while, but for those that are members no more. */

@@ -30,7 +30,7 @@ class RunTest {
     private static final int FIXED = Soak.size(12, 150);
 
     /** These always run. The older ones take turns: changes of the code have given most of them another run. */
-    private static final int NEWEST_KNOWN = 8;
+    private static final int NEWEST_KNOWN = 3;
 
     static Stream<KnownSeeds.Known> knownSeeds() {
         return Stream.concat(
