@@ -50,6 +50,8 @@ final class CacheSettingsTest {
     void malformedValuesAndTheStrictDatabaseAreRefused() {
         admin.call("SELECT", 1);
         assertThat(set("maxmemory", "-1")).endsWith("must be a memory value");
+        assertThat(set("maxmemory", "9223372036854775808")).endsWith("must be a memory value");
+        assertThat(set("maxmemory", "9223372036854775807")).doesNotContain("must be a memory value");
         assertThat(set("maxmemory-policy", "lru")).contains("must be one of", "allkeys-lru");
         assertThat(set("maxmemory-policy", "allkeys-lru")).contains("the strict database is never a cache");
         assertThat(set("maxmemory-policy", "noeviction")).isEqualTo("OK");

@@ -2,6 +2,7 @@ package io.dotkv.redis.connection;
 
 import com.google.common.base.Ascii;
 import com.google.common.math.LongMath;
+import com.google.common.primitives.Longs;
 import io.dotkv.cluster.api.state.EvictionPolicy;
 import io.dotkv.cluster.api.state.KeyspaceSettings.CacheLimit;
 import io.dotkv.commands.CommandException;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
 public record CacheParameters(SettingsRegister register) {
     private static final String SIZE = "maxmemory";
     private static final String POLICY = "maxmemory-policy";
-    private static final Pattern BYTES = Pattern.compile("([0-9]{1,18})([kmg]?)(b?)");
+    private static final Pattern BYTES = Pattern.compile("([0-9]{1,19})([kmg]?)(b?)");
 
     /** Without faults, the storages have new settings after so long. */
     private static final long SPREAD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -54,12 +55,12 @@ public record CacheParameters(SettingsRegister register) {
     /** As in Redis, {@code 1k} is 1,000 bytes and {@code 1kb} is 1,024. */
     private static long bytesOf(String value) {
         Matcher parts = BYTES.matcher(Ascii.toLowerCase(value));
-        if (!parts.matches()) {
+        Long number = parts.matches() ? Longs.tryParse(parts.group(1)) : null;
+        if (number == null) {
             throw refusal(SIZE, "argument must be a memory value");
         }
         int power = List.of("", "k", "m", "g").indexOf(parts.group(2));
-        return LongMath.saturatedMultiply(
-                Long.parseLong(parts.group(1)), LongMath.pow(parts.group(3).isEmpty() ? 1_000 : 1_024, power));
+        return LongMath.saturatedMultiply(number, LongMath.pow(parts.group(3).isEmpty() ? 1_000 : 1_024, power));
     }
 
     private static CommandException refusal(String name, String why) {

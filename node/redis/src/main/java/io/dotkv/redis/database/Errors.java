@@ -5,6 +5,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import org.jspecify.annotations.Nullable;
@@ -90,5 +91,18 @@ public final class Errors {
     static Executed executed(Command command, Result.Failed<?> failed) {
         Reply reply = of(command.verb().writes() ? failed : new Result.NotApplied<>(failed.failure()));
         return new Executed(reply, Executed.Effect.NONE, 0);
+    }
+
+    /**
+     * The error of a command that gets no memory for its work. To try again only helps if the command fits by itself.
+     *
+     * @param neededBytes all that it would hold, with its request
+     */
+    public static CommandException noRoom(String what, long neededBytes, ByteBudget room) {
+        return new CommandException(
+                neededBytes + ByteBudget.SMALL_BYTES <= room.maxBytes()
+                        ? NOT_APPLIED + " The node has no room for the " + what + ". (OVERLOADED)"
+                        : "ERR the " + what + " needs more than the " + (room.maxBytes() >> 20)
+                                + " MiB that this node has for requests: work in parts, or raise --memory-mib");
     }
 }

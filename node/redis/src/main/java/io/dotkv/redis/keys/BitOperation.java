@@ -51,7 +51,7 @@ final class BitOperation {
         Key target = KeyNames.checked(request.words().get(2));
         Iterator<Command> reads =
                 EachKeyCommands.each(Verbs.GET, request.after(2)).iterator();
-        PayloadBudget budget = new PayloadBudget(session.databases().room());
+        PayloadBudget budget = new PayloadBudget(session.databases().room(), request.sizeBytes());
         return Requester.repeat(() -> keyspace.require(reads.next()).thenApply(reply -> {
                     operation.combine(reply instanceof Reply.Bulk(Bytes source) ? source.array() : new byte[0], budget);
                     return reads.hasNext();

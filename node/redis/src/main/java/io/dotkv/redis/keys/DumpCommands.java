@@ -45,7 +45,7 @@ final class DumpCommands {
     }
 
     private static CompletionStage<Reply> dump(Session session, Request request, Keyspace keyspace) {
-        PayloadBudget budget = new PayloadBudget(session.databases().room());
+        PayloadBudget budget = new PayloadBudget(session.databases().room(), request.sizeBytes());
         List<Element> all = new ArrayList<>();
         return describe(request, keyspace)
                 .thenCompose(source -> source.read(keyspace, page -> {
@@ -60,7 +60,7 @@ final class DumpCommands {
 
     private static CompletionStage<Reply> restore(Session session, Request request, Keyspace keyspace) {
         RestoreWords asked = RestoreWords.parse(request.after(3));
-        PayloadBudget budget = new PayloadBudget(session.databases().room());
+        PayloadBudget budget = new PayloadBudget(session.databases().room(), request.sizeBytes());
         Key key = KeyNames.checked(request.words().get(1));
         long token = session.caller().random().nextLong();
         return session.caller()

@@ -119,9 +119,9 @@ final class SetAlgebra {
             held.merge(name, score, asked.aggregate::applyAsDouble);
         });
         if (heldBytes > Math.max(takenBytes, ByteBudget.SMALL_BYTES)) {
-            CommandException.unless(
-                    room.tryTake(heldBytes - takenBytes, takenBytes),
-                    Errors.NOT_APPLIED + " The node has no room for the result. (OVERLOADED)");
+            if (!room.tryTake(heldBytes - takenBytes, takenBytes)) {
+                throw Errors.noRoom("result", heldBytes, room);
+            }
             takenBytes = heldBytes;
         }
         if (heldBytes <= MAX_BYTES) {

@@ -17,13 +17,16 @@ public final class PayloadBudget {
     private static final int ELEMENT_OVERHEAD_BYTES = 128;
 
     private final ByteBudget room;
+    private final long requestBytes;
     private long elements;
     private long elementBytes;
     private long bufferBytes;
     private long takenBytes;
 
-    public PayloadBudget(ByteBudget room) {
+    /** @param requestBytes what the request of the command holds of the same memory */
+    public PayloadBudget(ByteBudget room, long requestBytes) {
         this.room = room;
+        this.requestBytes = requestBytes;
     }
 
     /** Counts an element that is kept, and returns it. */
@@ -52,9 +55,9 @@ public final class PayloadBudget {
     }
 
     private void take(long bytes) {
-        CommandException.unless(
-                room.tryTake(bytes, takenBytes),
-                Errors.NOT_APPLIED + " The node has no room for the value. (OVERLOADED)");
+        if (!room.tryTake(bytes, takenBytes)) {
+            throw Errors.noRoom("value", requestBytes + takenBytes + bytes, room);
+        }
         takenBytes += bytes;
     }
 

@@ -158,7 +158,8 @@ final class FunctionCommands {
         CommandException.unless(
                 policy.matches("append|replace|flush"),
                 "ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
-        PayloadBudget budget = new PayloadBudget(session.databases().room());
+        PayloadBudget budget =
+                new PayloadBudget(session.databases().room(), words.getFirst().length());
         return CompletableFuture.completedFuture(words.getFirst())
                 .thenCompose(
                         payload -> LibraryCompiler.compile(runner, session, DumpedLibraries.decode(payload, budget)))

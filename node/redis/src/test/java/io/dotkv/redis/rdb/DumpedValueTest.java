@@ -60,7 +60,7 @@ class DumpedValueTest {
     }
 
     private DumpedValue decode(Bytes payload) {
-        PayloadBudget budget = new PayloadBudget(room);
+        PayloadBudget budget = new PayloadBudget(room, 0);
         try {
             return DumpedValue.decode(payload, 7, budget);
         } finally {
@@ -79,7 +79,7 @@ class DumpedValueTest {
         });
         DumpedValue stream = decode(OLDEST_STREAM);
         assertThat(stream.elements()).hasSize(6);
-        assertThat(decode(stream.encode(new PayloadBudget(room)))).isEqualTo(stream);
+        assertThat(decode(stream.encode(new PayloadBudget(room, 0)))).isEqualTo(stream);
     }
 
     @ParameterizedTest
@@ -117,6 +117,16 @@ class DumpedValueTest {
     }
 
     @Test
+    void aValueIsWorthAnotherTryOnlyIfItFitsIntoTheMemoryByItself() {
+        ByteBudget small = new ByteBudget(4 << 20);
+        small.add(2 << 20);
+
+        assertThatThrownBy(() -> new PayloadBudget(small, 0).buffer(3 << 20)).hasMessageStartingWith("TRYAGAIN");
+        assertThatThrownBy(() -> new PayloadBudget(small, 2 << 20).buffer(3 << 20))
+                .hasMessageContainingAll("ERR the value needs more than the 4 MiB", "--memory-mib");
+    }
+
+    @Test
     void aGroupStillDeliversALateEntryAfterARestore() {
         StreamRecord late = new StreamRecord.Entry(
                 new StreamId(5, 1), new StreamRecord.Origin(1, 1), List.of(Bytes.EMPTY, Bytes.EMPTY));
@@ -125,7 +135,7 @@ class DumpedValueTest {
         DumpedValue stream = new DumpedValue(
                 Kind.STREAM, Stream.of(late, ahead).map(StreamRecords::encode).toList());
 
-        assertThat(decode(stream.encode(new PayloadBudget(room))).elements())
+        assertThat(decode(stream.encode(new PayloadBudget(room, 0))).elements())
                 .contains(StreamRecords.encode(StreamRecord.Group.after(Bytes.EMPTY, new StreamId(5, 0), -1)));
     }
 }
