@@ -19,10 +19,10 @@ import java.util.stream.Stream;
  * every write that the first had acknowledged by then. A mark stays true, so it only advances, in three ways:
  *
  * <ul>
- *   <li>Every member of the first region reports the age of its oldest unconfirmed write, and has kept track since the
- *       mark. Then the oldest of these writes is the new mark.
- *   <li>A {@link ClockAudit} has passed. This is the only way after a restart, and while a member is silent.
- *   <li>Another node reports a later mark. So a mark survives as long as any node that knew it.
+ * <li>Every member of the first region reports the age of its oldest unconfirmed write, and has kept track since the
+ * mark. Then the oldest of these writes is the new mark. <li>A {@link ClockAudit} has passed. This is the only way
+ * after a restart, while a member is silent, and while a node joins. <li>Another node reports a later mark. So a mark
+ * survives as long as any node that knew it.
  * </ul>
  *
  * <p>One thread at a time.
@@ -114,7 +114,7 @@ final class LagTable {
     /** Empty if a member may have coordinated a write after the mark of which its report does not know. */
     private Optional<Reported> reported(Pair pair, Survey survey) {
         Long mark = marks.get(pair);
-        if (mark == null) {
+        if (mark == null || survey.map.hasNewcomer()) {
             return Optional.empty();
         }
         long ageNanos = 0;

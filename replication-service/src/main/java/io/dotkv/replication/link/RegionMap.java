@@ -1,6 +1,7 @@
 package io.dotkv.replication.link;
 
 import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.kernel.NodeId;
@@ -20,13 +21,16 @@ import java.util.stream.IntStream;
  *     out, because they coordinate no writes and send no heartbeats
  * @param counted the regions that are to have replicas
  * @param complete those of them that have a replica of every partition. Only these can confirm all writes
+ * @param hasNewcomer whether gossip shows a live node that is no member yet. It may have become one, and coordinate
+ *     writes, before this node learns of that
  */
 record RegionMap(
         NodeId self,
         String region,
         SortedMap<String, List<NodeId>> members,
         List<String> counted,
-        List<String> complete) {
+        List<String> complete,
+        boolean hasNewcomer) {
 
     static RegionMap of(ClusterView view, Topology topology) {
         Regions regions = topology.agreement().state().regions();
@@ -45,7 +49,10 @@ record RegionMap(
                         .mapToObj(number -> topology.layout().placementOf(new PartitionId(number)))
                         .allMatch(placement -> regions.within(placement.readers(), region).length > 0))
                 .toList();
-        return new RegionMap(view.self(), topology.region(), members, counted, complete);
+        boolean hasNewcomer = view.members().stream()
+                .anyMatch(member -> member.health() == Health.ALIVE
+                        && topology.agreement().numberOf(member.node()).isEmpty());
+        return new RegionMap(view.self(), topology.region(), members, counted, complete, hasNewcomer);
     }
 
     List<NodeId> membersOf(String name) {
