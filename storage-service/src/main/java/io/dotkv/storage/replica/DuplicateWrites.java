@@ -39,18 +39,18 @@ import java.util.function.Supplier;
  * <p>One thread, the shard's.
  */
 final class DuplicateWrites {
-    /** About half a minute: a node that has not sent an event or a name by then may not come back. */
-    private static final int MOST_TURNS = 30;
+    /** A node that has not sent an event or a name by then may not come back. */
+    private static final long MOST_WAIT_MILLIS = 30_000;
 
     private final RowWriter rows;
     private final WriteIdTable writes;
     private final PeerProgress peers;
     private final HistoryWriter history;
-    /** For how many turns the removal of the superseded attempts of each write has been put off. */
-    private Map<WriteId, Integer> waited = Map.of();
+    /** Since when the removal of the superseded attempts of each write has been put off. */
+    private Map<WriteId, Long> waiting = Map.of();
 
-    /** @param turns for how long it has been put off */
-    private record Unsettled(WriteId name, Key key, int turns, Supplier<Rivals> rivals) {}
+    /** @param sinceMillis when its removal was first put off, or the present time */
+    private record Unsettled(WriteId name, Key key, long sinceMillis, Supplier<Rivals> rivals) {}
 
     DuplicateWrites(RowWriter rows, PeerProgress peers, HistoryWriter history) {
         this.history = history;
@@ -61,13 +61,13 @@ final class DuplicateWrites {
 
     /** Stages what is to be done. */
     void settle(Actor own, long wallMillis) {
-        Map<WriteId, Integer> before = waited;
-        waited = new HashMap<>();
+        Map<WriteId, Long> before = waiting;
+        waiting = new HashMap<>();
         writes.unsettled().forEach((key, names) -> {
             try {
                 Supplier<Rivals> rivals = Suppliers.memoize(() -> writes.rivals(key));
                 for (WriteId name : names) {
-                    settle(own, wallMillis, new Unsettled(name, key, before.getOrDefault(name, 0), rivals));
+                    settle(own, wallMillis, new Unsettled(name, key, before.getOrDefault(name, wallMillis), rivals));
                 }
             } catch (DamagedRowException | DamagedDataException e) {
                 // The reader of the row is told, and the engine has noted its damage.
@@ -86,10 +86,10 @@ final class DuplicateWrites {
         }
         Row row = rows.row(key);
         List<Dot> going = rules.get().superseded(row, write.rivals);
-        boolean waits =
-                !going.isEmpty() && ((write.turns < MOST_TURNS && mayMissRivals(row)) || mayMeetRemoval(row, going));
+        boolean isPatient = Math.abs(wallMillis - write.sinceMillis) < MOST_WAIT_MILLIS;
+        boolean waits = !going.isEmpty() && ((isPatient && mayMissRivals(row)) || mayMeetRemoval(row, going));
         if (waits) {
-            waited.put(name, write.turns + 1);
+            waiting.put(name, write.sinceMillis);
         } else if (!going.isEmpty()) {
             for (List<Dot> attempt :
                     Multimaps.asMap(Multimaps.index(going, Dot::actor)).values()) {

@@ -465,6 +465,22 @@ class DuplicateWritesTest {
     }
 
     @Test
+    void aRivalWithAnUnknownPastDoesNotKeepATryBesideTheValueThatSupersededIt() {
+        ann.update(KEY, field("rival"), RIVAL);
+        cyd.update(KEY, field("rival"), RIVAL);
+        ann.update(KEY, field("retried"), NAME);
+        ben.update(KEY, field("retried"), NAME);
+        ben.update(KEY, field("newer"));
+        upgrade();
+        assertThat(ann.values("k")).containsExactly("newer");
+    }
+
+    private static Step field(String value) {
+        return new Step(
+                new Place(List.of(Bytes.utf8("f")), DataType.LAST_WRITE), new TypeChange.Put(Bytes.utf8(value)));
+    }
+
+    @Test
     void aRetryAfterAnotherRetryDoesNotComeBackAfterADelete() {
         upgrade();
         rival(ann, "one");
@@ -488,9 +504,8 @@ class DuplicateWritesTest {
         ann.apply(cyd.delete("k"));
         ann.settleDuplicates();
         assertThat(ann.values("k")).containsExactly("v");
-        for (int turn = 0; turn < 30; turn++) {
-            ann.settleDuplicates();
-        }
+        ann.replica.maintenance().settleDuplicates(31_000);
+        ann.write();
         assertThat(ann.values("k")).isEmpty();
     }
 

@@ -77,7 +77,9 @@ public final class DuplicateWriteRules {
                 && there.stream().allMatch(each -> spares(each.past(), gone))
                 // Of a try that is not known as one the value shows here, if it has replaced another.
                 && row.leaves().stream().noneMatch(leaf -> !leaves.contains(leaf) && isSame(leaf, leaves.getFirst()))
-                && there.stream().allMatch(each -> spares(rivals.get().pastOf(each, row), gone));
+                && there.stream()
+                        .allMatch(each -> spares(
+                                rivals.get().pastOf(each, row, leaves.getFirst().path()), gone));
         return isSuperseded ? leaves.stream().map(Leaf::dot).toList() : List.of();
     }
 

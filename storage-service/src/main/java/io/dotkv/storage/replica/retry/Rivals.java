@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica.retry;
 
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Row;
@@ -22,16 +23,25 @@ import org.jspecify.annotations.Nullable;
  */
 public record Rivals(Map<WriteId, WriteRecord> records, Predicate<WriteId> isKnown) {
 
-    /** All that an attempt may have replaced, itself or through rivals; empty if that is not known. */
-    DotSet pastOf(Try attempt, Row row) {
+    /**
+     * All that an attempt may have replaced, itself or through rivals; empty if that is not known. A rival whose past
+     * is unknown is left out if the path keeps the value of a write that has only one attempt.
+     */
+    DotSet pastOf(Try attempt, Row row, Bytes path) {
         DotSet reached = attempt.past();
         for (Try next = next(attempt, reached, row); next != null; next = next(attempt, reached, row)) {
-            if (next.past().isEmpty()) {
+            if (next.past().isEmpty() && !keepsValue(row, path)) {
                 return DotSet.EMPTY;
             }
             reached = reached.union(next.past()).union(DotSet.of(next.dots()));
         }
         return reached;
+    }
+
+    private boolean keepsValue(Row row, Bytes path) {
+        return row.leaves().stream()
+                .anyMatch(leaf -> leaf.path().equals(path)
+                        && records.values().stream().noneMatch(rival -> rival.has(leaf.dot())));
     }
 
     /** An attempt outside of some events that has been removed, or may be, because one among them is gone. */
