@@ -87,7 +87,9 @@ final class DuplicateWrites {
         Row row = rows.row(key);
         List<Dot> going = rules.get().superseded(row, write.rivals);
         boolean isPatient = Math.abs(wallMillis - write.sinceMillis) < MOST_WAIT_MILLIS;
-        boolean waits = !going.isEmpty() && ((isPatient && mayMissRivals(row)) || mayMeetRemoval(row, going));
+        boolean waits = !going.isEmpty()
+                && !rules.get().haveReplacedNothing(going)
+                && ((isPatient && mayMissRivals(row)) || mayMeetRemoval(row, going));
         if (waits) {
             waiting.put(name, write.sinceMillis);
         } else if (!going.isEmpty()) {

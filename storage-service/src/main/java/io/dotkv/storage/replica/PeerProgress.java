@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -255,22 +256,26 @@ public final class PeerProgress implements CollectionPorts.Peers {
         }
     }
 
-    /** The events of a clock that all peers have; none while one of them has not said what it has. */
+    /** The events of a clock that all peers have with their names; none while one of them has not said what it has. */
     synchronized DotSet confirmed(DotSet clock) {
+        return shared(clock, PartitionClock::complete);
+    }
+
+    private DotSet shared(DotSet clock, Function<PartitionClock, DotSet> part) {
         if (peers.size() < others.size()) {
             return DotSet.EMPTY;
         }
         DotSet confirmed = clock;
         for (Peer peer : peers.values()) {
-            confirmed = confirmed.intersect(peer.reported.complete());
+            confirmed = confirmed.intersect(part.apply(peer.reported));
         }
         return confirmed;
     }
 
-    /** The same with the events of retired actors, which all peers have. */
+    /** The events that all peers have, with or without their names, and those of retired actors. */
     @Override
-    public DotSet everywhere(DotSet clock) {
-        return confirmed(clock).union(clock.wholeBoots());
+    public synchronized DotSet everywhere(DotSet clock) {
+        return shared(clock, PartitionClock::clock).union(clock.wholeBoots());
     }
 
     @Override

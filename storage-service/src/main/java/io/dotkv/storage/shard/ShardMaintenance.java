@@ -77,6 +77,8 @@ final class ShardMaintenance {
     /** Stages a portion. */
     Portion stage() {
         List<Replica> owned = replicas;
+        // First, since it needs an empty batch, and a busy replica has rows to strip in each turn.
+        owned.forEach(replica -> replica.maintenance().settleDuplicates(clock.wallMillis()));
         int left = STRIP_ROWS;
         for (int turn = 0; turn < owned.size() && left > 0; turn++) {
             left -= owned.get(Math.floorMod(from + turn, owned.size()))
@@ -88,7 +90,7 @@ final class ShardMaintenance {
         for (Replica replica : owned) {
             replica.shareGapMemory(owned.size() / Math.max(1, withGaps));
             replica.maintenance().retire();
-            replica.maintenance().settleDuplicates(clock.wallMillis());
+
             replica.maintenance().holdLog(clock.monotonicNanos());
             replica.maintenance().prune();
             replica.maintenance().forgetOldWrites(clock.monotonicNanos());

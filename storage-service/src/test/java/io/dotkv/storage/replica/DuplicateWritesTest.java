@@ -496,6 +496,7 @@ class DuplicateWritesTest {
     @Test
     void aSupersededTryGoesThoughAnEventOfItsRowNeverComes() {
         upgrade();
+        ben.apply(ann.put("k", "old"));
         put(ann, "v");
         put(ben, "v");
         ben.delete("k");

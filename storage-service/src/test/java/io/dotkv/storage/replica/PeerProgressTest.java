@@ -3,6 +3,7 @@ package io.dotkv.storage.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
@@ -66,6 +67,17 @@ class PeerProgressTest {
         peers.reported(6, clock(1), 40 * SECOND);
         peers.sample(clock(1).clock(), 100 * SECOND);
         assertThat(peers.farSilenceMillis()).isEqualTo(90_000);
+    }
+
+    @Test
+    void anEventWhoseNameAPeerLacksIsEverywhereButStaysInTheLog() {
+        DotSet all = clock(2).clock();
+        peers.reported(
+                2,
+                new PartitionClock(new PartitionId(0), all, "b/1", true, List.of(), DotSet.of(new Dot(ACTOR, 2)), 0),
+                SECOND);
+        assertThat(peers.everywhere(all)).isEqualTo(all);
+        assertThat(peers.confirmed(all)).isEqualTo(clock(1).clock());
     }
 
     @Test

@@ -92,6 +92,13 @@ public final class DuplicateWriteRules {
         return leaf.path().equals(other.path()) && leaf.payload().equals(other.payload());
     }
 
+    /** Whether the tries with these events are known to have replaced nothing, so that no rival can depend on them. */
+    public boolean haveReplacedNothing(List<Dot> events) {
+        return record.tries().stream()
+                .filter(each -> each.dots().stream().anyMatch(events::contains))
+                .allMatch(each -> each.past().equals(DotSet.of(each.dots())));
+    }
+
     /** The try of a node that is to give back what it added; empty when it has none, or the first. */
     public Optional<Try> toGiveBack(int node) {
         List<Try> ofNode = record.tries().stream()
