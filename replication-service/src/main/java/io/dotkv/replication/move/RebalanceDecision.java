@@ -50,7 +50,7 @@ final class RebalanceDecision {
      * The next step, if there is one.
      *
      * @param clocks of each partition that moves, what its replicas have answered, by node number
-     * @param isAlive whether a member is believed to be there
+     * @param isAlive whether a member is believed to be there, or to be back soon
      * @param local what a move changes for each region
      * @param isMember whether a number is that of a member
      */

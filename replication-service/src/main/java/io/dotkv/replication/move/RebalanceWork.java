@@ -293,11 +293,23 @@ public final class RebalanceWork {
                 ? decision.next(
                         state.layout(),
                         clocks,
-                        current.living()::get,
+                        awaited(current, state, away)::get,
                         placement -> LocalMove.of(placement, state),
                         state::hasNumber)
                 : Optional.of(new LayoutChange.Abort(state.layout().version(), hopeless));
         change.ifPresent(next -> propose(state, next));
+    }
+
+    /**
+     * The members whose answers a move waits for: the live ones, and for a while those that want to leave. These go as
+     * soon as their partitions have moved, so they could not hand over afterwards what only they have.
+     */
+    private static BitSet awaited(ClusterView current, ClusterState state, BitSet away) {
+        BitSet awaited = (BitSet) current.living().clone();
+        state.members().stream()
+                .filter(member -> member.role().leaving() && !away.get(member.number()))
+                .forEach(member -> awaited.set(member.number()));
+        return awaited;
     }
 
     private static boolean blocksLocalWrites(Placement placement, ClusterState state, BitSet away) {

@@ -59,6 +59,28 @@ class MovingPartitionsTest {
     }
 
     @Test
+    void aLeavingNodeThatIsRestartedHandsOverWhatOnlyItHas() {
+        try (SimulatedCluster c = SimulatedCluster.of(Setup.of(3).withLateNodes(1))) {
+            c.node("n4").start();
+            c.passUntil(() -> c.holdersOf("k").contains("n4"));
+            c.awaitMoves();
+            ScriptedNode leaving = c.node("n4");
+            c.await(leaving.machine().endpoint().services().members().leaveForGood(false));
+            c.cut("n4", "n1", "n2", "n3");
+            leaving.at(ONE).put("k", "only here");
+            leaving.kill();
+            c.heal();
+            c.pass(25 * SimulatedCluster.SECOND);
+            assertThat(c.holdersOf("k")).contains("n4");
+
+            leaving.start();
+            c.passUntil(() -> leaving.machine().departure().isPresent());
+
+            assertThat(c.node("n1").get("k")).containsExactly("only here");
+        }
+    }
+
+    @Test
     void aNodeThatLeavesWaitsForOthersThatAreDeadWhileClientsWrite() {
         try (SimulatedCluster c = SimulatedCluster.of(3)) {
             fill(c, "v");

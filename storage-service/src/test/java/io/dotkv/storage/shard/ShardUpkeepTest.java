@@ -115,6 +115,7 @@ class ShardUpkeepTest {
         writes.apply(new Delta(first.key(), List.of(), first.context().with(deletion), List.of(deletion)));
         writes.apply(new Delta(first.key(), List.of(again), DotSet.of(retry), List.of(retry)), name);
         writes.apply(delta(1, 4, DotSet.of(new Dot(PEER, 3))));
+        write(replica);
         writes.apply(delta(2, 3, DotSet.EMPTY));
         write(replica);
         ShardMaintenance maintenance = new ShardMaintenance(new SystemClock());

@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
  * At the end a write counts once, regardless of its number of attempts and their nodes. A counter is the sum of the
  * additions that were acknowledged, or of which a replica has an event; each of the others, whose outcome is unknown,
  * counts once or not at all. Of a put nothing shows when one of its tries was replaced or deleted by another write,
- * unless one of its tries replaced another. (An element that was added by a retry at a replica that had the first try
- * without its name, and its removal, stays.)
+ * unless one of its tries replaced another, or a try of that other write. (An element that was added by a retry at a
+ * replica that had the first try without its name, and its removal, stays.)
  *
  * <p>Who made a try has to live, and to hold the partition, to settle it. So in runs in which a disk may be lost or
  * partitions have moved, an addition counts at least once when it was acknowledged by more replicas than may lose it,
@@ -167,13 +167,21 @@ public final class WritesCountOnce implements Invariant {
                     boolean haveSeen =
                             tries.stream().anyMatch(one -> tries.stream().anyMatch(other -> one.covers(other.dot())));
                     for (IssuedDot gone : tries) {
-                        if (!haveSeen && isReplacedByAnother(replica, gone)) {
+                        if (!haveSeen && isReplacedByAnother(replica, gone) && !haveCrossed(shown, gone)) {
                             verdict.violated("key " + TraceText.of(key) + " shows " + shown.dot() + " at "
                                     + replica.node() + ", although " + gone.dot() + " of the same write "
                                     + shown.requestId() + " was replaced");
                         }
                     }
                 });
+    }
+
+    /** Whether one try was replaced by a try of a write of which the other one has replaced a further try. */
+    private boolean haveCrossed(IssuedDot shown, IssuedDot gone) {
+        return history.of(gone.key()).stream()
+                .filter(later -> !later.requestId().equals(gone.requestId()) && later.covers(gone.dot()))
+                .flatMap(later -> history.of(later.requestId()).stream())
+                .anyMatch(rival -> shown.covers(rival.dot()));
     }
 
     private boolean isReplacedByAnother(FinalState.ReplicaState replica, IssuedDot issue) {
