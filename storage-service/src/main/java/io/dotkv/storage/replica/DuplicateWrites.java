@@ -25,8 +25,8 @@ import io.dotkv.storage.replica.retry.WriteIdTable;
 import io.dotkv.storage.replica.retry.WriteRecord;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.write.RowWriter;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,7 +62,7 @@ final class DuplicateWrites {
     /** Stages what is to be done. */
     void settle(Actor own, long wallMillis) {
         Map<WriteId, Long> before = waiting;
-        waiting = new HashMap<>();
+        waiting = new LinkedHashMap<>();
         writes.unsettled().forEach((key, names) -> {
             try {
                 Supplier<Rivals> rivals = Suppliers.memoize(() -> writes.rivals(key));
@@ -125,7 +125,7 @@ final class DuplicateWrites {
      * turn. If both replicas wait until a majority has what they remove, one of them learns of the other's leaf first.
      */
     private boolean mayMeetRemoval(Row row, List<Dot> going) {
-        Set<Bytes> paths = new HashSet<>();
+        Set<Bytes> paths = new LinkedHashSet<>();
         going.forEach(dot -> row.leaf(dot).ifPresent(leaf -> paths.add(leaf.path())));
         return row.leaves().stream().anyMatch(leaf -> !going.contains(leaf.dot()) && paths.contains(leaf.path()))
                 && !peers.isWithMajority(DotSet.of(going), rows.clock());
