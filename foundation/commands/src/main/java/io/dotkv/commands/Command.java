@@ -1,6 +1,7 @@
 package io.dotkv.commands;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import java.util.List;
 
@@ -62,9 +63,9 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) {
         return verb.behavior(arguments) == Behavior.LATCHES;
     }
 
-    /** Whether only nodes with {@link io.dotkv.kernel.Feature#REDIS_FAMILIES} understand it, or what it writes. */
-    public boolean isNew() {
-        return Verbs.isNew(verb) || TransferVerbs.namesNewData(verb, arguments);
+    /** What nodes need to understand the command, and what it writes. */
+    public Feature feature() {
+        return verb.feature().and(TransferVerbs.featureOfData(verb, arguments));
     }
 
     /** The keyspace notifications for the change that this command has made. */

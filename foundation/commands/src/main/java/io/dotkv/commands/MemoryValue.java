@@ -1,6 +1,7 @@
 package io.dotkv.commands;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.KeyState;
@@ -65,9 +66,9 @@ public final class MemoryValue implements KeyState {
         return value;
     }
 
-    /** Whether a node without {@link io.dotkv.kernel.Feature#REDIS_FAMILIES} would take a stored value for a string. */
-    public static boolean isNew(Bytes stored) {
-        return ValueFormat.isNew(stored);
+    /** What a node needs to read a stored value. A node without that feature would take the value for a string. */
+    public static Feature featureOf(Bytes stored) {
+        return ValueFormat.featureOf(stored);
     }
 
     /** What it holds, without the expiry: a string as it is, a collection as one value. Null if it is absent. */

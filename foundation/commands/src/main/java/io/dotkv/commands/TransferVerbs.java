@@ -6,6 +6,7 @@ import static io.dotkv.commands.Verb.reader;
 import static io.dotkv.commands.Verb.writer;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
@@ -90,14 +91,14 @@ final class TransferVerbs {
 
     private TransferVerbs() {}
 
-    /** Whether a command is a transfer of a stream, or of a field with an expiry, which stands in its rank. */
-    static boolean namesNewData(Verb verb, List<Bytes> words) {
+    /** What the data of a transfer needs: a stream does, and a field with an expiry, which stands in its rank. */
+    static Feature featureOfData(Verb verb, List<Bytes> words) {
         String kind = ALL.contains(verb) && !words.isEmpty() ? Argument.shown(words.getFirst()) : "";
-        return kind.equals("STREAM")
-                || (kind.equals("HASH")
-                        && verb.equals(Verbs.LOAD)
-                        && IntStream.iterate(4, at -> at < words.size(), at -> at + 3)
-                                .anyMatch(at -> !words.get(at).isEmpty()));
+        boolean hasExpiringField = kind.equals("HASH")
+                && verb.equals(Verbs.LOAD)
+                && IntStream.iterate(4, at -> at < words.size(), at -> at + 3)
+                        .anyMatch(at -> !words.get(at).isEmpty());
+        return kind.equals("STREAM") || hasExpiringField ? Feature.REDIS_FAMILIES : Feature.NONE;
     }
 
     static Kind kindOf(Bytes word) {

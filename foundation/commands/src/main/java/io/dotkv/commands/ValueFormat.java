@@ -1,6 +1,7 @@
 package io.dotkv.commands;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
@@ -69,9 +70,9 @@ final class ValueFormat {
         return Bytes.wrap(out.toByteArray());
     }
 
-    static boolean isNew(Bytes stored) {
+    static Feature featureOf(Bytes stored) {
         int letter = stored.startsWith(MARK) && stored.length() > MARK.length() ? stored.array()[MARK.length()] : 0;
-        return letter == EXPIRING_HASH || letter == Kind.STREAM.letter();
+        return letter == EXPIRING_HASH || letter == Kind.STREAM.letter() ? Feature.REDIS_FAMILIES : Feature.NONE;
     }
 
     private static void writePart(ByteArrayOutputStream out, Bytes part) {

@@ -1,7 +1,7 @@
 package io.dotkv.commands;
 
+import io.dotkv.kernel.Feature;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -61,9 +61,6 @@ public final class Verbs {
 
     private static final LinkedHashMap<String, Verb> BY_NAME = new LinkedHashMap<>();
 
-    /** The verbs that a cluster refuses until it is upgraded, because nodes of format 4 do not know them. */
-    private static final LinkedHashSet<Verb> NEW = new LinkedHashSet<>();
-
     static {
         Stream.of(
                         List.of(HOLD, HOLD_TAG, HOLD_COMMON, TRY_HOLD, RENEW, RENEW_TAG),
@@ -82,14 +79,19 @@ public final class Verbs {
                         ScanVerbs.ALL)
                 .flatMap(List::stream)
                 .forEach(verb -> BY_NAME.put(verb.name(), verb));
-        // A new family goes here, with NEW.addAll.
-        NEW.addAll(FieldExpiryVerbs.ALL);
-        Stream.of(BitVerbs.ALL, HyperLogLogVerbs.ALL, GeoVerbs.ALL).forEach(NEW::addAll);
-        NEW.addAll(ObjectVerbs.ALL);
-        NEW.addAll(List.of(Removal.PLAN, Removal.REMOVE));
-        Stream.of(StreamVerbs.ALL, StreamGroupVerbs.ALL, StreamPendingVerbs.ALL, StreamInfoVerbs.ALL)
-                .forEach(NEW::addAll);
-        NEW.forEach(verb -> BY_NAME.put(verb.name(), verb));
+        Stream.of(
+                        FieldExpiryVerbs.ALL,
+                        BitVerbs.ALL,
+                        HyperLogLogVerbs.ALL,
+                        GeoVerbs.ALL,
+                        ObjectVerbs.ALL,
+                        List.of(Removal.PLAN, Removal.REMOVE),
+                        StreamVerbs.ALL,
+                        StreamGroupVerbs.ALL,
+                        StreamPendingVerbs.ALL,
+                        StreamInfoVerbs.ALL)
+                .flatMap(List::stream)
+                .forEach(verb -> BY_NAME.put(verb.name(), verb.needing(Feature.REDIS_FAMILIES)));
     }
 
     // The verbs of which other modules make commands.
@@ -159,10 +161,6 @@ public final class Verbs {
     /** The same for a name that the code knows. */
     public static Verb named(String name) {
         return Objects.requireNonNull(find(name), name);
-    }
-
-    static boolean isNew(Verb verb) {
-        return NEW.contains(verb);
     }
 
     public static List<Verb> all() {

@@ -1,5 +1,7 @@
 package io.dotkv.kernel;
 
+import java.util.stream.Stream;
+
 /**
  * What a node may use only if its peers understand it, each with the first format that has it. A format is one number
  * for everything that the nodes of a release send to each other.
@@ -8,6 +10,8 @@ package io.dotkv.kernel;
  * nodes can ignore without harm needs no feature.
  */
 public enum Feature {
+    /** Stands for what needs no feature. Every node has it, also one whose format is unknown. */
+    NONE(0),
     /** A leaf gets a later expiry under its dot. An older replica would keep the first expiry, and remove the value. */
     RENEWALS(4),
     /** The elements of a collection have rows of their own. */
@@ -32,8 +36,9 @@ public enum Feature {
     /** Members have regions, which the agreed state holds. */
     REGIONS(5);
 
-    /** The format of this release. */
-    public static final int CURRENT_FORMAT = 5;
+    /** The format of this build, which is that of its newest feature. */
+    public static final int CURRENT_FORMAT =
+            Stream.of(values()).mapToInt(Feature::firstFormat).max().orElseThrow();
 
     /** The newest format whose nodes do not announce it. Flags in their pulls and streams tell it from format 2. */
     public static final int UNANNOUNCED_FORMAT = 4;
@@ -48,6 +53,15 @@ public enum Feature {
 
     Feature(int firstFormat) {
         this.firstFormat = firstFormat;
+    }
+
+    public int firstFormat() {
+        return firstFormat;
+    }
+
+    /** What something needs that needs both: the feature of the later format. */
+    public Feature and(Feature other) {
+        return other.firstFormat > firstFormat ? other : this;
     }
 
     public boolean isIn(int format) {

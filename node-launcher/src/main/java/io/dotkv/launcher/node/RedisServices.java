@@ -69,7 +69,7 @@ final class RedisServices {
         this.register = new SettingsRegister(
                 layers.members(),
                 ports.scheduler(),
-                Objects.requireNonNull(layers.replication())::isUpgrading,
+                Objects.requireNonNull(layers.replication())::lacks,
                 choice.strictDatabase());
         CommandTable commands = new CommandTable();
         KeyspaceEvents events = new KeyspaceEvents(layers.bus());

@@ -10,6 +10,7 @@ import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
@@ -205,12 +206,12 @@ public final class SimulatedRedis implements AutoCloseable {
         }
 
         @Override
-        public boolean isUpgrading() {
-            return isUpgrading || lacksFormats;
+        public boolean lacks(Feature feature) {
+            return (isUpgrading || lacksFormats) && !feature.isIn(Feature.UNANNOUNCED_FORMAT);
         }
 
         @Override
-        public boolean hasOlderNode() {
+        public boolean lacksFamiliesForSure() {
             return isUpgrading;
         }
     }

@@ -2,6 +2,7 @@ package io.dotkv.replication.api;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.Access.Role;
 import io.dotkv.storage.api.Mutation;
@@ -49,9 +50,9 @@ public sealed interface Operation<R>
         return false;
     }
 
-    /** Whether the {@link UpgradeGate} refuses it until all nodes are upgraded. */
-    default boolean isNew() {
-        return access().stream().anyMatch(access -> access.database() != 0);
+    /** What all nodes must have before the {@link UpgradeGate} lets the operation pass. */
+    default Feature feature() {
+        return access().stream().anyMatch(access -> access.database() != 0) ? Feature.REDIS_FAMILIES : Feature.NONE;
     }
 
     /** Names a write for retries; empty if nothing does. */

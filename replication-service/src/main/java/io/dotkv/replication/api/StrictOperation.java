@@ -1,6 +1,7 @@
 package io.dotkv.replication.api;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.replication.api.Access.Role;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.KeySpace;
@@ -154,8 +155,8 @@ public sealed interface StrictOperation<R> extends Operation<R> {
         }
 
         @Override
-        public boolean isNew() {
-            return true;
+        public Feature feature() {
+            return Feature.REDIS_FAMILIES;
         }
     }
 
@@ -168,8 +169,8 @@ public sealed interface StrictOperation<R> extends Operation<R> {
         }
 
         @Override
-        public boolean isNew() {
-            return true;
+        public Feature feature() {
+            return Feature.REDIS_FAMILIES;
         }
     }
 }

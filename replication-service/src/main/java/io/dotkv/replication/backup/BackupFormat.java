@@ -2,6 +2,7 @@ package io.dotkv.replication.backup;
 
 import io.dotkv.commands.MemoryValue;
 import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
@@ -25,12 +26,12 @@ public final class BackupFormat {
     private BackupFormat() {}
 
     static int of(List<KeyedRow> rows) {
-        return rows.stream().anyMatch(BackupFormat::isNew) ? REDIS_FAMILIES : COLLECTIONS;
+        return rows.stream().anyMatch(BackupFormat::needsRedisFamilies) ? REDIS_FAMILIES : COLLECTIONS;
     }
 
-    private static boolean isNew(KeyedRow saved) {
+    private static boolean needsRedisFamilies(KeyedRow saved) {
         if (SavedRows.isGroup(saved.key())) {
-            return isNewGroup(saved);
+            return needsRedisFamiliesGroup(saved);
         }
         return DatabaseKeys.databaseOf(Objects.requireNonNullElse(ElementRows.ownerOf(saved.key()), saved.key())) != 0
                 || saved.row().leaves().stream()
@@ -39,13 +40,13 @@ public final class BackupFormat {
                                 || ElementLeaves.isDecimal(leaf.path()));
     }
 
-    private static boolean isNewGroup(KeyedRow saved) {
+    private static boolean needsRedisFamiliesGroup(KeyedRow saved) {
         boolean isCatalog = saved.key().equals(FunctionCatalog.ROW);
         try {
             return (isCatalog || saved.key().bytes().startsWith(KeySpace.KEYS.prefix()))
                     && Proposal.newest(List.of(saved.row())).stream()
                             .flatMap(newest -> newest.group().entries().values().stream())
-                            .anyMatch(entry -> isCatalog || MemoryValue.isNew(entry.value()));
+                            .anyMatch(entry -> isCatalog || MemoryValue.featureOf(entry.value()) != Feature.NONE);
         } catch (MalformedException _) {
             // A restore refuses the row in any format.
             return false;

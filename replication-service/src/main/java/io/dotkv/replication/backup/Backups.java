@@ -142,7 +142,7 @@ public final class Backups {
         return Result.then(
                 topologyOf(next.clusterId()),
                 topology -> BackupFormat.of(next.rows()) > maxFormat(topology)
-                        ? Result.refused(UpgradeGate.refusal("The restore of these rows"))
+                        ? Result.refused(UpgradeGate.refusal("The restore of these rows", Feature.REDIS_FAMILIES))
                         : new RestoreCall(next, port, keys).start());
     }
 

@@ -61,10 +61,13 @@ public final class LocalClientApi implements ClientApi {
     @Override
     @SuppressWarnings("unchecked") // The type of an operation determines that of its result.
     public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
-        Operation<?> passed = layer.supports(Feature.REDIS_FAMILIES) ? operation : UpgradeGate.oldPart(operation);
+        int format = layer.format();
+        Operation<?> passed = UpgradeGate.supportedPart(operation, format);
         if (passed == null) {
             return Result.refused(
-                    layer.isUpgrading() ? UpgradeGate.refusal(operation) : FailureMessages.noCluster("The request"));
+                    layer.supports(Feature.NONE)
+                            ? UpgradeGate.refusal(operation, format)
+                            : FailureMessages.noCluster("The request"));
         }
         return (CompletionStage<Result<R>>) begin(context.caller(), passed);
     }

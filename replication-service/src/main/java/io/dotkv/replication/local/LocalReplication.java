@@ -319,9 +319,16 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return current != null && current.supports(feature);
     }
 
-    /** Whether a cluster has formed, and the {@link io.dotkv.replication.api.UpgradeGate} is shut. */
-    public boolean isUpgrading() {
-        return topology != null && !supports(Feature.REDIS_FAMILIES);
+    /** Whether a cluster has formed, and one of its members lacks a feature. */
+    public boolean lacks(Feature feature) {
+        Topology current = topology;
+        return current != null && !current.supports(feature);
+    }
+
+    /** The lowest format among the members. It is unknown until a cluster has formed. */
+    int format() {
+        Topology current = topology;
+        return current == null ? Feature.UNKNOWN_FORMAT : current.format();
     }
 
     /** The number under which Redis clients find the strict keys; negative for none, or before a cluster has formed. */

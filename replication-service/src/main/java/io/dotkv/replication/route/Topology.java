@@ -148,7 +148,8 @@ public final class Topology {
         return feature.isIn(format);
     }
 
-    int format() {
+    /** The lowest format among the members. */
+    public int format() {
         return format;
     }
 

@@ -99,7 +99,7 @@ class WaitForRegionsTest {
             cluster.commanded("a", "b");
             Scheduler scheduler = node.machine().endpoint().scheduler();
             SettingsRegister agreed = new SettingsRegister(
-                    node.machine().endpoint().services().members(), scheduler, () -> false, OptionalInt.empty());
+                    node.machine().endpoint().services().members(), scheduler, _ -> false, OptionalInt.empty());
             agreed.start();
             cluster.pass(MILLI);
             WaitingLines lines = new WaitingLines(WakeUps.NONE);

@@ -1,6 +1,7 @@
 package io.dotkv.redis.database;
 
 import io.dotkv.cluster.api.state.KeyspaceSettings;
+import io.dotkv.kernel.Feature;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.storage.api.Partitioning;
 import org.jspecify.annotations.Nullable;
@@ -13,14 +14,17 @@ public interface AgreedSettings {
 
     KeyspaceSettings current();
 
-    /** Whether some node of the cluster does not know the new databases, commands and kinds of data. */
-    default boolean isUpgrading() {
+    /** Whether some node of the cluster lacks a feature, or has not told its format yet. */
+    default boolean lacks(Feature feature) {
         return false;
     }
 
-    /** The same, but false if this node only lacks news of a cluster that has finished its upgrade. */
-    default boolean hasOlderNode() {
-        return isUpgrading();
+    /**
+     * Whether some node lacks {@link Feature#REDIS_FAMILIES}. It is false if this node only lacks news of a cluster
+     * that has used that feature.
+     */
+    default boolean lacksFamiliesForSure() {
+        return lacks(Feature.REDIS_FAMILIES);
     }
 
     /** Whether this node's option is about to move the strict database. */

@@ -5,6 +5,7 @@ import io.dotkv.commands.Executed;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
@@ -83,7 +84,7 @@ public final class Databases {
         return IntStream.range(0, count())
                 .filter(number -> number == 0
                         || number == strictNumber()
-                        || !settings.agreed().hasOlderNode())
+                        || !settings.agreed().lacksFamiliesForSure())
                 .boxed()
                 .toList();
     }
@@ -93,19 +94,19 @@ public final class Databases {
         return settings.agreed().current().strictDatabase();
     }
 
-    /** Whether the {@link UpgradeGate} is shut. */
-    public boolean isUpgrading() {
-        return settings.agreed().isUpgrading();
+    /** Whether some node of the cluster lacks a feature, so that the {@link UpgradeGate} refuses it. */
+    public boolean lacks(Feature feature) {
+        return settings.agreed().lacks(feature);
     }
 
     /**
-     * Throws an error reply while the cluster is being upgraded.
+     * Throws an error reply while some node of the cluster lacks a feature.
      *
      * @param subject what is refused, such as {@code MONITOR}
      */
-    public void requireUpgraded(String subject) {
-        if (isUpgrading()) {
-            Errors.orThrow(new Result.NotApplied<>(UpgradeGate.refusal(subject)));
+    public void require(Feature feature, String subject) {
+        if (lacks(feature)) {
+            Errors.orThrow(new Result.NotApplied<>(UpgradeGate.refusal(subject, feature)));
         }
     }
 

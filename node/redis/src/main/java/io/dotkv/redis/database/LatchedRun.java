@@ -6,6 +6,7 @@ import io.dotkv.commands.Executed;
 import io.dotkv.commands.Removal;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.replication.api.Access;
@@ -160,7 +161,7 @@ final class LatchedRun {
         return Removal.canPlan(command)
                 && scope.isOfScript()
                 && removals.hasRoom()
-                && !sender.databases().isUpgrading()
+                && !sender.databases().lacks(Feature.REDIS_FAMILIES)
                 && sender.caller()
                         .has(
                                 Access.Role.READ_WRITE,

@@ -22,7 +22,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +45,7 @@ public final class SettingsRegister implements AgreedSettings {
 
     private final Cluster cluster;
     private final Scheduler scheduler;
-    private final BooleanSupplier isUpgrading;
+    private final Predicate<Feature> lacks;
     private final OptionalInt option;
     private volatile SettingsRecord newest = SettingsRecord.NONE;
     private volatile @Nullable ClusterView view;
@@ -54,10 +54,10 @@ public final class SettingsRegister implements AgreedSettings {
     private volatile CompletionStage<Void> oldPoliciesEnded = CompletableFuture.completedFuture(null);
 
     /** @param option the strict database that this node was started with */
-    public SettingsRegister(Cluster cluster, Scheduler scheduler, BooleanSupplier isUpgrading, OptionalInt option) {
+    public SettingsRegister(Cluster cluster, Scheduler scheduler, Predicate<Feature> lacks, OptionalInt option) {
         this.cluster = cluster;
         this.scheduler = scheduler;
-        this.isUpgrading = isUpgrading;
+        this.lacks = lacks;
         this.option = option;
     }
 
@@ -154,14 +154,14 @@ public final class SettingsRegister implements AgreedSettings {
     }
 
     @Override
-    public boolean isUpgrading() {
-        return isUpgrading.getAsBoolean();
+    public boolean lacks(Feature feature) {
+        return lacks.test(feature);
     }
 
     @Override
-    public boolean hasOlderNode() {
+    public boolean lacksFamiliesForSure() {
         ClusterView known = view;
-        return isUpgrading() && newest.revision() == 0 && known != null && hasOwnBoot(known);
+        return lacks(Feature.REDIS_FAMILIES) && newest.revision() == 0 && known != null && hasOwnBoot(known);
     }
 
     @Override
@@ -175,7 +175,7 @@ public final class SettingsRegister implements AgreedSettings {
      * Whether the node may report that it serves. An upgrade goes on only if it does, so a move cannot wait for that.
      */
     public boolean isReady() {
-        return isKnown() && (!isMoving() || isUpgrading());
+        return isKnown() && (!isMoving() || lacks(Feature.REDIS_FAMILIES));
     }
 
     /**
@@ -183,7 +183,7 @@ public final class SettingsRegister implements AgreedSettings {
      */
     private boolean isKnown() {
         ClusterView known = view;
-        return known != null && (newest.revision() > 0 || isUpgrading() || hasOwnBoot(known));
+        return known != null && (newest.revision() > 0 || lacks(Feature.REDIS_FAMILIES) || hasOwnBoot(known));
     }
 
     private static boolean hasOwnBoot(ClusterView known) {
@@ -200,7 +200,9 @@ public final class SettingsRegister implements AgreedSettings {
         } else if (!isMoving() || (database != current().strictDatabase() && database != option.orElse(0))) {
             return null;
         }
-        return isUpgrading() ? UpgradeGate.refusal("This node's option --redis-strict-database") : NOT_AGREED;
+        return lacks(Feature.REDIS_FAMILIES)
+                ? UpgradeGate.refusal("This node's option --redis-strict-database", Feature.REDIS_FAMILIES)
+                : NOT_AGREED;
     }
 
     /** Applies a function to the newest settings, and gives the agreed ones. The function may run several times. */
@@ -213,8 +215,8 @@ public final class SettingsRegister implements AgreedSettings {
         if (known == null
                 || known.agreement().orElseThrow().numberOf(known.self()).isEmpty()) {
             return Result.refused(NO_CLUSTER);
-        } else if (isUpgrading() || !Feature.REDIS_FAMILIES.isIn(known.format())) {
-            return Result.refused(UpgradeGate.refusal("A setting of the databases"));
+        } else if (lacks(Feature.REDIS_FAMILIES) || !Feature.REDIS_FAMILIES.isIn(known.format())) {
+            return Result.refused(UpgradeGate.refusal("A setting of the databases", Feature.REDIS_FAMILIES));
         }
         SettingsRecord before = newest;
         KeyspaceSettings after = change.apply(before.value());

@@ -185,7 +185,7 @@ final class StrictRun implements Keyspace {
     private Executed execute(Command command) {
         if (failure != null) {
             return Errors.executed(command, failure);
-        } else if (databases.isUpgrading() && command.isNew()) {
+        } else if (databases.lacks(command.feature())) {
             return Errors.executed(command, new Result.NotApplied<>(UpgradeGate.refusal(command)));
         }
         Reply stamp =

@@ -207,7 +207,7 @@ final class CopyCommands {
         Destination destination =
                 new Destination(keyspace, target, Objects.requireNonNull(source.kind()), source.expiresMillis());
         boolean dropsExpiries = source.kind() == Kind.HASH
-                && session.databases().settings().agreed().hasOlderNode();
+                && session.databases().settings().agreed().lacksFamiliesForSure();
         return source.read(
                         from,
                         page -> destination.write(

@@ -5,6 +5,7 @@ import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.blocking.PopCommands;
 import io.dotkv.redis.blocking.WaitingLines;
@@ -58,7 +59,7 @@ public final class DataCommands {
         long deadlineNanos = databases.deadlineNanos();
         return Requester.repeat(() -> session.database() != 0
                                 && databases.settings().agreed().isMoving()
-                                && !databases.isUpgrading()
+                                && !databases.lacks(Feature.REDIS_FAMILIES)
                                 && databases.clock().monotonicNanos() - deadlineNanos < 0
                         ? CompletableFuture.supplyAsync(
                                 () -> true, task -> session.scheduler().schedule(task, LOOK_NANOS))
@@ -70,7 +71,7 @@ public final class DataCommands {
         long number = Argument.integer(word);
         CommandException.unless(number >= 0 && number < session.databases().count(), "ERR DB index is out of range");
         if (number > 1) {
-            session.databases().requireUpgraded("Database " + number);
+            session.databases().require(Feature.REDIS_FAMILIES, "Database " + number);
         }
         return (int) number;
     }

@@ -4,6 +4,7 @@ import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.rdb.DumpedLibraries;
@@ -62,7 +63,7 @@ final class FunctionCommands {
     }
 
     private CompletionStage<Reply> call(Session session, Request request, Keyspace keyspace) {
-        session.databases().requireUpgraded("The command 'fcall'");
+        session.databases().require(Feature.REDIS_FAMILIES, "The command 'fcall'");
         return runner.admit(session).thenCompose(_ -> store.current(session)).thenCompose(copy -> {
             ScriptRunner.Callee callee =
                     copy.callees().get(nameIn(request.words().get(1)));
@@ -78,7 +79,7 @@ final class FunctionCommands {
     }
 
     private CompletionStage<Reply> function(Session session, Request request) {
-        session.databases().requireUpgraded("The command 'function'");
+        session.databases().require(Feature.REDIS_FAMILIES, "The command 'function'");
         Bytes subcommand = request.words().get(1);
         String action = Argument.option(subcommand);
         List<Bytes> rest = request.words().subList(2, request.words().size());

@@ -27,7 +27,7 @@ class SettingsRegisterTest {
         }
     };
     private final SettingsRegister register =
-            new SettingsRegister(new AgreeingCluster(1, 1, "a"), scheduler, () -> false, OptionalInt.empty());
+            new SettingsRegister(new AgreeingCluster(1, 1, "a"), scheduler, _ -> false, OptionalInt.empty());
 
     @Test
     void laterRequestsAlsoWaitForTheEndOfAReplacedPolicy() {
