@@ -1,7 +1,7 @@
 """Builds the manual as a site in target/docs/site, and fails on a broken link. `make docs` runs it.
 
 The pages link to files all over the repository, so the site keeps the repository's layout: it has every Markdown file,
-and whatever these link to. Its navigation is the table of pages in the README.
+and whatever these link to. Its navigation is the index of the manual, docs/README.md.
 """
 
 import json
@@ -14,6 +14,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 WORK = ROOT / "target/docs"
 SOURCE = WORK / "source"
+INDEX = Path("docs/README.md")
 # A relative link, as its target and its anchor.
 LINK = re.compile(r"\]\(([^):#\s]+)(#[^)\s]*)?\)")
 
@@ -70,16 +71,27 @@ def stage_page(page: Path) -> list[str]:
     return missing
 
 
-def navigation() -> list[Section]:
-    table = (ROOT / "README.md").read_text("utf-8").partition("\n## Documentation\n")[2]
-    pages = [{"DotKV": "README.md"}, {"Changelog": "CHANGELOG.md"}, {"Contributing": "CONTRIBUTING.md"}]
-    sections = [{"Home": pages}]
+def sections_of(page: Path) -> dict[str, str]:
+    """The text below each heading of the second level."""
+    parts = re.split(r"(?m)^## (.*)", (ROOT / page).read_text("utf-8"))
+    return dict(zip(parts[1::2], parts[2::2]))
+
+
+def listed(page: Path, table: str) -> list[dict[str, str]]:
+    """The pages in the first column of a table, each followed by those that it lists under "Further pages"."""
+    pages = []
     for cell in re.findall(r"(?m)^\| (.*?) \|", table):
-        if cell.startswith("**"):
-            pages = []
-            sections.append({cell.strip("*"): pages})
-        pages.extend({title: path} for title, path in re.findall(r"\[(.*?)\]\((.*?)\)", cell))
-    return sections
+        for title, link in re.findall(r"\[(.*?)\]\((.*?)\)", cell):
+            path = page.parent / link
+            pages += [{title: path.as_posix()}, *listed(path, sections_of(path).get("Further pages", ""))]
+    return pages
+
+
+def navigation() -> list[Section]:
+    home = {"DotKV": "README.md", "Contents": INDEX.as_posix(), "Changelog": "CHANGELOG.md",
+            "Contributing": "CONTRIBUTING.md"}
+    groups = [{title: listed(INDEX, table)} for title, table in sections_of(INDEX).items()]
+    return [{"Home": [{title: path} for title, path in home.items()]}, *groups]
 
 
 def main() -> int:

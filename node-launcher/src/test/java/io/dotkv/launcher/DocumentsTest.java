@@ -83,6 +83,20 @@ class DocumentsTest {
         assertThat(broken).isEmpty();
     }
 
+    /** The navigation of the site has the same pages. Decisions have an index of their own. */
+    @Test
+    void everyPageOfTheManualIsListed() {
+        Path index = ROOT.resolve("docs/README.md");
+        Path decisions = ROOT.resolve("docs/internals/decisions/README.md");
+        Set<Path> listed = new TreeSet<>(Set.of(index));
+        for (Path list : List.of(index, ROOT.resolve("docs/guide/redis.md"), decisions)) {
+            all(LINK, text(list)).forEach(link -> listed.add(list.resolveSibling(link)));
+        }
+        assertThat(documents())
+                .filteredOn(page -> page.startsWith(index.getParent()) && !listed.contains(page))
+                .isEmpty();
+    }
+
     @Test
     void pagesThatSourcesNameExist() {
         List<String> broken = new ArrayList<>();

@@ -15,7 +15,10 @@ import io.dotkv.kernel.encoding.Encoding;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The sizes of rows that docs/guide/types.md states, and of contexts, when 1, 3 or 5 replicas have coordinated. */
+/**
+ * The sizes of rows that docs/reference/rare-cases.md states, and of contexts, when 1, 3 or 5 replicas have
+ * coordinated.
+ */
 class SizesTest {
     private static final Key KEY = Key.of("k");
     private static final Bytes TEN = Bytes.utf8("ten bytes!");
