@@ -59,39 +59,34 @@ $(SBOM): $(SOURCES)
 	@$(MAKE) --no-print-directory build PROFILE=-Psbom
 
 # Tests are unit and law tests unless they have a tag.
-SLOW := integration | acceptance | simulation
+SLOW := integration | acceptance | simulation | soak | planted
+
+# Prints the progress and a summary of Maven's tests. What a test prints goes into its report, unless tests are named.
+SHOW_OUTPUT := $(TESTS)
+TEST_MVN := .ci/test-report target/test.log env $(MVN) -Dorg.slf4j.simpleLogger.showThreadName=true $(PARALLEL) \
+  $(if $(SHOW_OUTPUT),,-Dmaven.test.redirectTestOutputToFile)
 
 .PHONY: check
 check: jdk ## compile, and run the unit and law tests of the modules that changed since their last check
-	@touch .test-started
+	@mkdir -p target; touch target/check-began
 	@changed=; for module in $(MODULES); do \
 	  [ -n "$$(find $$module/src $$module/pom.xml pom.xml -newer $$module/target/checked -print -quit 2>&1)" ] || continue; \
 	  rm -f $$module/target/checked; changed="$$changed $$module"; \
 	done; \
-	[ -n "$$changed" ] || { echo "no module changed since its last check"; rm -f .test-started; exit; }; \
+	[ -n "$$changed" ] || { echo "no module changed since its last check"; exit; }; \
 	echo "checking$$changed"; \
-	$(MVN) $(QUIET) -Pshort test -pl "$$(echo $$changed | tr ' ' ,)" -am -Dcheck '-DexcludedGroups=$(SLOW)' || exit; \
-	for module in $$changed; do mkdir -p $$module/target; touch -r .test-started $$module/target/checked; done
-	@[ ! -e .test-started ] || $(MAKE) -s times
-
-# The wall time of the tests that just ran and the slowest classes, from the reports of surefire.
-.PHONY: times
-times:
-	@echo "test classes that took longest, in seconds:"; \
-	find . -path '*/surefire-reports/*.txt' -newer .test-started -exec grep -h '^Tests run' {} + 2>/dev/null \
-	  | sed -n 's/.*Time elapsed: \([0-9.]*\) s.* -- in \(.*\)/\1 \2/p' | sort -rn \
-	  | awk '{ sum += $$1 } NR <= 10 { printf "%8.1f %s\n", $$1, $$2 } END { printf "%8.1f all %d classes\n", sum, NR }'; \
-	echo "total time: $$(( $$(date +%s) - $$(stat -c %Y .test-started 2>/dev/null || stat -f %m .test-started) )) s"; rm -f .test-started
+	$(TEST_MVN) -Pshort test -pl "$$(echo $$changed | tr ' ' ,)" -am -Dcheck '-DexcludedGroups=$(SLOW)' || exit; \
+	for module in $$changed; do mkdir -p $$module/target; touch -r target/check-began $$module/target/checked; done
 
 # The main code was compiled for the distribution, against jars. Maven would compile it again, against folders.
 BUILT := -Dmaven.main.skip -Ddotkv.built
+OMITTED := $(if $(TESTS)$(findstring soak,$(TAG))$(findstring planted,$(TAG)),,soak | planted)
 SELECTION := $(if $(TAG),'-Dgroups=$(TAG)') $(if $(TESTS),'-Dtest=$(TESTS)' -Dsurefire.failIfNoSpecifiedTests=false) \
-  $(if $(TESTS)$(findstring soak,$(TAG)),,-DexcludedGroups=soak)
+  $(if $(OMITTED),'-DexcludedGroups=$(OMITTED)')
+# Long forms need optimized code.
+FORM := -Pshort
 
 RELEASE := $(shell tail -n 1 system-tests/releases/list)
-
-# Of the costly cases that take turns, a whole run takes those of this commit. TURN=, or a copy without history, takes all.
-TURN := $(if $(TAG)$(TESTS),,$(shell git cat-file -e $(RELEASE) 2>/dev/null && git rev-list --count HEAD))
 
 # A release never changes, so all checkouts share its build.
 RELEASE_HOME ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/dotkv/release-$(RELEASE)
@@ -101,48 +96,18 @@ release: jdk ## build the last release from git into RELEASE_HOME, unless it is 
 	@system-tests/releases/build $(RELEASE) "$(RELEASE_HOME)" || [ $$? = 77 ]
 
 .PHONY: test
-test: jdk $(DISTRIBUTION) $(if $(TAG)$(TESTS),,release) ## run the tests: all but the tag soak, one TAG, or TESTS=RowTest (ARGS=-Ddotkv.seed=17)
-	@touch .test-started
-	$(MVN) $(PARALLEL) --fail-at-end -Pshort test $(BUILT) $(SELECTION) $(TURN:%=-Ddotkv.turn=%) \
+test: jdk $(DISTRIBUTION) $(if $(TAG)$(TESTS),,release) ## run the tests of the gate, one TAG, or TESTS=RowTest (ARGS=-Ddotkv.seed=17)
+	@echo "running the tests; a line follows for each module that is done"
+	@$(TEST_MVN) --fail-at-end $(FORM) test $(BUILT) $(SELECTION) \
 	  "-Ddotkv.release=$$(ls "$(RELEASE_HOME)/bin/dotkv" 2>/dev/null)" $(ARGS)
-	@$(MAKE) -s times
 
 .PHONY: soak
-soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, and simulations for an hour; this takes hours
-	@$(MAKE) -s soak-gaps
-	@touch .test-started
-	$(MVN) test $(BUILT) -Djunit.jupiter.execution.parallel.enabled=false -Ddotkv.figures=full \
-	  -Ddotkv.seeds=10 -Ddotkv.simulation.seconds=3600 -Ddotkv.memory.seconds=600 -Ddotkv.fuzz.seconds=120
-	@$(MAKE) -s times
-	$(MAKE) lint
-	$(MAKE) compat ARGS=-Ddotkv.figures=full
-	$(MAKE) cases
-	$(if $(PROGRAMS),$(MAKE) programs)
-	$(MAKE) test TESTS=DrillTest,RollingUpgradeTest ARGS=-Ddotkv.cores=32
-	tools/peers/large-machine stalls
-	$(MAKE) test TESTS='Storage*Test,LocalStorageTest,UpdateTest' ARGS=-Ddotkv.engine=log
-	$(MAKE) model RUNS=20000
-	.ci/with-demo .ci/soak/autoscale-check
-	PAGES=docs/operate/backup.md .ci/readme-check
-	.ci/soak/security-check
-	.ci/soak/openapi-check
-	.ci/soak/cache-check || [ $$? = 77 ]
-	.ci/clients-check
-	.ci/console-check
-	.ci/python-check --long
-	.ci/peers-check
-	$(MAKE) dist && { .ci/soak/kubernetes-trial $(ARCHIVE) || [ $$? = 77 ]; }
-	.ci/soak/reproducible-check
-	.ci/soak/artifacts-check || [ $$? = 77 ]
-	.ci/soak/package-check || [ $$? = 77 ]
-	.ci/container-check --from-source || [ $$? = 77 ]
-	@$(MAKE) -s soak-gaps
+soak: jdk $(SBOM) release ## run the stages of the soak that have not passed on this commit, or STAGES="fuzz packages"
+	@JAVA_HOME="$(JDK)" MAKEFLAGS= .ci/soak/run $(STAGES)
 
-# The soak says this first and last, because nobody reads the hours of output between.
-.PHONY: soak-gaps
-soak-gaps:
-	@[ -n "$(PROGRAMS)" ] || echo "WARNING: THE SOAK IS INCOMPLETE. It cannot run the table of docs/guide/redis-programs.md without PROGRAMS=driver." >&2
-	@[ -n "$(CASES)" ] || echo "WARNING: THE SOAK IS INCOMPLETE. It cannot run the cases without CASES=folder." >&2
+.PHONY: stages
+stages: ## list the stages of the soak: long forms of the tests, searches, and slow checks from outside
+	@.ci/soak/run --list
 
 .PHONY: cases
 cases: jdk $(DISTRIBUTION) ## run the scripts of the folder CASES, which try the built program from outside; make soak takes CASES too
@@ -156,19 +121,12 @@ programs: jdk $(DISTRIBUTION) ## run the guide's table of programs for Redis wit
 seeds: jdk ## record new seeds for the planted faults that their recorded seeds no longer show
 	$(MVN) $(QUIET) $(PARALLEL) test -pl simulation -am -Dgroups=planted -Ddotkv.seeds.record=true
 
-ifdef SINCE
-CHANGED := $(shell .ci/changed-java $(SINCE) || echo all)
-endif
-IS_PARTIAL := $(and $(SINCE),$(if $(filter all,$(CHANGED)),,yes))
-# Spotless takes patterns of whole paths, between commas.
-CHANGED_NAMES := $(shell echo none $(basename $(notdir $(CHANGED))) | tr ' ' '|')
-
 .PHONY: lint
-lint: jdk proto-lint ## check the format, the width of prose and the protos, and compile with Error Prone (SINCE=commit: the Java that has changed)
+lint: jdk proto-lint ## check the format, the width of prose and the protos, and compile with Error Prone (FOLDERS=tools: only a part)
 	find . \( -name target -o -name node_modules \) -prune -o \( -name '*.md' -o -name '*.java' \) -print0 | xargs -0 .ci/wrap --check
-	$(MVN) $(QUIET) $(PARALLEL) -Plint test-compile $(if $(IS_PARTIAL),'-DspotlessFiles=.*/($(CHANGED_NAMES))[.]java')
+	$(MVN) $(QUIET) $(PARALLEL) -Plint test-compile
 	$(MVN) $(QUIET) -f .ci/error-prone.xml dependency:build-classpath -Dmdep.outputFile="$(CURDIR)/target/lint/error-prone"
-	$(if $(IS_PARTIAL),$(if $(CHANGED),@.ci/error-prone $(CHANGED)),.ci/error-prone $(FOLDERS))
+	.ci/error-prone $(FOLDERS)
 
 .PHONY: verify
 verify: lint sbom test ## run everything that a change must pass: lint, the SBOM and all tests; changes no source

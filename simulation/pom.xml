@@ -12,6 +12,7 @@
   <properties>
     <!-- Simulations need optimized code. -->
     <test.compiler>${optimizing.compiler}</test.compiler>
+    <test.heap>3g</test.heap>
   </properties>
 
   <dependencies>

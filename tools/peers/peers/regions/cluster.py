@@ -147,7 +147,7 @@ class Cluster:
         self.eu = [Node(f"eu{number + 1}", "eu", port + number) for number in range(3)]
         self.us = [Node(f"us{number + 1}", "us", port + 3 + number) for number in range(3)]
         self.nodes = self.eu + self.us
-        self._dotkv, self._folder, self._flags = dotkv, folder, flags
+        self._dotkv, self._folder, self._flags = dotkv.resolve(), folder, flags
         self._founders = self.nodes
         self._running: dict[Node, processes.Child] = {}
         self._starts = 0
@@ -206,7 +206,9 @@ class Cluster:
 
     def command(self, *words: str) -> None:
         command = [str(self._dotkv), *words, f"--endpoint={HOME}:{self.eu[0].port}"]
-        ended = subprocess.run(command, capture_output=True, text=True, timeout=2 * PATIENCE_SECONDS)
+        ended = subprocess.run(
+            command, cwd=self._folder, capture_output=True, text=True, timeout=2 * PATIENCE_SECONDS
+        )
         if ended.returncode:
             raise Failure(f"dotkv {' '.join(words)} has failed: {ended.stdout}{ended.stderr}")
 

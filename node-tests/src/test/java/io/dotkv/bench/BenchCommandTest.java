@@ -6,7 +6,6 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.util.JsonFormat;
 import io.dotkv.cli.Fault;
 import io.dotkv.cli.RealNodeTest;
-import io.dotkv.kernel.testkit.InTurn;
 import io.dotkv.launcher.Run;
 import io.dotkv.launcher.node.SharedNode;
 import java.util.Arrays;
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@InTurn
 class BenchCommandTest extends RealNodeTest {
     private final String all = "--endpoint=" + cluster.endpoints();
 

@@ -83,6 +83,7 @@ class FuzzTest {
 
     @ParameterizedTest
     @MethodSource("targets")
+    @Tag("soak")
     @EnabledIfSystemProperty(named = "dotkv.fuzz.seconds", matches = "\\d+")
     void aLongRunFindsNothing(FuzzTarget target, @TempDir Path reduced) throws Exception {
         Path folder = Path.of("target", "fuzz", target.toString());

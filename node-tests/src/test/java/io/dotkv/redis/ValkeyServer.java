@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** A process of {@code valkey-server} on loopback, which stores nothing. */
 final class ValkeyServer implements AutoCloseable {
 
-    private static final String MISSING = "The comparison with Valkey is skipped: valkey-server 9.1 is not on the PATH."
+    private static final String MISSING = "The comparison with Valkey needs valkey-server 9.1 on the PATH."
             + " conda-forge has it, and .ci/run installs it.";
 
     private final Process process;
@@ -28,15 +28,15 @@ final class ValkeyServer implements AutoCloseable {
         this.port = port;
     }
 
-    /** Skips the test where the program is missing, or has a version with other replies. */
+    /** Skips the test where the program is missing, or has a version with other replies. In CI that is a failure. */
     static ValkeyServer start(Path directory) throws IOException {
         Optional<Path> program = Stream.of(
                         System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
                 .map(folder -> Path.of(folder, "valkey-server"))
                 .filter(path -> Files.isExecutable(path) && versionOf(path).contains(" v=9.1."))
                 .findFirst();
-        if (program.isEmpty()) {
-            System.err.println(MISSING);
+        if (program.isEmpty() && System.getenv("CI") != null) {
+            throw new AssertionError(MISSING);
         }
         assumeTrue(program.isPresent(), MISSING);
         int port = Ports.free(1);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
-import io.dotkv.kernel.testkit.InTurn;
 import io.dotkv.kernel.testkit.Soak;
 import io.dotkv.simulation.machine.SimulatedNode;
 import java.util.ArrayList;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.Test;
  * other, and never passes on a context. {@code dotkv.lone.seeds} says how many runs there are.
  */
 @Tag("simulation")
-@InTurn
 class LonePutsTest {
     private static final Map<Fault, Long> DEATHS =
             Map.of(Fault.KILL, 4 * World.SECOND, Fault.STOP, 9 * World.SECOND, Fault.PAUSE, 9 * World.SECOND);

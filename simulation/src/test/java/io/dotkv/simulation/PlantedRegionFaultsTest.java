@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
-import io.dotkv.kernel.testkit.InTurn;
 import io.dotkv.kernel.testkit.PlantedSeeds;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.replication.api.Consistency;
@@ -86,7 +85,6 @@ class PlantedRegionFaultsTest {
     }
 
     @Test
-    @InTurn
     void aFullVoteAfterTheDonorsOfOneRegionIsFound() {
         assertFound(
                 PlantedRegionFaultsTest::loseTheCopyOutsideOfUs,
@@ -116,7 +114,6 @@ class PlantedRegionFaultsTest {
     }
 
     @Test
-    @InTurn
     void aLocalVoteAfterFarDonorsIsFound() {
         FaultHooks planted = told((held, regional) -> with(
                 held,
@@ -164,7 +161,6 @@ class PlantedRegionFaultsTest {
     }
 
     @Test
-    @InTurn
     void freeingValuesByTheTimeOfOneRegionIsFound() {
         FaultHooks planted = told((held, regional) ->
                 with(held, held.donors(), new HeldPartition.Regional(regional.donors(), regional.near(), List.of())));
@@ -172,7 +168,6 @@ class PlantedRegionFaultsTest {
     }
 
     @Test
-    @InTurn
     void aLagThatIsTooLowIsFound() {
         FaultHooks planted = new FaultHooks() {
             @Override

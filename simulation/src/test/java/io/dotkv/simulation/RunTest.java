@@ -2,18 +2,14 @@ package io.dotkv.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.kernel.testkit.InTurn;
 import io.dotkv.kernel.testkit.Soak;
-import io.dotkv.kernel.testkit.Turns;
 import io.dotkv.simulation.machine.SimulatedEngine;
 import io.dotkv.simulation.system.WatchedRun;
 import io.dotkv.simulation.workload.DeletingClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -22,31 +18,22 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs of whole clusters: seeds that failed once, a fixed set, and fresh ones for {@code dotkv.simulation.seconds}.
- * {@code dotkv.seed} runs one seed alone.
+ * Runs of whole clusters: seeds that failed once, and a fixed set for each workload. {@code dotkv.seed} runs one seed
+ * alone.
  */
 @Tag("simulation")
 class RunTest {
     private static final int FIXED = Soak.size(12, 150);
 
-    /** These always run. The older ones take turns: changes of the code have given most of them another run. */
-    private static final int NEWEST_KNOWN = 3;
-
-    static Stream<KnownSeeds.Known> knownSeeds() {
-        return Stream.concat(
-                // So that there is one while none has failed.
-                Stream.of(new KnownSeeds.Known(1, RunOptions.defaults(), "nothing")), KnownSeeds.all().stream());
+    /** The short form has only the newest, since changes of the code have given most others another run. */
+    static List<KnownSeeds.Known> knownSeeds() {
+        List<KnownSeeds.Known> all = KnownSeeds.all();
+        return all.subList(Soak.size(Math.max(0, all.size() - 3), 0), all.size());
     }
 
-    @ParameterizedTest
+    @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("knownSeeds")
     void aSeedThatFailedOnceDoesNotFailAgain(KnownSeeds.Known known) {
-        List<KnownSeeds.Known> all = KnownSeeds.all();
-        if (all.stream()
-                .limit(Math.max(0, all.size() - NEWEST_KNOWN))
-                .anyMatch(older -> older.seed() == known.seed())) {
-            Turns.assumeDue(Long.toString(known.seed()));
-        }
         assertHolds(WatchedRun.of(known.seed(), known.options()));
     }
 
@@ -83,7 +70,6 @@ class RunTest {
     @ParameterizedTest
     @EnumSource
     void everythingHoldsWithRegions(RunOptions.Workload workload) {
-        Turns.assumeDue("regions " + workload);
         RunOptions options = RunOptions.defaults().withRegions().withDataLoss().with(workload);
         for (long seed = 1; seed <= Soak.size(1, 40); seed++) {
             assertThat(WatchedRun.of(seed, options).violations())
@@ -128,24 +114,10 @@ class RunTest {
     }
 
     @Test
+    @Tag("soak")
     @EnabledIfSystemProperty(named = "dotkv.seed", matches = "-?\\d+")
     void everythingHoldsWithTheGivenSeed() {
         assertHolds(WatchedRun.of(Long.getLong("dotkv.seed"), RunOptions.defaults()));
-    }
-
-    @Test
-    @EnabledIfSystemProperty(named = "dotkv.simulation.seconds", matches = "\\d+")
-    void everythingHoldsInFreshRuns() {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("dotkv.simulation.seconds"));
-        long seed = System.nanoTime() >>> 1;
-        List<SimulatedEngine> engines = List.of(SimulatedEngine.values());
-        do {
-            SimulatedEngine engine = engines.get(Math.floorMod(++seed, engines.size()));
-            assertThat(WatchedRun.of(seed, RunOptions.defaults().withDataLoss().with(engine))
-                            .violations())
-                    .as("dotkv sim --data-loss --engine %s --seed %d", engine, seed)
-                    .isEmpty();
-        } while (System.nanoTime() < end);
     }
 
     private static void assertHolds(RunResult result) {
@@ -179,7 +151,6 @@ class RunTest {
     }
 
     @Test
-    @InTurn
     void theNumberOfNodesCanBeGiven() {
         assertThat(Run.of(1, RunOptions.defaults().withNodes(9)).shape()).startsWith("9 nodes");
     }

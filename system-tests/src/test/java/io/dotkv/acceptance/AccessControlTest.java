@@ -612,6 +612,7 @@ final class AccessControlTest {
     }
 
     @Test
+    @Tag("soak")
     @EnabledIfSystemProperty(named = "dotkv.figures", matches = "full")
     void aCallWhoseRequestNeverComesIsEnded() throws Exception {
         CompletableFuture<Status> end = new CompletableFuture<>();

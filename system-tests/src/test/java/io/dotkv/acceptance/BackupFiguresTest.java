@@ -21,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The figures of backups in docs/performance.md. */
 @Tag("acceptance")
+@Tag("figures")
+@Tag("soak")
 @EnabledIfSystemProperty(named = "dotkv.figures", matches = "full")
 final class BackupFiguresTest {
     private static final int KEYS = Integer.getInteger("dotkv.keys", 1_000_000);

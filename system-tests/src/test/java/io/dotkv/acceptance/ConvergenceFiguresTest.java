@@ -37,6 +37,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * {@code -Ddotkv.convergence.deletes=100000}, {@code -Ddotkv.convergence.restarts=100}.
  */
 @Tag("acceptance")
+@Tag("figures")
 @Tag("soak")
 final class ConvergenceFiguresTest {
     private static final int KEYS = Integer.getInteger("dotkv.convergence.keys", 5_000);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.testkit.InTurn;
 import io.dotkv.launcher.Run;
 import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.PutRequest;
@@ -68,7 +67,6 @@ class DamagedFileTest {
     }
 
     @Test
-    @InTurn
     void theStatusShowsTheDamageThatAReadHasMet() throws IOException {
         Partitioning partitioning = new Partitioning(256);
         List<String> keys = IntStream.range(0, 10_000)

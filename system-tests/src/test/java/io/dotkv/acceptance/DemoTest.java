@@ -16,7 +16,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ObjectArrays;
-import io.dotkv.kernel.testkit.InTurn;
 import io.dotkv.kernel.testkit.Ports;
 import io.dotkv.proto.demo.v1.ControlDemoRequest;
 import io.dotkv.proto.demo.v1.ControlDemoResponse;
@@ -295,7 +294,6 @@ final class DemoTest {
     }
 
     @Test
-    @InTurn
     void aNamedFolderKeepsTheDataAndTheNodesGoWhenTheDemonstrationIsKilled() throws Exception {
         String[] options = {"--nodes", "1", "--data", folder.resolve("data").toString()};
         Process first = startDemo(options);

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * number, and {@code -Ddotkv.seed} the schedule.
  */
 @Tag("acceptance")
+@Tag("drill")
 @Order(1)
 final class DrillTest {
     private static final int ROUNDS = Integer.getInteger("dotkv.drill.rounds", Program.SOAK ? 20 : 1);

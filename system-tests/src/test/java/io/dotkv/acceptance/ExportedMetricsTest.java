@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import io.dotkv.kernel.testkit.InTurn;
 import io.dotkv.launcher.Run;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.feed.v1.ReadAtRequest;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@InTurn
 @Tag("acceptance")
 class ExportedMetricsTest {
     @Test

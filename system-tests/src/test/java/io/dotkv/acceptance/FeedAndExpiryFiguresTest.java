@@ -46,6 +46,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Measures the figures of feeds and expiry for docs/performance.md. */
 @Tag("acceptance")
+@Tag("figures")
+@Tag("soak")
 @EnabledIfSystemProperty(named = "dotkv.figures", matches = "full")
 final class FeedAndExpiryFiguresTest {
     private static final int KEYS = Integer.getInteger("dotkv.figures.keys", 1_000_000);

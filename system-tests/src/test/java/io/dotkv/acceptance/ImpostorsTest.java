@@ -3,7 +3,6 @@ package io.dotkv.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dotkv.kernel.testkit.InTurn;
 import io.dotkv.proto.replication.v1.Consistency;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,7 +64,6 @@ final class ImpostorsTest extends OnSharedCluster {
         }
     }
 
-    @InTurn
     @Test
     void anotherDatabaseWithTheNameAndPortOfAMemberIsRefusedAndShown(@TempDir Path folder) {
         RunningNode member = cluster.node(2);

@@ -2,7 +2,6 @@ package io.dotkv.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.kernel.testkit.InTurn;
 import io.dotkv.launcher.Run;
 import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.Entry;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Long commands that a person stops with Ctrl-C, which sends SIGINT, say what they have done, and end with 130. */
 @Tag("acceptance")
-@InTurn
 final class InterruptedCommandsTest {
     /** More than are loaded before the signal comes. */
     private static final int LINES = 100_000;

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * engines, and {@code -Ddotkv.seed} the schedule.
  */
 @Tag("acceptance")
+@Tag("drill")
 @Tag("soak")
 final class KillDrillTest {
     private static final int KILLS = Integer.getInteger("dotkv.drill.kills", Program.SOAK ? 200 : 4);

@@ -42,7 +42,9 @@ import org.junit.jupiter.api.condition.OS;
  * how long, on a machine that is not busy: {@code -Ddotkv.memory.seconds=600}.
  */
 @Tag("acceptance")
+@Tag("figures")
 @EnabledOnOs(OS.LINUX)
+@Tag("soak")
 @EnabledIfSystemProperty(named = "dotkv.memory.seconds", matches = "\\d+")
 final class MemoryTest {
     private static final int LIMIT_MIB = 512;

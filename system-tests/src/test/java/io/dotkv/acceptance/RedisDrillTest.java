@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * cuts database 1 is, and database 0 converges and loses nothing.
  */
 @Tag("acceptance")
+@Tag("drill")
 @Tag("soak")
 @EnabledOnOs(OS.LINUX)
 final class RedisDrillTest {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * every second one a whole region is killed.
  */
 @Tag("acceptance")
+@Tag("drill")
 @EnabledOnOs(OS.LINUX)
 final class RegionDrillTest {
     private static final boolean IS_LONG = Program.SOAK || "full".equals(System.getProperty("dotkv.figures"));

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * names, one more node and other partitions.
  */
 @Tag("acceptance")
+@Tag("drill")
 @Tag("soak")
 @Order(1)
 final class RestoreDrillTest {

@@ -2,7 +2,6 @@ package io.dotkv.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.kernel.testkit.InTurn;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.launcher.Run;
 import java.nio.file.Files;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  * The commands for strict keys, locks, expiry and feeds, with more nodes than replicas, so that all calls cross the
  * wire.
  */
-@InTurn
 @Tag("acceptance")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class StrictAndFeedCommandsTest {

@@ -2,7 +2,6 @@ package io.dotkv.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.kernel.testkit.InTurn;
 import io.dotkv.launcher.Run;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -83,7 +82,6 @@ final class StrictToolsTest extends OnSharedCluster {
     }
 
     @Test
-    @InTurn
     void theBenchmarkWritesOneStrictKeyAndRemovesIt() {
         String bench = "bench --workload strict --key-count 1 --value-size 16 --warmup 0 --operations 300 -o json";
         assertThat(ok(bench + " --seconds 100 --keep")).contains("\"failures\":0");

@@ -3,7 +3,6 @@ package io.dotkv.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dotkv.kernel.testkit.InTurn;
 import io.dotkv.proto.replication.v1.Consistency;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Another process listens where a node expects its storage. */
-@InTurn
 @Tag("acceptance")
 final class TakenAddressTest {
     @TempDir

@@ -6,7 +6,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.util.Durations;
 import io.dotkv.acceptance.SpanCollector.Exported;
-import io.dotkv.kernel.testkit.InTurn;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.launcher.Run;
 import io.dotkv.proto.cluster.v1.Health;
@@ -46,7 +45,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag("acceptance")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@InTurn
 final class TracesAndLogsTest {
     private static final String CALLER = "00f067aa0ba902b7";
 

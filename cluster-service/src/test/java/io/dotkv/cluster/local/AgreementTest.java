@@ -84,7 +84,7 @@ class AgreementTest {
 
     @Test
     void bootsOfAllNodesAtOnceAreAgreedOnTogether() {
-        Seeds.runInTurn(Soak.size(8, 20), random -> {
+        Seeds.run(Soak.size(8, 20), random -> {
             SimulatedCluster cluster = formed(5, random.nextInt(Integer.MAX_VALUE));
             List<CompletionStage<AgreedBoot>> asked = cluster.nodes().stream()
                     .map(node -> node.cluster().boot(new BootRequest(7, "disk", 0)))
@@ -95,7 +95,7 @@ class AgreementTest {
 
     @Test
     void ofThreeTheTwoThatAreLeftRestartAndTakeBoots() {
-        Seeds.runInTurn(Soak.size(8, 20), random -> {
+        Seeds.run(Soak.size(8, 20), random -> {
             SimulatedCluster cluster = formed(3, random.nextInt(Integer.MAX_VALUE));
             cluster.node(2).crash();
             for (SimulatedNode restarted : cluster.nodes().subList(0, 2)) {
@@ -132,7 +132,7 @@ class AgreementTest {
 
     @Test
     void whoIsRemovedIsRefusedForEverAndStops() {
-        Seeds.runInTurn(Soak.size(3, 10), random -> {
+        Seeds.run(Soak.size(3, 10), random -> {
             SimulatedCluster cluster = formed(4, random.nextInt(Integer.MAX_VALUE));
             SimulatedNode removed = cluster.node(3);
             assertThatThrownBy(() -> done(cluster, 2, cluster.node(0).cluster().remove(removed.id(), false)))
@@ -277,7 +277,7 @@ class AgreementTest {
 
     @Test
     void aDiskThatWasPutBackHasForgottenNothingThatMatters() {
-        Seeds.runInTurn(Soak.size(8, 20), random -> {
+        Seeds.run(Soak.size(8, 20), random -> {
             SimulatedCluster cluster = formed(3, random.nextInt(Integer.MAX_VALUE));
             SimulatedNode copied = cluster.node(random.nextInt(3));
             Map<Document, Bytes> copy = copied.copyOfDisk();

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MembershipTest {
     @Test
     void aSecondNodeOfATakenNameStopsWithASentenceAndTheFirstGoesOn() {
-        Seeds.runInTurn(Soak.size(15, 50), random -> {
+        Seeds.run(Soak.size(15, 50), random -> {
             SimulatedCluster cluster = formed(3, random.nextInt(Integer.MAX_VALUE));
             assertStops(cluster, secondOf("b", cluster, "a"), "the name b is taken", "b.test:3000");
         });
@@ -34,7 +34,7 @@ class MembershipTest {
 
     @Test
     void aProcessOnACopyOfANodesDataStopsWithASentenceAndTheNodeGoesOnUnharmed() {
-        Seeds.runInTurn(Soak.size(15, 50), random -> {
+        Seeds.run(Soak.size(15, 50), random -> {
             SimulatedCluster cluster = formed(3, random.nextInt(Integer.MAX_VALUE));
             assertStops(cluster, copyOf(cluster.node(1), cluster, "b"), "copies of one data folder");
         });
@@ -72,7 +72,7 @@ class MembershipTest {
 
     @Test
     void aCopyThatIsStartedWhileTheOriginalDoesNotAnswerForAMomentIsTheOneThatStops() {
-        Seeds.runInTurn(Soak.size(15, 50), random -> {
+        Seeds.run(Soak.size(15, 50), random -> {
             SimulatedCluster cluster = formed(3, random.nextInt(Integer.MAX_VALUE));
             SimulatedNode first = cluster.node(1);
             SimulatedNode copy = copyOf(first, cluster, "a", "c");
@@ -91,7 +91,7 @@ class MembershipTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void ofTwoProcessesOfOneNameThatCouldNotMeetOneStopsWhenTheNetworkHeals(boolean isCopy) {
-        Seeds.runInTurn(Soak.size(8, 20), random -> {
+        Seeds.run(Soak.size(8, 20), random -> {
             SimulatedCluster cluster = formed(3, random.nextInt(Integer.MAX_VALUE));
             SimulatedNode first = cluster.node(1);
             cluster.network().divide(Set.of(first));
@@ -132,7 +132,7 @@ class MembershipTest {
 
     @Test
     void aNodeThatLostItsDiskIsBackUnderItsNameInTheSameCluster() {
-        Seeds.runInTurn(Soak.size(15, 50), random -> {
+        Seeds.run(Soak.size(15, 50), random -> {
             long seed = random.nextInt(Integer.MAX_VALUE);
             SimulatedCluster cluster = formed(3, seed);
             SimulatedNode victim = cluster.node((int) (seed % 3));
@@ -206,7 +206,7 @@ class MembershipTest {
 
     @Test
     void theHalvesOfAHealedNetworkFindEachOtherByThemselves() {
-        Seeds.runInTurn(Soak.size(8, 20), random -> {
+        Seeds.run(Soak.size(8, 20), random -> {
             long seed = random.nextInt(Integer.MAX_VALUE);
             SimulatedCluster cluster = formed(5, seed);
             cluster.network().divide(Set.copyOf(cluster.nodes().subList(0, 2)));
@@ -322,7 +322,7 @@ class MembershipTest {
 
     @Test
     void anAddressMovesToAnotherNodeAndItsFormerOwnerComesBackElsewhere() {
-        Seeds.runInTurn(Soak.size(8, 20), random -> {
+        Seeds.run(Soak.size(8, 20), random -> {
             SimulatedCluster cluster = formed(3, random.nextInt(Integer.MAX_VALUE));
             SimulatedNode b = cluster.node(1);
             b.crash();
@@ -342,7 +342,7 @@ class MembershipTest {
 
     @Test
     void aNodeWhoseFormerAddressIsSilentIsFoundAtTheNewOneWhenItWasDeclaredDead() {
-        Seeds.runInTurn(Soak.size(5, 20), random -> {
+        Seeds.run(Soak.size(5, 20), random -> {
             SimulatedCluster cluster = formed(3, random.nextInt(Integer.MAX_VALUE));
             SimulatedNode b = cluster.node(1);
             b.crash();
@@ -359,7 +359,7 @@ class MembershipTest {
 
     @Test
     void aNodeThatComesBackUnderAnotherAddressOfItsHostBeforeItWasMissedIsFoundThere() {
-        Seeds.runInTurn(Soak.size(8, 20), random -> {
+        Seeds.run(Soak.size(8, 20), random -> {
             SimulatedCluster cluster = formed(3, random.nextInt(Integer.MAX_VALUE));
             SimulatedNode b = cluster.node(1);
             b.crash();

@@ -2,14 +2,12 @@ package io.dotkv.simulation.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.kernel.testkit.InTurn;
 import io.dotkv.launcher.Run;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 @Tag("simulation")
-@InTurn
 class SimulateCommandTest {
     @Test
     void aSeedReplaysWithItsTraceTheSameEachTime() {
@@ -22,6 +20,7 @@ class SimulateCommandTest {
 
     /** The command first runs all seeds that failed once, as {@code RunTest} does. */
     @Test
+    @Tag("soak")
     @EnabledIfSystemProperty(named = "dotkv.figures", matches = "full")
     void freshSeedsRunForTheTimeThatIsGiven() {
         Run run = Run.of("sim", "--seconds", "1");

@@ -23,7 +23,7 @@ class ReplicaModelTest {
 
     @Test
     void whateverHappensNoInvariantBreaksAndAllReplicasBecomeEqualAfterwards() {
-        Seeds.runInTurn(150, random -> new ReplicaModel(random, Fault.NONE).run(STEPS));
+        Seeds.run(150, random -> new ReplicaModel(random, Fault.NONE).run(STEPS));
     }
 
     /**
@@ -31,6 +31,7 @@ class ReplicaModelTest {
      * from time to time how far it is. Goes on after a failure, and names each seed that failed.
      */
     @Test
+    @Tag("soak")
     @EnabledIfSystemProperty(named = "dotkv.model.runs", matches = "[0-9]+")
     void goesOnForAsManyRunsAsAreAskedFor() {
         long runs = Long.getLong("dotkv.model.runs");

@@ -29,7 +29,7 @@ class FormationTest {
 
     @Test
     void threeNodesThatStartTogetherHaveFormedWithinTwoSeconds() {
-        Seeds.runInTurn(Soak.size(20, 50), random -> {
+        Seeds.run(Soak.size(20, 50), random -> {
             long seed = random.nextInt(Integer.MAX_VALUE);
             SimulatedCluster cluster = SimulatedCluster.of(3, 3, seed).startAll();
             cluster.untilFormed(2);
@@ -43,7 +43,7 @@ class FormationTest {
 
     @Test
     void nodesThatStartOneAfterTheOtherInAnyOrderFormWhenTheLastIsThere() {
-        Seeds.runInTurn(Soak.size(20, 60), random -> {
+        Seeds.run(Soak.size(20, 60), random -> {
             long seed = random.nextInt(Integer.MAX_VALUE);
             SimulatedCluster cluster = SimulatedCluster.of(3, 3, seed);
             for (SimulatedNode node : RandomChoice.choose(cluster.nodes(), 3, cluster.random())) {
@@ -119,7 +119,7 @@ class FormationTest {
     /** Losses, one-way cuts, crashes at any moment with restarts from disk, and disks lost, while the cluster forms. */
     @Test
     void allExpectedNodesNeverFormTwoClustersWhateverHappens() {
-        Seeds.runInTurn(Soak.size(80, 1_500), random -> {
+        Seeds.run(Soak.size(80, 1_500), random -> {
             long seed = random.nextInt(Integer.MAX_VALUE);
             int count = 2 + (int) (seed % 4);
             SimulatedCluster cluster = SimulatedCluster.of(count, count, seed);
@@ -131,7 +131,7 @@ class FormationTest {
     /** The same with more nodes than expected, where another set of founders may come up while one is being asked. */
     @Test
     void aMajorityOfTheNodesNeverFormsTwoClustersWhateverHappens() {
-        Seeds.runInTurn(Soak.size(50, 1_000), random -> {
+        Seeds.run(Soak.size(50, 1_000), random -> {
             long seed = random.nextInt(Integer.MAX_VALUE);
             int count = 3 + (int) (seed % 3);
             SimulatedCluster cluster = SimulatedCluster.of(count, count / 2 + 1, seed);

@@ -22,7 +22,7 @@ class LayoutFunctionTest {
 
     @Test
     void everyLayoutOfARandomHistoryIsSpreadAndBalanced() {
-        Seeds.runInTurn(HISTORIES, random -> {
+        Seeds.run(HISTORIES, random -> {
             History history = new History(random);
             for (int step = 0; step < 12; step++) {
                 history.step();

@@ -29,7 +29,7 @@ class QuorumIntersectionTest {
 
     @Test
     void writesOfEachPhaseMeetReadsOfTheSameTheNextAndTheFormer() {
-        Seeds.runInTurn(400, random -> {
+        Seeds.run(400, random -> {
             NumberedLayout layout =
                     new NumberedLayout(1, 3, new Placement[] {Placement.stable(1, anySet(ALL, random))});
             int members = ALL;

@@ -70,7 +70,7 @@ class AcceptorReplacementTest {
 
     @Test
     void fromAnyStateItComesToAnEndWithAcceptorsThatAreAllMembers() {
-        Seeds.runInTurn(1_000, random -> {
+        Seeds.run(1_000, random -> {
             ClusterState state = States.random(random);
             int steps = 0;
             for (Optional<AcceptorChange> next = wanted(state); next.isPresent(); next = wanted(state)) {

@@ -130,7 +130,7 @@ class LayoutPlanTest {
     /** Members join, leave, are removed and get other roles, and some are away. */
     @Test
     void whenItsMovesAreCarriedOutThereIsNothingMoreToMove() {
-        Seeds.runInTurn(1_000, random -> {
+        Seeds.run(1_000, random -> {
             ClusterState state = formed(1 + random.nextInt(9), 1 << random.nextInt(7), 1 + random.nextInt(5));
             for (int step = 0; step < 6; step++) {
                 state = changed(state, random);

@@ -167,7 +167,7 @@ class StateChangeTest {
 
     @Test
     void whatTookEffectOnceChangesNothingWhenItIsAppliedAgain() {
-        Seeds.runInTurn(2_000, random -> {
+        Seeds.run(2_000, random -> {
             ClusterState state = States.random(random);
             for (StateChange change : List.of(
                     join("e"),

@@ -59,7 +59,7 @@ class RegisterFormatTest {
 
     @Test
     void aStateAndARecordAreReadAsTheyWereWritten() {
-        Seeds.runInTurn(1_000, random -> {
+        Seeds.run(1_000, random -> {
             ClusterState state = States.random(random);
             assertThat(RegisterFormat.decodeState(RegisterFormat.encode(state))).isEqualTo(state);
             AcceptorRecord record = record(random);
@@ -143,7 +143,7 @@ class RegisterFormatTest {
 
     @Test
     void bytesWithAGoodChecksumAreReadOrRefusedAndNothingElse() {
-        Seeds.runInTurn(4_000, random -> {
+        Seeds.run(4_000, random -> {
             byte[] encoded = random.nextInt(2) == 0
                     ? RegisterFormat.encode(record(random))
                     : RegisterFormat.encode(States.random(random));

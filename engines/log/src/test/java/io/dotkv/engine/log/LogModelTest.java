@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class LogModelTest {
     @Test
     void aLossOfPowerAtAnyOperationLeavesAStateSinceTheLastSync() {
-        Seeds.runInTurn(1, random -> {
+        Seeds.run(1, random -> {
             long seed = random.nextLong();
             History whole = new History(seed, 0);
             whole.run(30);
@@ -36,7 +36,7 @@ class LogModelTest {
 
     @Test
     void killsAndLossesOfPowerMayFollowEachOtherAlsoDuringAStart() {
-        Seeds.runInTurn(12, random -> {
+        Seeds.run(12, random -> {
             History history = new History(random.nextLong(), random.nextLong());
             for (int life = 0; life < 25; life++) {
                 history.rig.disk.crashAfter(random.nextInt(random.nextInt(3) == 0 ? 20 : 150));

@@ -13,30 +13,23 @@ import java.util.stream.LongStream;
  * The seeds under which planted faults show, in a file with a seed and a fault on each line.
  *
  * <p>The recorded seed is tried first. A change of the code can give that seed another run. Then the seeds from 1 on
- * are searched, which takes longer and passes all the same. {@code make seeds} records what the search finds. The long
- * form always searches, and so shows that each fault is found within its number of seeds.
+ * are searched, which takes longer and passes all the same. {@code make seeds} records what the search finds. Since a
+ * search takes an unknown time, the tests have the tag {@code planted}, which {@code make test} omits.
  */
 public final class PlantedSeeds {
     private final Path file;
     private final boolean isRecording;
-    private final boolean takesTurns;
 
     PlantedSeeds(Path file, boolean isRecording) {
-        this(file, isRecording, false);
-    }
-
-    private PlantedSeeds(Path file, boolean isRecording, boolean takesTurns) {
-        this.takesTurns = takesTurns;
         this.file = file;
         this.isRecording = isRecording;
     }
 
-    /** Those of a test, which runs in the folder of its module. Its faults take {@linkplain Turns turns}. */
+    /** Those of a test, which runs in the folder of its module. */
     public static PlantedSeeds of(Class<?> test) {
         return new PlantedSeeds(
                 Path.of("src/test/resources/planted", test.getSimpleName() + ".txt"),
-                Boolean.getBoolean("dotkv.seeds.record"),
-                true);
+                Boolean.getBoolean("dotkv.seeds.record"));
     }
 
     /**
@@ -46,12 +39,12 @@ public final class PlantedSeeds {
      * @param shows runs one seed with the fault planted
      */
     public void assertFound(String fault, int limit, LongPredicate shows) {
-        if (takesTurns) {
-            Turns.assumeDue(fault);
+        Long recorded;
+        // Tests of one class may run side by side.
+        synchronized (PlantedSeeds.class) {
+            recorded = read().get(fault);
         }
-        Map<String, Long> seeds = read();
-        Long recorded = seeds.get(fault);
-        if (recorded != null && !Soak.IS_ON && shows.test(recorded)) {
+        if (recorded != null && shows.test(recorded)) {
             return;
         }
         long found = LongStream.rangeClosed(1, limit)
@@ -60,8 +53,11 @@ public final class PlantedSeeds {
                 .orElseThrow(() -> new AssertionError("\"" + fault + "\" does not show within " + limit + " seeds"));
         System.out.println("\"" + fault + "\" shows at seed " + found + " of " + limit + "; make seeds records that");
         if (isRecording) {
-            seeds.put(fault, found);
-            write(seeds);
+            synchronized (PlantedSeeds.class) {
+                Map<String, Long> seeds = read();
+                seeds.put(fault, found);
+                write(seeds);
+            }
         }
     }
 

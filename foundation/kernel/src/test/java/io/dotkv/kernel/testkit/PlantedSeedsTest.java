@@ -2,7 +2,6 @@ package io.dotkv.kernel.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +20,6 @@ class PlantedSeedsTest {
     private final Path file;
 
     PlantedSeedsTest(@TempDir Path folder) throws IOException {
-        assumeFalse(Soak.IS_ON, "the long form tries no recorded seed");
         file = Files.writeString(folder.resolve("seeds.txt"), RECORDED);
     }
 

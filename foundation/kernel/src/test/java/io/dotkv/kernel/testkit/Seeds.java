@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 
 /**
@@ -31,18 +30,9 @@ public final class Seeds {
 
     /** Runs the body once for each of so many seeds; to be called by a test method itself. */
     public static void run(int count, Body body) {
-        run(count, _ -> true, body);
-    }
-
-    /** The same for costly seeds, which take {@linkplain Turns turns}. Those that failed once always run. */
-    public static void runInTurn(int count, Body body) {
-        run(count, seed -> count < Turns.COUNT || Turns.isDue(seed), body);
-    }
-
-    private static void run(int count, LongPredicate isDue, Body body) {
         StackWalker.StackFrame test = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-                .walk(frames -> frames.skip(2).findFirst().orElseThrow());
-        for (long seed : seedsOf(test, count, isDue)) {
+                .walk(frames -> frames.skip(1).findFirst().orElseThrow());
+        for (long seed : seedsOf(test, count)) {
             try {
                 body.run(new SeededRandom(seed));
             } catch (Exception | AssertionError e) {
@@ -52,15 +42,13 @@ public final class Seeds {
         }
     }
 
-    private static List<Long> seedsOf(StackWalker.StackFrame test, int count, LongPredicate isDue) {
+    private static List<Long> seedsOf(StackWalker.StackFrame test, int count) {
         Long only = Long.getLong("dotkv.seed");
         if (only != null) {
             return List.of(only);
         }
         List<Long> seeds = new ArrayList<>(seedsThatFailedOnce(test.getDeclaringClass(), test.getMethodName()));
-        LongStream.rangeClosed(1, count * Long.getLong("dotkv.seeds", 1))
-                .filter(isDue)
-                .forEach(seeds::add);
+        LongStream.rangeClosed(1, count * Long.getLong("dotkv.seeds", 1)).forEach(seeds::add);
         return seeds;
     }
 

@@ -39,7 +39,7 @@ class ElementTypesTest {
 
     @Test
     void afterEveryStepEachReplicaShowsWhatTheDefinitionsSay() {
-        Seeds.runInTurn(HISTORIES, random -> check(new ElementHistory(random, ElementFault.NONE, ANYTHING)));
+        Seeds.run(HISTORIES, random -> check(new ElementHistory(random, ElementFault.NONE, ANYTHING)));
     }
 
     private static void check(ElementHistory history) {
@@ -65,7 +65,7 @@ class ElementTypesTest {
 
     @Test
     void withoutRemovalsAllPushesAreKeptInOneOrderAndAScoreIsTheExactSumOfItsIncrements() {
-        Seeds.runInTurn(HISTORIES / 2, random -> {
+        Seeds.run(HISTORIES / 2, random -> {
             ElementHistory history = after(new ElementHistory(random, ElementFault.NONE, Action.INCREMENT));
             history.deliverAll();
             List<Element> pushed = new ArrayList<>();
@@ -100,7 +100,7 @@ class ElementTypesTest {
 
     @Test
     void statesAndDeltasJoinInAnyOrderAndGroupingAndAnyNumberOfTimes() {
-        Seeds.runInTurn(HISTORIES / 2, random -> {
+        Seeds.run(HISTORIES / 2, random -> {
             ElementHistory history = after(new ElementHistory(random, ElementFault.NONE, ANYTHING));
             List<Row> states = new ArrayList<>(history.deltas);
             history.replicas.forEach(replica -> states.add(replica.row));

@@ -28,7 +28,7 @@ class TypesTest {
 
     @Test
     void afterEveryStepEachReplicaShowsWhatTheDefinitionsSay() {
-        Seeds.runInTurn(CASES / CASES_IN_A_HISTORY, random -> check(random, Fault.NONE));
+        Seeds.run(CASES / CASES_IN_A_HISTORY, random -> check(random, Fault.NONE));
     }
 
     /** One history, judged by the definitions after each step and at the end. */
@@ -61,7 +61,7 @@ class TypesTest {
 
     @Test
     void withoutResetsACounterIsTheSumOfAllAmounts() {
-        Seeds.runInTurn(CASES / CASES_IN_A_HISTORY, random -> {
+        Seeds.run(CASES / CASES_IN_A_HISTORY, random -> {
             TypedHistory history = new TypedHistory(random, Fault.NONE, false);
             for (int step = 0; step < 30; step++) {
                 history.step();
@@ -84,7 +84,7 @@ class TypesTest {
 
     @Test
     void statesAndDeltasJoinInAnyOrderAndGroupingAndAnyNumberOfTimes() {
-        Seeds.runInTurn(CASES / CASES_IN_A_HISTORY, random -> {
+        Seeds.run(CASES / CASES_IN_A_HISTORY, random -> {
             TypedHistory history = new TypedHistory(random, Fault.NONE, true);
             for (int step = 0; step < 25; step++) {
                 history.step();
@@ -106,7 +106,7 @@ class TypesTest {
     /** A stored row leaves out what the clock of its replica says. */
     @Test
     void aStoredRowAndTheClockOfItsReplicaAreTogetherTheWholeRow() {
-        Seeds.runInTurn(1000, random -> {
+        Seeds.run(1000, random -> {
             TypedHistory history = new TypedHistory(random, Fault.NONE, true);
             for (int step = 0; step < 40; step++) {
                 history.step();

@@ -25,7 +25,7 @@ class EventFilesModelTest {
 
     @Test
     void itHoldsWhatASortedMapHoldsAndACrashLeavesAPrefixWithAllThatWasSynced() {
-        Seeds.runInTurn(12, random -> {
+        Seeds.run(12, random -> {
             Model model = new Model(random);
             for (int step = 0; step < 120; step++) {
                 model.step();
