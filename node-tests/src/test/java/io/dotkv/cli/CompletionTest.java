@@ -7,6 +7,8 @@ import io.dotkv.launcher.Run;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -26,8 +28,8 @@ class CompletionTest {
             dotkv update k remove-wins-set r        | remove reset
             dotkv update -c one k l                 | last-write
             dotkv update --field=a k co             | counter
-            dotkv get k -c                          | all one quorum two
-            dotkv get k --consistency=              | --consistency=all --consistency=one --consistency=quorum --consistency=two
+            dotkv get k -c                          | all each_quorum local_quorum one quorum two
+            dotkv get k --consistency=              | --consistency=all --consistency=each_quorum --consistency=local_quorum --consistency=one --consistency=quorum --consistency=two
             dotkv get k -e localhost:3001 -o j      | json
             dotkv get cluster --mo                  | --monotonic
             dotkv cluster st                        | status
@@ -35,6 +37,8 @@ class CompletionTest {
             dotkv cou                               | count
             dotkv delete --pr                       | --prefix
             """;
+
+    private static final Map<String, String> SCRIPTS = new HashMap<>();
 
     @TempDir
     private Path folder;
@@ -58,7 +62,7 @@ class CompletionTest {
     void bashOffersWhatFitsAtTheEndOfTheLine(String words, String offered) throws Exception {
         Path script = Files.writeString(
                 folder.resolve("completion"),
-                Run.of("completion", "bash").out() + "COMP_WORDS=(dotkv " + words
+                completion("bash") + "COMP_WORDS=(dotkv " + words
                         + ")\nCOMP_CWORD=$((${#COMP_WORDS[@]} - 1))\n_dotkv\necho \"${COMPREPLY[*]}\"\n");
         assertThat(said("bash", script.toString())).isEqualTo(offered);
     }
@@ -85,7 +89,7 @@ class CompletionTest {
         assumeInstalled("zsh");
         Path script = Files.writeString(
                 folder.resolve("completion"),
-                Run.of("completion", "zsh").out() + "COMP_WORDS=(" + line.stripTrailing()
+                completion("zsh") + "COMP_WORDS=(" + line.stripTrailing()
                         + (line.endsWith(" ") ? " ''" : "") + ")\nCOMP_CWORD=$((${#COMP_WORDS[@]} - 1))\n"
                         + "cur=${COMP_WORDS[-1]}\noffered=(${(f)\"$(compgen -F _dotkv -- \"$cur\")\"})\n"
                         + "print -rl -- ${(M)offered:#${cur}*} | sort\n");
@@ -112,9 +116,12 @@ class CompletionTest {
 
     private String fish(String line) throws Exception {
         Path script = Files.writeString(
-                folder.resolve("completion"),
-                Run.of("completion", "fish").out() + "\ncomplete -C '" + line + "' | cut -f 1 | sort\n");
+                folder.resolve("completion"), completion("fish") + "\ncomplete -C '" + line + "' | cut -f 1 | sort\n");
         return said("fish", "--no-config", script.toString());
+    }
+
+    private static String completion(String shell) {
+        return SCRIPTS.computeIfAbsent(shell, _ -> Run.of("completion", shell).out());
     }
 
     private static void assumeInstalled(String shell) {
