@@ -11,10 +11,12 @@ import java.util.Map;
  * @param refusals how many calls its replicas have refused since the start
  * @param expiredRows from how many rows its present replicas have removed expired values
  * @param expiryLagMillis for how long a removal has been due at most
+ * @param jobDelayNanos how late the last step of each background job began, or its next step is; the most of any shard
  */
 public record StorageStatistics(
         List<Integer> shardQueues,
         int readQueue,
         Map<Refusal.Reason, Long> refusals,
         long expiredRows,
-        long expiryLagMillis) {}
+        long expiryLagMillis,
+        Map<JobKind, Long> jobDelayNanos) {}

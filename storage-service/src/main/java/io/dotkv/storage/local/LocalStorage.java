@@ -8,6 +8,7 @@ import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
 import io.dotkv.storage.api.DatabaseSize;
 import io.dotkv.storage.api.ExpiryListener;
+import io.dotkv.storage.api.JobKind;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Partitioning;
@@ -314,7 +315,15 @@ public final class LocalStorage implements Storage {
                 sweeps.stream()
                         .mapToLong(each -> each.lagMillis(nowMillis))
                         .max()
-                        .orElse(0));
+                        .orElse(0),
+                Maps.toMap(List.of(JobKind.values()), this::jobDelayNanos));
+    }
+
+    private long jobDelayNanos(JobKind kind) {
+        return shards.stream()
+                .mapToLong(shard -> shard.jobDelayNanos(kind))
+                .max()
+                .orElse(0);
     }
 
     /** Sets who is told the number of tasks of each group commit, on the thread of its shard. */

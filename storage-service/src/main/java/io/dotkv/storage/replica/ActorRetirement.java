@@ -77,9 +77,9 @@ final class ActorRetirement {
      *
      * @param own who writes here; null while there is no boot
      */
-    void retire(Retirements agreed, @Nullable Actor own) {
+    void retire(Retirements agreed, @Nullable Actor own, long nowNanos) {
         rows.answers().giveUpIf(covered -> RetiredActors.isOutdated(covered, partition, agreed));
-        retired.learn(agreed, log.clock(), rows.writeIds().awaited());
+        retired.learn(agreed, log.clock(), rows.writeIds().awaited(nowNanos));
         for (Retirement retirement : retired.ready(log.clock())) {
             List<Key> showing;
             try {

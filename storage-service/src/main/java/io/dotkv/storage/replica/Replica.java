@@ -235,14 +235,11 @@ public final class Replica {
         return expiry.index().groups();
     }
 
-    /** Does the periodic work for strict keys and the fence. Called about once a second. */
+    /** Ends the doubts, receipts and waits of strict keys and the fence whose time is over. */
     public void maintainGroups(Clock clock) {
         fence.tick(clock.monotonicNanos());
         proposer.forgetOldReceipts(clock);
         proposer.waits().endDue(clock.monotonicNanos());
-        if (!abandoned) {
-            expiry.index().lookAhead(clock.wallMillis());
-        }
     }
 
     /** What removes expired values. */
@@ -337,9 +334,14 @@ public final class Replica {
         return rows.staging().eventCount() > 0;
     }
 
+    /** Whether {@link #flush} has anything to write. */
+    public boolean hasChanges() {
+        return !abandoned && !parts.areUnchanged();
+    }
+
     /** Adds everything staged to the batch; whether there was anything. Readers see it after {@link #written()}. */
     public boolean flush(Engine.Batch batch) {
-        if (abandoned || parts.areUnchanged()) {
+        if (!hasChanges()) {
             return false;
         }
         mustSync = parts.addTo(batch);

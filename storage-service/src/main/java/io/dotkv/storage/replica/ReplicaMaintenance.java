@@ -29,7 +29,9 @@ public final class ReplicaMaintenance {
     private static final int MANY_RECORDS = 1024;
 
     private static final int MANY_RESIDUALS = 1000;
-    private static final int QUIET_TURNS = 20;
+
+    /** A replica is quiet when it has had no new event for so long. */
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     /** The log is kept for so long after a consumer has read it, up to its limit. */
     private static final long WATCHED_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -42,7 +44,7 @@ public final class ReplicaMaintenance {
     private final PeerProgress peers;
     private final DuplicateWrites duplicates;
     private DotSet lastClock = DotSet.EMPTY;
-    private int quietTurns;
+    private long lastClockNanos;
     private volatile boolean watched;
     private volatile Isolation isolation = Isolation.NONE;
     private long watchedNanos;
@@ -101,18 +103,20 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * Stages the dropping of log records that nobody will ask for, when they are many, or nothing has happened for some
-     * time. An event that all peers have will not be asked for any more, and nothing depends on that being true. Called
-     * about once a second.
+     * Stages the dropping of log records that nobody will ask for, when they are many, or the replica is quiet. An
+     * event that all peers have will not be asked for any more, and nothing depends on that being true.
      */
-    public void prune() {
+    public void prune(long nowNanos) {
+        holdLog(nowNanos);
         if (!rows.staging().isEmpty() || isLogHeld) {
             return;
         }
         DotSet clock = log.clock();
-        quietTurns = clock.equals(lastClock) ? quietTurns + 1 : 0;
-        lastClock = clock;
-        boolean isQuiet = quietTurns >= QUIET_TURNS;
+        if (!clock.equals(lastClock)) {
+            lastClock = clock;
+            lastClockNanos = nowNanos;
+        }
+        boolean isQuiet = nowNanos - lastClockNanos >= QUIET_NANOS;
         if (log.size() > 0 && (isQuiet || log.size() >= MANY_RECORDS)) {
             // A consumer that comes from another replica needs the events of the last seconds.
             DotSet confirmed =
@@ -128,10 +132,10 @@ public final class ReplicaMaintenance {
      * together with new writes of the rows that show what discarded events did. Damaged rows are left to whoever mends
      * them.
      */
-    public void retire() {
+    public void retire(long nowNanos) {
         Agreed now = agreed;
         if (rows.staging().isEmpty()) {
-            retirement.retire(now.retirements(), now.own());
+            retirement.retire(now.retirements(), now.own(), nowNanos);
         }
     }
 
@@ -143,7 +147,7 @@ public final class ReplicaMaintenance {
         return retirement.isRetired(own);
     }
 
-    /** Drops what is remembered of writes when it is old. Called now and then. */
+    /** Drops what is remembered of writes when it is old. */
     public void forgetOldWrites(long nowNanos) {
         Actor own = agreed.own();
         rows.writes().keepLongKeysOf(own != null && peers.support(Feature.IDS_WITHOUT_KEYS) ? own.node() : 0);
@@ -166,25 +170,40 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * Stages the removal of expired values and excess history, for about so many rows. Returns how many it looked at.
+     * Stages the removal of excess history, for about so many rows. Returns how many it looked at.
+     *
+     * @param onDamage is told of the damaged rows that it meets, since nobody else may ever read them
+     */
+    public int trimHistory(int limit, Consumer<Key> onDamage) {
+        Actor own = sweepingActor();
+        return own != null && rows.staging().isEmpty()
+                ? sweeps.history.sweep(own, events -> peers.confirmed(events).containsAll(events), limit, onDamage)
+                : 0;
+    }
+
+    /**
+     * Stages the removal of expired values, for about so many rows. Returns how many it looked at.
      *
      * @param onDamage is told of the damaged rows that it meets, since nobody else may ever read them
      */
     public int expire(long wallMillis, int limit, Consumer<Key> onDamage) {
-        Actor own = agreed.own();
-        if (own == null || catchUp.vote() == Vote.NONE || isRetired(own)) {
+        Actor own = sweepingActor();
+        if (own == null) {
             return 0;
         }
-        int spent = rows.staging().isEmpty()
-                ? sweeps.history.sweep(own, events -> peers.confirmed(events).containsAll(events), limit, onDamage)
-                : 0;
         Isolation known = isolation;
         long everywhere = peers.passedMillis(wallMillis, rows.clock(), _ -> false);
         Passed passed = new Passed(
                 everywhere,
                 known.untilMillis() > everywhere ? peers.passedMillis(wallMillis, rows.clock(), known::areOutside) : 0,
                 known);
-        return spent + sweeps.expiry.sweep(own, wallMillis, passed, limit, onDamage);
+        return sweeps.expiry.sweep(own, wallMillis, passed, limit, onDamage);
+    }
+
+    /** Who issues the events of a sweep; null while this replica must not sweep. */
+    private @Nullable Actor sweepingActor() {
+        Actor own = agreed.own();
+        return own == null || catchUp.vote() == Vote.NONE || isRetired(own) ? null : own;
     }
 
     /** This node and some others have been cut off from the rest. Any thread. */
@@ -197,8 +216,8 @@ public final class ReplicaMaintenance {
         watched = true;
     }
 
-    /** Holds the log for consumers, or ends that. Called now and then. */
-    public void holdLog(long nowNanos) {
+    /** Holds the log for consumers, or ends that. */
+    private void holdLog(long nowNanos) {
         if (watched) {
             watched = false;
             watchedNanos = nowNanos;

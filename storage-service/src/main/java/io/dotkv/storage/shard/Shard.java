@@ -7,6 +7,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.api.ExpiryListener;
+import io.dotkv.storage.api.JobKind;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.RowListener;
 import io.dotkv.storage.api.engine.Engine;
@@ -19,12 +20,13 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The single writer for the replicas of some partitions. It takes what waits in its bounded queue, computes it against
  * the engine, writes it as one atomic batch with one sync, and then answers: a group commit.
  *
- * <p>Now and then it does upkeep, a little at a time so that no write waits long.
+ * <p>Between two batches of tasks it does upkeep: one short step of each background job that is due.
  *
  * <p>Every task that was taken ends, whatever happens: also when the engine fails, or the shard has a defect, which
  * counts as a failure of the engine because what is staged may then be half of a change.
@@ -317,41 +319,51 @@ public final class Shard {
 
     /** In how many nanoseconds upkeep is due; 0 or less when it is. */
     public long untilUpkeepNanos() {
-        return upkeep.untilDueNanos();
+        return upkeep.dueNanos() - clock.monotonicNanos();
     }
 
-    /** Does a portion of upkeep if its time has come. */
+    /** See {@link JobScheduler#delayNanos}. Any thread. */
+    public long jobDelayNanos(JobKind kind) {
+        return upkeep.delayNanos(kind);
+    }
+
+    /** Gives the jobs that are due a step each, in a batch of its own. */
     public void upkeepIfDue() {
-        if (untilUpkeepNanos() <= 0 && engineHealth.failure() == null) {
-            doUpkeep();
+        long nowNanos = clock.monotonicNanos();
+        boolean hasSynced = false;
+        // Tasks wait for one sync of new events at most. The jobs that are left come first next time.
+        while (!hasSynced && upkeep.dueNanos() - nowNanos <= 0 && engineHealth.failure() == null) {
+            hasSynced = writeUpkeep(upkeep::step);
         }
     }
 
-    private void doUpkeep() {
-        boolean isMore = false;
+    /** Stages upkeep in an empty batch, and writes it. Returns whether it had new events, which need a sync. */
+    private boolean writeUpkeep(Supplier<List<Replica>> stage) {
         try {
             // Upkeep reads stored rows, so it begins with nothing staged.
             boolean isChanged = batch.write(false);
-            ShardMaintenance.Portion portion = upkeep.stage();
-            portion.replicas().forEach(batch::add);
-            isMore = portion.isMore();
+            boolean hasEvents = false;
+            for (Replica replica : stage.get()) {
+                batch.add(replica);
+                hasEvents |= replica.hasNewEvents();
+            }
             // What is lost of upkeep is done again, but for events.
-            if (batch.write(portion.replicas().stream().anyMatch(Replica::hasNewEvents)) || isChanged) {
+            if (batch.write(hasEvents) || isChanged) {
                 onChange.run();
             }
+            return hasEvents;
         } catch (EngineException e) {
             engineHealth.fail(e);
             batch.fail();
+            return false;
         }
-        upkeep.done(isMore);
     }
 
     /** The last step: writes checkpoints, unless the engine has failed, and gives back what nobody will do any more. */
     public void finish() {
         try {
             if (engineHealth.failure() == null) {
-                upkeep.checkpoint();
-                doUpkeep();
+                var _ = writeUpkeep(upkeep::checkpoint);
             }
         } finally {
             end();

@@ -3,36 +3,35 @@ package io.dotkv.storage.shard;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.api.ExpiryListener;
+import io.dotkv.storage.api.JobKind;
 import io.dotkv.storage.api.RowListener;
 import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.replica.ReplicaMaintenance;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The background work of a shard for its replicas, in small portions so that no write waits long: it strips residual
- * contexts, retires earlier actors, and removes expired values and metadata that is no longer needed.
+ * The background jobs of a shard, and the replicas for which it does them. The {@link JobScheduler} decides their
+ * order.
  *
- * <p>The shard's thread; {@link #own} from any.
+ * <p>The shard's thread; {@link #own} and {@link #delayNanos} from any.
  */
 final class ShardMaintenance {
     private static final int STRIP_ROWS = 100;
     private static final int EXPIRY_ROWS = 1000;
-    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long MORE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int DUE_MARKS = 4096;
 
     private final Clock clock;
+    private final JobScheduler scheduler;
     private volatile List<Replica> replicas = List.of();
     private volatile Consumer<Key> onDamage = _ -> {};
     private volatile ExpiryListener onExpiry = ExpiryListener.NONE;
     private volatile RowListener onRows = RowListener.NONE;
-    private long dueNanos;
-    private int from;
 
     ShardMaintenance(Clock clock) {
         this.clock = clock;
-        this.dueNanos = clock.monotonicNanos() + INTERVAL_NANOS;
+        this.scheduler = new JobScheduler(clock, this::jobOf);
     }
 
     void onDamage(Consumer<Key> listener) {
@@ -56,75 +55,90 @@ final class ShardMaintenance {
         });
     }
 
-    /** In how many nanoseconds the next portion is due; 0 or less when it is. */
-    long untilDueNanos() {
-        return dueNanos - clock.monotonicNanos();
+    /** When the next step is due, on the monotonic clock. */
+    long dueNanos() {
+        return scheduler.dueNanos();
     }
 
-    /** Sets when the next portion is due. */
-    void done(boolean more) {
-        dueNanos = clock.monotonicNanos() + (more ? MORE_NANOS : INTERVAL_NANOS);
+    /** See {@link JobScheduler#delayNanos}. */
+    long delayNanos(JobKind kind) {
+        return scheduler.delayNanos(kind);
     }
 
-    /** Makes the next portion write all clocks. */
-    void checkpoint() {
-        replicas.forEach(replica -> replica.maintenance().checkpoint());
-    }
-
-    /** What was staged. */
-    record Portion(List<Replica> replicas, boolean isMore) {}
-
-    /** Stages a portion. */
-    Portion stage() {
+    /** Stages a step of the job that is due first. Returns the replicas that have something to write. */
+    List<Replica> step() {
         List<Replica> owned = replicas;
-        // First, since it needs an empty batch, and a busy replica has rows to strip in each turn.
-        owned.forEach(replica -> replica.maintenance().settleDuplicates(clock.wallMillis()));
-        int left = STRIP_ROWS;
-        for (int turn = 0; turn < owned.size() && left > 0; turn++) {
-            left -= owned.get(Math.floorMod(from + turn, owned.size()))
-                    .maintenance()
-                    .strip(left);
-        }
-        from++;
+        scheduler.step(owned);
+        return changed(owned);
+    }
+
+    /** Stages the whole clock of each replica. Returns the replicas that have something to write. */
+    List<Replica> checkpoint() {
+        List<Replica> owned = replicas;
+        owned.forEach(replica -> replica.maintenance().checkpoint());
+        return changed(owned);
+    }
+
+    private static List<Replica> changed(List<Replica> owned) {
+        return owned.stream().filter(Replica::hasChanges).toList();
+    }
+
+    private Job jobOf(JobKind kind) {
+        return switch (kind) {
+            case SETTLE -> atEachReplica(replica -> replica.settleDuplicates(clock.wallMillis()));
+            case STRIP ->
+                new RoundRobinJob(
+                        STRIP_ROWS, (replica, limit) -> replica.maintenance().strip(limit));
+            case RETIRE -> atEachReplica(replica -> replica.retire(clock.monotonicNanos()));
+            case PRUNE -> atEachReplica(replica -> replica.prune(clock.monotonicNanos()));
+            case FORGET_IDS -> atEachReplica(replica -> replica.forgetOldWrites(clock.monotonicNanos()));
+            case TIMERS -> this::runTimers;
+            case FIND_DUE ->
+                new RoundRobinJob(
+                        DUE_MARKS, (replica, limit) -> replica.expiry().index().lookAhead(clock.wallMillis(), limit));
+            case TELL_EXPIRED -> new RoundRobinJob(EXPIRY_ROWS, this::tellExpired);
+            case TRIM_HISTORY ->
+                new RoundRobinJob(
+                        EXPIRY_ROWS, (replica, limit) -> replica.maintenance().trimHistory(limit, onDamage));
+            case EXPIRE ->
+                new RoundRobinJob(
+                        EXPIRY_ROWS,
+                        (replica, limit) -> replica.maintenance().expire(clock.wallMillis(), limit, onDamage));
+        };
+    }
+
+    /** A job that does all that is due in one step. */
+    private static Job atEachReplica(Consumer<ReplicaMaintenance> work) {
+        return owned -> {
+            for (Replica replica : owned) {
+                if (!replica.isAbandoned()) {
+                    work.accept(replica.maintenance());
+                }
+            }
+            return Job.Due.NEXT_SECOND;
+        };
+    }
+
+    private Job.Due runTimers(List<Replica> owned) {
         int withGaps = (int) owned.stream().filter(Replica::hasGaps).count();
         for (Replica replica : owned) {
             replica.shareGapMemory(owned.size() / Math.max(1, withGaps));
-            replica.maintenance().retire();
-
-            replica.maintenance().holdLog(clock.monotonicNanos());
-            replica.maintenance().prune();
-            replica.maintenance().forgetOldWrites(clock.monotonicNanos());
+            replica.proposer().onExpiry(onExpiry);
             replica.maintainGroups(clock);
             replica.commands().latches().endDue(clock.monotonicNanos());
         }
-        boolean hasMoreNotices = tellExpired(owned);
-        int unexpired = EXPIRY_ROWS;
-        for (int turn = 0; turn < owned.size() && unexpired > 0; turn++) {
-            Replica replica = owned.get(Math.floorMod(from + turn, owned.size()));
-            if (!replica.isAbandoned()) {
-                unexpired -= replica.maintenance().expire(clock.wallMillis(), unexpired, onDamage);
-            }
-        }
-        return new Portion(owned, left <= 0 || unexpired <= 0 || hasMoreNotices);
+        return Job.Due.NEXT_SECOND;
     }
 
-    /** Returns whether there may be more to tell. */
-    private boolean tellExpired(List<Replica> owned) {
+    private int tellExpired(Replica replica, int limit) {
         ExpiryListener listener = onExpiry;
-        long wallMillis = clock.wallMillis();
-        int left = EXPIRY_ROWS;
-        for (int turn = 0; turn < owned.size(); turn++) {
-            Replica replica = owned.get(Math.floorMod(from + turn, owned.size()));
-            replica.proposer().onExpiry(listener);
-            boolean isWanted = listener.wants(replica.partition());
-            if (replica.isAbandoned() || !(isWanted || onRows.isListening())) {
-                replica.expiry().notices().skip(wallMillis);
-            } else if (left > 0) {
-                left -= replica.expiry()
-                        .notices()
-                        .tell(wallMillis, left, isWanted ? listener : ExpiryListener.NONE, onRows);
-            }
+        boolean isWanted = listener.wants(replica.partition());
+        if (!isWanted && !onRows.isListening()) {
+            replica.expiry().notices().skip(clock.wallMillis());
+            return 0;
         }
-        return left <= 0;
+        return replica.expiry()
+                .notices()
+                .tell(clock.wallMillis(), limit, isWanted ? listener : ExpiryListener.NONE, onRows);
     }
 }

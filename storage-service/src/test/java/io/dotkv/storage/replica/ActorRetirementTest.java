@@ -38,10 +38,11 @@ class ActorRetirementTest {
     private final Peer ann = new Peer(1);
     private final Peer bob = new Peer(2);
     private long version;
+    private long nowNanos;
 
     private void tell(Peer peer, Retirements agreed) {
         peer.replica.maintenance().agreed(agreed.at(++version), peer.actor());
-        peer.replica.maintenance().retire();
+        peer.retire();
         peer.write();
     }
 
@@ -421,9 +422,10 @@ class ActorRetirementTest {
         assertThat(cyd.clock()).isEqualTo(bob.clock());
     }
 
-    private void prune(int turns) {
-        for (int turn = 0; turn < turns; turn++) {
-            bob.replica.maintenance().prune();
+    private void prune(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            nowNanos += 1_000_000_000;
+            bob.replica.maintenance().prune(nowNanos);
             bob.write();
         }
     }

@@ -91,7 +91,7 @@ final class Host {
         switch (fault) {
             case PROMISE_IS_NOT_KEPT -> {
                 peer.replica.maintenance().agreed(Retirements.NONE.at(Long.MAX_VALUE), null);
-                peer.replica.maintenance().retire();
+                peer.retire();
                 peer.apply(delta);
             }
             case EVENTS_ENTER_BEFORE_THE_ROW -> {

@@ -141,7 +141,7 @@ final class ModelRetirements {
         long before = host.peer.clock().highest(host.peer.actor());
         host.write();
         long issued = Math.max(before, host.peer.clock().highest(host.peer.actor()));
-        host.peer.replica.maintenance().retire();
+        host.peer.retire();
         try {
             host.peer.write();
         } finally {

@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,7 @@ public final class Peer {
     private long answers;
     private int lives;
     private long millis;
+    private long retireSteps;
     private boolean syncs = true;
     private boolean holdsBack;
     private @Nullable CrashPoint crashPoint;
@@ -229,6 +231,11 @@ public final class Peer {
         replica.maintenance()
                 .peers()
                 .reported(from, new PartitionClock(PARTITION, clock, "replica/1", true, List.of()), 0);
+    }
+
+    /** Stages the next step of retirements, a second after the last one. */
+    void retire() {
+        replica.maintenance().retire(TimeUnit.SECONDS.toNanos(++retireSteps));
     }
 
     /** Does what is to be done about writes with several tries. */

@@ -11,18 +11,15 @@ import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.kernel.Retirements;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.ScanRange;
-import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.ReplicaSettings;
 import io.dotkv.storage.replica.ReplicaStart;
-import io.dotkv.storage.replica.ReplicatedWrites;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.PartitionStore;
@@ -99,43 +96,6 @@ class ShardUpkeepTest {
         Until.isTrue("no row has a residual context", () -> residuals(replica) == 0);
         assertThat(shard.stop()).isTrue();
         assertThat(engineHealth.failure()).isNull();
-    }
-
-    @Test
-    void aTurnThatHasRowsToStripRemovesASupersededAttemptToo() throws DamagedRowException {
-        Replica replica = open();
-        replica.maintenance().agreed(Retirements.NONE, new Actor(1, 1));
-        Delta first = delta(0, 1, DotSet.EMPTY);
-        WriteId name = WriteId.of("retried", first.key());
-        Dot retry = new Dot(new Actor(3, 1), 1);
-        Leaf again = new Leaf(retry, Bytes.EMPTY, HybridTime.ZERO, Bytes.utf8("v"));
-        Dot deletion = new Dot(PEER, 2);
-        ReplicatedWrites writes = replica.replicatedWrites();
-        writes.apply(first, name);
-        writes.apply(new Delta(first.key(), List.of(), first.context().with(deletion), List.of(deletion)));
-        writes.apply(new Delta(first.key(), List.of(again), DotSet.of(retry), List.of(retry)), name);
-        writes.apply(delta(1, 4, DotSet.of(new Dot(PEER, 3))));
-        write(replica);
-        writes.apply(delta(2, 3, DotSet.EMPTY));
-        write(replica);
-        ShardMaintenance maintenance = new ShardMaintenance(new SystemClock());
-        maintenance.own(List.of(replica));
-
-        var _ = maintenance.stage();
-        write(replica);
-
-        assertThat(new PartitionStore(replica.partition())
-                        .row(engine, first.key())
-                        .leaves())
-                .isEmpty();
-    }
-
-    private void write(Replica replica) {
-        Engine.Batch batch = new Engine.Batch();
-        if (replica.flush(batch)) {
-            engine.write(batch, true);
-            replica.written();
-        }
     }
 
     private Replica open() {

@@ -130,7 +130,7 @@ final class ReplicaBenchmark {
             Replica replica = replicas.get(random.nextInt(PARTITIONS));
             replica.maintenance().peers().reported(2, replica.partitionClock(), 0);
             replica.maintenance().peers().reported(3, replica.partitionClock(), 0);
-            replica.maintenance().prune();
+            replica.maintenance().prune(0);
         }
     }
 

@@ -57,6 +57,12 @@ final class StorageMetrics {
                         StorageStatistics::readQueue);
         of.by("reason", StorageStatistics::refusals)
                 .counter("dotkv.storage.refusals", "", "Calls that a replica on this node refused.", Long::doubleValue);
+        of.by("kind", StorageStatistics::jobDelayNanos)
+                .gauge(
+                        "dotkv.storage.job.delay",
+                        "s",
+                        "Time for which a background job had to wait for its shard.",
+                        nanos -> nanos / 1e9);
     }
 
     private static void expiry(SnapshotMetrics<StorageStatistics> of) {

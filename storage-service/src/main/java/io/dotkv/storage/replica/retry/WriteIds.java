@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +33,11 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread.
  */
 public final class WriteIds {
-    /** About a minute: whoever has not told a name by then may not come back. */
-    private static final int MOST_TURNS = 60;
+    /** Whoever has not told a name by then may not come back. */
+    private static final long MOST_WAIT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Of a longer time between two looks only so much counts: the process stood still, and could ask nobody. */
+    private static final long LONGEST_GAP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final int MOST_BYTES = 16 << 10;
     private static final int MOST_HELD = 100_000;
@@ -47,7 +51,9 @@ public final class WriteIds {
     private DotSet unknown;
     private DotSet stored;
     private int heldCount;
-    private int turns;
+    private boolean isWaiting;
+    private long waitedNanos;
+    private long lookedNanos;
 
     /** @param unknown the events whose names are to be found out, as the engine has them */
     public WriteIds(WriteIdTable writes, DotSet unknown) {
@@ -185,10 +191,12 @@ public final class WriteIds {
         return unknown;
     }
 
-    /** Those of them whose names may still come soon. Called about once a second. */
-    public DotSet awaited() {
-        turns = unknown.isEmpty() ? 0 : turns + 1;
-        return turns > MOST_TURNS ? DotSet.EMPTY : unknown;
+    /** Those of them whose names may still come soon. The wait begins with the first call that finds any. */
+    public DotSet awaited(long nowNanos) {
+        waitedNanos = isWaiting ? waitedNanos + Math.min(nowNanos - lookedNanos, LONGEST_GAP_NANOS) : 0;
+        lookedNanos = nowNanos;
+        isWaiting = !unknown.isEmpty();
+        return waitedNanos >= MOST_WAIT_NANOS ? DotSet.EMPTY : unknown;
     }
 
     /** Gives up finding out. */

@@ -20,7 +20,6 @@ import java.util.Map;
  */
 public final class DueGroups {
     private static final int MOST_GROUPS = 256;
-    private static final int MARKS_AT_ONCE = 4096;
     private static final long AHEAD_MILLIS = 2_000;
 
     /** Older marks are found by the sweep of the index. */
@@ -78,26 +77,31 @@ public final class DueGroups {
         }
     }
 
-    /** Reads the marks that are due soon. The index has none before {@code first}. */
-    void lookAhead(long wallMillis, byte[] first) {
+    /**
+     * Reads up to so many marks that are due soon, and returns how many. The index has none before {@code first}.
+     */
+    int lookAhead(long wallMillis, byte[] first, int limit) {
         byte[] end = keys.due(wallMillis + AHEAD_MILLIS, Bytes.EMPTY);
         byte[] from = later(later(next, first), keys.due(Math.max(0, wallMillis - BEHIND_MILLIS), Bytes.EMPTY));
-        next = isBefore(from, end) ? read(from, end) : end;
+        next = end;
+        return isBefore(from, end) ? read(from, end, limit) : 0;
     }
 
-    /** Returns where to go on. */
-    private byte[] read(byte[] from, byte[] end) {
+    /** Moves {@link #next} back to the first mark that it leaves unread. */
+    private int read(byte[] from, byte[] end, int limit) {
+        int read = 0;
         try (Cursor marks = view.scan(from, end)) {
-            for (int left = MARKS_AT_ONCE; marks.next(); left--) {
+            for (; marks.next(); read++) {
                 ExpiryIndex.Mark mark = EngineKeys.markOf(marks.key());
-                if (left == 0 || (KeySpace.isGroup(mark.key()) && !offer(mark.key(), mark.millis()))) {
-                    return marks.key();
+                if (read == limit || (KeySpace.isGroup(mark.key()) && !offer(mark.key(), mark.millis()))) {
+                    next = marks.key();
+                    break;
                 }
             }
         } catch (DamagedDataException e) {
             // The engine has noted it, and is rebuilt at the next start.
         }
-        return end;
+        return read;
     }
 
     private static byte[] later(byte[] one, byte[] other) {

@@ -80,11 +80,9 @@ public final class ExpiryIndex {
         return groups;
     }
 
-    /** Finds the groups that are due soon. Called about once a second. */
-    public void lookAhead(long wallMillis) {
-        if (staged.isEmpty()) {
-            groups.lookAhead(wallMillis, first);
-        }
+    /** Finds the groups that are due soon among up to so many marks. Returns how many it has read. */
+    public int lookAhead(long wallMillis, int limit) {
+        return staged.isEmpty() ? groups.lookAhead(wallMillis, first, limit) : 0;
     }
 
     /** The first marks up to a time. The caller moves each of them. */
