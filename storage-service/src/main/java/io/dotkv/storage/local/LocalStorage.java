@@ -161,7 +161,7 @@ public final class LocalStorage implements Storage {
                 yield it.answeredBy(unlessClosed(state -> commands.call(state, it)));
             }
             case Requests.Assume it -> it.answeredBy(assume(it.assignment()));
-            case Requests.DueGroups it -> it.answeredBy(answer(state -> done(PaxosCalls.dueGroups(state))));
+            case Requests.DueGroups it -> it.answeredBy(answer(state -> done(paxos.dueGroups(state))));
             case Requests.Changes it -> it.answeredBy(changes(it));
             case Requests.Scan it -> it.answeredBy(answer(state -> snapshotReads.scan(state, it)));
             case Requests.Clocks it -> it.answeredBy(answer(state -> done(state.clocks(it.partitions()))));

@@ -47,6 +47,7 @@ public final class PaxosCalls {
     private final Quarantine quarantine;
     private final Predicate<PartitionId> released;
     private final Semaphore waiting = new Semaphore(MOST_WAITING);
+    private final DueQueues dueQueues = new DueQueues();
 
     public PaxosCalls(
             Function<Requests.Read, CompletionStage<Outcome<Row>>> reads,
@@ -57,15 +58,15 @@ public final class PaxosCalls {
         this.released = released;
     }
 
-    public static List<Key> dueGroups(StorageState state) {
-        List<Key> due = new ArrayList<>();
+    public List<Key> dueGroups(StorageState state) {
+        List<DueQueues.Source> queues = new ArrayList<>();
         for (Replica replica : state.held()) {
             long wallMillis = state.found(replica).shard().clock().wallMillis();
-            replica.dueGroups().take(wallMillis, due, DUE_AT_ONCE - due.size());
+            queues.add((into, limit) -> replica.dueGroups().take(wallMillis, into, limit));
         }
         // Those that are overdue come last.
-        state.held().forEach(replica -> replica.expiry().takeDueGroups(due, DUE_AT_ONCE - due.size()));
-        return due;
+        state.held().forEach(replica -> queues.add(replica.expiry()::takeDueGroups));
+        return dueQueues.take(queues, DUE_AT_ONCE);
     }
 
     public CompletionStage<Outcome<PaxosReply>> call(StorageState state, PaxosCall call) {
