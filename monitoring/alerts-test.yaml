@@ -41,7 +41,9 @@ tests:
     interval: 1m
     input_series:
       - {series: 'dotkv_cluster_partitions_unavailable{job="dotkv-good"}', values: 0x90}
-      - {series: 'dotkv_cluster_partitions_unavailable{job="dotkv-bad"}', values: 9x90}
+      - {series: 'dotkv_cluster_partitions_unavailable{job="dotkv-bad"}', values: 0x90}
+      - {series: 'dotkv_health_partitions_without_quorum{job="dotkv-good"}', values: 0x90}
+      - {series: 'dotkv_health_partitions_without_quorum{job="dotkv-bad"}', values: 9x90}
     promql_expr_test:
       - expr: count by (job) (ALERTS{alertname="DotkvPartitionsUnavailable",alertstate="firing"})
         eval_time: 1h

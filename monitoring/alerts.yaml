@@ -33,11 +33,11 @@ groups:
           summary: "Partitions of {{ $labels.job }} have too few replicas, and do not gain any."
           runbook: docs/operate/troubleshoot.md#dotkvpartitionsunderreplicated
       - alert: DotkvPartitionsUnavailable
-        expr: dotkv_cluster_partitions_unavailable > 0
+        expr: dotkv_cluster_partitions_unavailable > 0 or dotkv_health_partitions_without_quorum > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} sees partitions without a live majority."
+          summary: "{{ $labels.instance }} sees partitions that cannot serve QUORUM."
           runbook: docs/operate/troubleshoot.md#dotkvpartitionsunavailable
       - alert: DotkvPeerUnreachable
         expr: min by (job, peer) (dotkv_stream_up) == 0

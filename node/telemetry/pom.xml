@@ -41,6 +41,10 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
+      <artifactId>client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
       <artifactId>tls</artifactId>
     </dependency>
     <dependency>

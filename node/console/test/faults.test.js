@@ -62,15 +62,15 @@ test("writes on both sides of a cut become siblings, which the form merges", asy
   await there.page.getByLabel("Write at").selectOption("ONE");
   await there.page.getByRole("link", { name: "basket" }).click();
   await press(here.page, "Cut off n3");
-  await see(here.page, "n3 is down, but all data is readable and writable at QUORUM.");
+  await see(here.page, "n3 is down: all data is readable and writable at QUORUM; ALL fails.");
   await assertAccessible(here.page);
   await save(there.page, "bread and pears");
   await here.page.goto(`${node}/${key}`);
   await save(here.page, "bread and apples");
   await go(there.page, "Overview");
-  await see(there.page, "n1 and n2 are down: 256 of 256 partitions cannot serve QUORUM.");
+  await see(there.page, "n1 and n2 are down: no partition can serve QUORUM; ONE still works.");
   await press(there.page, "Reconnect n3");
-  await see(there.page, "The cluster is well.");
+  await see(there.page, "the cluster is whole.");
   await there.close();
 
   await see(here.page, "2 siblings.");
@@ -133,7 +133,7 @@ test("an aborted raise of the replicas leaves partitions degraded, and fewer rep
   await see(page, "No partition moves.");
   await see(page, /· [1-9]\d* degraded/);
   await go(page, "Overview");
-  await see(page, "All nodes are up, but partitions have only 3 of 4 replicas.");
+  await see(page, "All 256 partitions have 3 of 4 replicas");
 
   await go(page, "Cluster");
   await plan(page, "Change the replicas", "3");
@@ -184,6 +184,6 @@ test("a node leaves for good, and the others say that a replica is missing", asy
   await answer(page, "Leave");
   await see(page, "n3 has left.");
   await go(page, "Overview");
-  await see(page, "All nodes are up, but partitions have only 2 of 3 replicas.");
+  await see(page, "All 256 partitions have 2 of 3 replicas");
   await close();
 });

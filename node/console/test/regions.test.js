@@ -10,7 +10,14 @@ after(() => browser.close());
 
 /** Opens the console, and collects what it posts. No post reaches the node. */
 async function openWithRegions(/** @type {string} */ hash) {
-  const [cluster, { demo }] = await Promise.all([call(`${node}/v1/cluster`), call(`${node}/v1/demo`)]);
+  const [cluster, health, { demo }] = await Promise.all(
+    ["cluster", "cluster/health", "demo"].map((path) => call(`${node}/v1/${path}`)),
+  );
+  const alone = {
+    ...health,
+    standing: "STANDING_DEGRADED",
+    verdict: "The region eu is alone: it does not reach the region us. Local reads and writes go on.",
+  };
   cluster.regions = [
     { region: "eu", replicas: 2 },
     { region: "us", replicas: 1 },
@@ -26,6 +33,7 @@ async function openWithRegions(/** @type {string} */ hash) {
   /** @type {Record<string, () => object>} */
   const answers = {
     "/v1/cluster": () => cluster,
+    "/v1/cluster/health": () => (link.cut ? alone : health),
     "/v1/cluster/lag": () => ({ links: [way("eu", "us"), way("us", "eu")] }),
     "/v1/cluster/plan": () => ({ moves: [], safe: true, replicas: 2, wantedReplicas: 2 }),
     "/v1/cluster/replicas": () => ({}),

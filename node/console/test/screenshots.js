@@ -53,9 +53,10 @@ for (const scene of scenes(node, "")) {
 
 await enter(page, scenes(node, "")[0]);
 await press(page, "Add a node");
-await see(page, /and moves \d+ partition/);
+await see(page, /The cluster moves \d+ partition/);
 await shoot(page, "moving");
-await see(page, "All 4 nodes are up");
+await page.getByText("The cluster moves").waitFor({ state: "detached" });
+await see(page, "the cluster is whole.");
 await press(page, "Kill n3");
 await see(page, "n3 is down");
 await shoot(page, "degraded");

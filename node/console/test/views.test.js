@@ -72,7 +72,7 @@ test("the keyboard reaches the views, and the chosen theme stays", async () => {
   await close();
 });
 
-test("a visible overview polls only three routes, and a hidden one none", async () => {
+test("a visible overview polls only four routes, and a hidden one none", async () => {
   const { page, close } = await open(browser, node);
   await page.clock.install();
   await page.reload();
@@ -80,7 +80,12 @@ test("a visible overview polls only three routes, and a hidden one none", async 
   const paths = /** @type {string[]} */ ([]);
   page.on("request", (request) => paths.push(new URL(request.url()).pathname));
   await page.waitForResponse(() => paths.filter((path) => path === "/v1/cluster").length >= 2);
-  assert.deepEqual([...new Set(paths)].sort(), ["/v1/cluster", "/v1/cluster/activity", "/v1/demo"]);
+  assert.deepEqual([...new Set(paths)].sort(), [
+    "/v1/cluster",
+    "/v1/cluster/activity",
+    "/v1/cluster/health",
+    "/v1/demo",
+  ]);
 
   await page.evaluate(() => {
     Object.defineProperty(document, "hidden", { value: true });

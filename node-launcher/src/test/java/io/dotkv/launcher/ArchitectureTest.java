@@ -144,7 +144,9 @@ class ArchitectureTest {
             entry("console", "server"),
             entry("discovery", "net wire tls"),
             entry("security", "kernel proto net wire tls cluster replication server"),
-            entry("telemetry", "kernel proto net wire tls storage gossip cluster replication server security"),
+            entry(
+                    "telemetry",
+                    "kernel proto net wire tls storage gossip cluster replication server security client.admin.cluster"),
             entry(
                     "simulation",
                     "kernel commands storage gossip cluster replication bus redis node cli engine.journal engine.memory engine.log"),

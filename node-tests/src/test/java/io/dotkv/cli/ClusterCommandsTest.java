@@ -9,9 +9,12 @@ import io.dotkv.launcher.Run;
 import io.dotkv.proto.cluster.v1.Departure;
 import io.dotkv.proto.cluster.v1.Health;
 import io.dotkv.proto.cluster.v1.Phase;
+import io.dotkv.proto.node.v1.GetHealthResponse;
+import io.dotkv.proto.node.v1.MemberVotes;
 import io.dotkv.proto.storage.v1.Load;
 import io.dotkv.proto.storage.v1.PeerLag;
 import io.dotkv.proto.storage.v1.StorageHealth;
+import io.grpc.Status;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -127,6 +130,39 @@ class ClusterCommandsTest extends FakeClusterTest {
                 .contains("up, waiting for assignment")
                 .endsWith("n3 waits for its assignment.\n")
                 .doesNotContain("whole");
+    }
+
+    @Test
+    void liveMembersAreNoQuorumForAPartitionInWhichTwoOfThemDoNotVote() {
+        cluster.node(2).describedAs(told -> told.setPartitionsNotVoting(2).addAllWithoutVote(List.of(6, 7)));
+        cluster.node(3).describedAs(told -> told.setPartitionsNotVoting(2).addAllWithoutVote(List.of(7, 8)));
+        assertThat(expect(4, "cluster status -o raw").out())
+                .startsWith("All nodes are up: 1 of 256 partitions cannot serve QUORUM");
+    }
+
+    @Test
+    void aMemberThatAnswersTheCommandIsDownIfTheEndpointDoesNotReachIt() {
+        cluster.membership.believe("n3", Health.DEAD);
+        assertThat(expect(10, "cluster status --require whole").out())
+                .contains("n3 answers this command, but n1 does not reach it.\n")
+                .endsWith("n3 is down: all data is readable and writable at QUORUM; ALL fails.\n");
+    }
+
+    @Test
+    void theCommandTakesTheVotesOfAStorageThatDoesNotAnswerItFromTheNode() {
+        cluster.node(3).describedAs(_ -> {
+            throw Status.UNAVAILABLE.asRuntimeException();
+        });
+        assertThat(expect(10, "cluster status --require whole").out()).endsWith("n3 vote is unknown.\n");
+        MemberVotes.Builder third = MemberVotes.newBuilder().setNode("n3");
+        cluster.health = GetHealthResponse.newBuilder().addMembers(third).build();
+        assertThat(expect(0, "cluster status -o raw").out()).startsWith("n3 is down");
+        cluster.health = GetHealthResponse.newBuilder()
+                .addMembers(third.setUp(true).setPartitions(256))
+                .build();
+        assertThat(expect(0, "cluster status --require whole").out()).endsWith("the cluster is whole.\n");
+        cluster.killUnnoticed(3);
+        assertThat(expect(10, "cluster status --require whole -o raw").out()).startsWith("n3 is down");
     }
 
     @Test

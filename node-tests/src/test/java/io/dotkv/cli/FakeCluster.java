@@ -1,6 +1,9 @@
 package io.dotkv.cli;
 
 import io.dotkv.proto.cluster.v1.Health;
+import io.dotkv.proto.node.v1.GetHealthRequest;
+import io.dotkv.proto.node.v1.GetHealthResponse;
+import io.dotkv.proto.node.v1.NodeServiceGrpc.NodeServiceImplBase;
 import io.dotkv.proto.storage.v1.DescribeRequest;
 import io.dotkv.proto.storage.v1.DescribeResponse;
 import io.dotkv.proto.storage.v1.GetUsageRequest;
@@ -17,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Nodes n1, n2, … on loopback ports, which report states that one real node cannot have: members that lag, differ or
@@ -62,6 +66,9 @@ final class FakeCluster implements AutoCloseable {
     /** What is free on each disk. */
     volatile long freeBytes = 9_000_000_000L;
 
+    /** What each node answers to GetHealth. Until it is set, the nodes lack that rpc. */
+    volatile @Nullable GetHealthResponse health;
+
     private final List<Node> nodes = new ArrayList<>();
     private final List<String> endpoints = new ArrayList<>();
 
@@ -79,6 +86,7 @@ final class FakeCluster implements AutoCloseable {
                     .addService(replication)
                     .addService(membership.serviceOf(name))
                     .addService(storage(name))
+                    .addService(nodeService())
                     .build()
                     .start();
             Node node = new Node(name, replication, server);
@@ -97,6 +105,20 @@ final class FakeCluster implements AutoCloseable {
         nodes.add(node);
         node.describedAs(told -> told.setPartitions(0));
         return node;
+    }
+
+    private NodeServiceImplBase nodeService() {
+        return new NodeServiceImplBase() {
+            @Override
+            public void getHealth(GetHealthRequest request, StreamObserver<GetHealthResponse> answers) {
+                if (health == null) {
+                    super.getHealth(request, answers);
+                    return;
+                }
+                answers.onNext(health);
+                answers.onCompleted();
+            }
+        };
     }
 
     private StorageServiceImplBase storage(String name) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.kernel.testkit.Ports;
 import io.dotkv.kernel.testkit.Until;
+import io.dotkv.launcher.Run;
 import io.dotkv.launcher.node.EmbeddedNode;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.ControlMovesRequest;
@@ -13,6 +14,8 @@ import io.dotkv.proto.cluster.v1.PlanLayoutRequest;
 import io.dotkv.proto.cluster.v1.RebalanceRequest;
 import io.dotkv.proto.node.v1.ActivityState;
 import io.dotkv.proto.node.v1.GetActivityRequest;
+import io.dotkv.proto.node.v1.GetHealthRequest;
+import io.dotkv.proto.node.v1.GetHealthResponse;
 import io.dotkv.proto.node.v1.NodeActivity;
 import io.dotkv.proto.node.v1.NodeServiceGrpc;
 import io.dotkv.proto.replication.v1.GetRequest;
@@ -76,6 +79,12 @@ class ActivityTest {
             return condition.test(nodes);
         });
         return nodes;
+    }
+
+    private GetHealthResponse health() {
+        return NodeServiceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(PATIENCE)
+                .getHealth(GetHealthRequest.getDefaultInstance());
     }
 
     private void load() {
@@ -142,6 +151,14 @@ class ActivityTest {
         assertThat(second.getState()).isEqualTo(ActivityState.ACTIVITY_STATE_ANSWERED);
         assertThat(second.getData().getPartitions()).isEqualTo(4);
         assertThat(second.getRequests().getWrites()).isZero();
+        String verdict = "All 4 partitions have 2 of 3 replicas: more are added when there are enough nodes.";
+        Until.isTrue(PATIENCE, "the node and the command say that both nodes vote", () -> {
+            String judged = health().getVerdict();
+            return judged.startsWith(verdict)
+                    && Run.of("cluster", "status", "-o", "raw", "-e", "127.0.0.1:" + n1.port())
+                            .out()
+                            .equals(judged + "\n");
+        });
 
         assertThat(cluster.decommission(
                                 DecommissionRequest.newBuilder().setNode("n2").build())

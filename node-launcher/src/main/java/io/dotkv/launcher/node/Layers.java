@@ -38,6 +38,7 @@ import io.dotkv.storage.grpc.exchange.ExchangeSettings;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.system.ThreadWorkers;
 import io.dotkv.telemetry.activity.ActivitySurvey;
+import io.dotkv.telemetry.activity.HealthSurvey;
 import io.dotkv.telemetry.activity.OwnActivity;
 import io.dotkv.telemetry.live.ReplicationLimits;
 import io.dotkv.telemetry.metrics.Canary;
@@ -130,7 +131,16 @@ final class Layers {
         }
         metrics.identify(this::clusterId);
 
-        offer(diagnostics.service(activity()), storage != null ? storage::identity : this::self);
+        HealthSurvey health = new HealthSurvey(
+                () -> Optional.ofNullable(lastView),
+                () -> replication == null ? List.of() : replication.admin().regionLags(),
+                new MemberStorages(settings.name(), Optional.ofNullable(storage), channels),
+                ports.planner(),
+                ports.clock());
+        if (followed != null) {
+            metrics.observeHealth(health);
+        }
+        offer(diagnostics.service(activity(), health), storage != null ? storage::identity : this::self);
     }
 
     private ActivitySurvey activity() {

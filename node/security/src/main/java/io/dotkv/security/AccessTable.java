@@ -219,7 +219,7 @@ final class AccessTable {
                 BackupServiceGrpc.getReadSnapshotMethod(),
                 BackupServiceGrpc.getRecordBackupMethod());
         allow(ADMIN, BackupServiceGrpc.getBeginRestoreMethod(), BackupServiceGrpc.getRestoreRowsMethod());
-        allow(USER, NodeServiceGrpc.getGetTraceMethod());
+        allow(USER, NodeServiceGrpc.getGetTraceMethod(), NodeServiceGrpc.getGetHealthMethod());
         allow(OPERATE, NodeServiceGrpc.getGetConfigMethod(), NodeServiceGrpc.getGetActivityMethod());
         allow(ADMIN, NodeServiceGrpc.getSetConfigMethod());
         allow(OPERATE, DemoServiceGrpc.getGetDemoMethod());

@@ -1,5 +1,6 @@
 package io.dotkv.storage.api;
 
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.engine.Room;
 import java.util.List;
 import java.util.SortedMap;
@@ -10,6 +11,8 @@ import java.util.SortedMap;
  *
  * @param engine the name of its engine
  * @param durability {@code sync} or {@code periodic}
+ * @param lackingVotes the vote of each partition that lacks the full one; empty from a node that tells only their
+ *     number
  * @param peers how far other replicas are behind this storage
  * @param siblings what happened with siblings here since the start
  * @param hints what is kept for replicas on other nodes
@@ -25,6 +28,7 @@ public record StorageDescription(
         long placement,
         int partitions,
         int partitionsNotVoting,
+        SortedMap<PartitionId, Vote> lackingVotes,
         long keysEstimate,
         long diskBytes,
         long logRecordsEstimate,

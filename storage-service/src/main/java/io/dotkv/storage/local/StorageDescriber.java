@@ -7,6 +7,7 @@ import io.dotkv.storage.api.PeerLag;
 import io.dotkv.storage.api.StorageDescription;
 import io.dotkv.storage.api.StorageOverview;
 import io.dotkv.storage.api.StorageUse;
+import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.hint.HintStore;
@@ -77,11 +78,13 @@ final class StorageDescriber {
             StorageDescription.Health health) {
         List<Replica> held = state == null ? List.of() : state.held();
         long logRecords = 0;
-        int notVoting = 0;
+        SortedMap<PartitionId, Vote> lackingVotes = new TreeMap<>();
         for (Replica replica : held) {
             ReplicaView reading = replica.reading();
             logRecords += reading.logRecords();
-            notVoting += reading.voting() ? 0 : 1;
+            if (!reading.voting()) {
+                lackingVotes.put(replica.partition(), reading.vote());
+            }
         }
         return new StorageDescription(
                 state == null ? "" : state.assignment().clusterId(),
@@ -92,7 +95,8 @@ final class StorageDescriber {
                 settings.shards().sync() ? "sync" : "periodic",
                 state == null ? 0 : state.placement(),
                 held.size(),
-                notVoting,
+                lackingVotes.size(),
+                lackingVotes,
                 state == null ? 0 : state.keyEstimate().keys(engine, nowNanos),
                 engine.diskBytes(),
                 logRecords,

@@ -43,6 +43,7 @@ import io.dotkv.storage.api.RowRepair;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.StorageDescription;
 import io.dotkv.storage.api.StorageUse;
+import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.Room;
 import io.dotkv.storage.grpc.codec.StorageRequestCodec;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
@@ -154,7 +155,8 @@ class UnaryTest {
                 "sync",
                 7,
                 256,
-                3,
+                2,
+                new TreeMap<>(Map.of(new PartitionId(4), Vote.NONE, new PartitionId(9), Vote.LOCAL)),
                 1_000_000,
                 5_000_000_000L,
                 9,

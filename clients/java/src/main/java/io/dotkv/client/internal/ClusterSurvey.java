@@ -134,7 +134,12 @@ public final class ClusterSurvey {
         return views.stream()
                 .filter(view -> view.cluster.getPhase() == Phase.FORMED)
                 .findFirst()
-                .map(view -> caller.at(List.of(view.at)));
+                .map(this::at);
+    }
+
+    /** Calls the endpoint that has given a view. */
+    public Caller at(View view) {
+        return caller.at(List.of(view.at));
     }
 
     /** Calls a layer of each member that has answered before, all at once; the answers that came, by name. */

@@ -25,6 +25,7 @@
 /** @typedef {Cluster["members"][number]} Member */
 /** @typedef {Answer<"/v1/cluster/layout", "get">} Layout */
 /** @typedef {Answer<"/v1/cluster/plan", "post">} Plan */
+/** @typedef {Answer<"/v1/cluster/health", "get">} Health */
 /** @typedef {Answer<"/v1/cluster/activity", "get">} Activity */
 /** @typedef {Activity["nodes"][number]} NodeActivity */
 /** @typedef {Answer<"/v1/cluster/lag", "get">["links"][number]} RegionLink */

@@ -10,11 +10,12 @@ import { div, span, strong } from "../ui/tags.js";
 import { countsText } from "./counts.js";
 import { Moves } from "./moves.js";
 import { Planner } from "./planner.js";
-import { useActivity, useLayout } from "./state.js";
+import { useActivity, useHealth, useLayout } from "./state.js";
 
 export function ClusterView() {
   const { cluster, access, refresh } = useSession();
   const layout = useLayout();
+  const health = useHealth().data;
   const activity = useActivity().data;
   const changed = () => (refresh(), layout.reload());
   const stay = (/** @type {string} */ node) =>
@@ -77,7 +78,7 @@ export function ClusterView() {
         div(
           { class: "stack wide" },
           h(Moves, { layout: layout.data, activity, changed }),
-          h(PartitionMap, { cluster, layout: layout.data }),
+          h(PartitionMap, { cluster, layout: layout.data, health }),
         ),
       ),
   );

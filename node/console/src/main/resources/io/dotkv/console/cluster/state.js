@@ -10,6 +10,11 @@ export function useLayout() {
   return useLoad(async (signal) => (formed ? get("/v1/cluster/layout", {}, signal) : undefined), [formed], { version });
 }
 
+/** The verdict of the node on the cluster. */
+export function useHealth() {
+  return useLoad((signal) => get("/v1/cluster/health", {}, signal), [], { every: POLL_MILLIS });
+}
+
 /** What the nodes do and hold. It stays undefined without the role operate. */
 export function useActivity() {
   const { operate } = useSession().access;

@@ -1,18 +1,23 @@
 import { h } from "preact";
 import { useSession } from "../app/session.js";
-import { useActivity, useLayout, useRegionLinks } from "../cluster/state.js";
+import { useActivity, useHealth, useLayout, useRegionLinks } from "../cluster/state.js";
 import { hint, note } from "../ui/parts.js";
 import { div, h1, p, path, svg } from "../ui/tags.js";
 import { Charts } from "./charts.js";
 import { demoBar } from "./demo.js";
 import { Nodes } from "./nodes.js";
 import { PartitionMap } from "./partitions.js";
-import { regionVerdict } from "./reach.js";
 import { Regions } from "./regions.js";
-import { verdictOf } from "./verdict.js";
+import { remarksOn, verdictOf } from "./verdict.js";
 
 const CHECK = "M6 12.5l4 4 8-9";
 const EXCLAMATION = "M12 6v7.5m0 4v.1";
+const ASKING = { tone: "plain", sentence: "Asking the nodes…", advice: "" };
+const UNKNOWN = {
+  tone: "plain",
+  sentence: "The state of the cluster is unknown.",
+  advice: "This is what was last heard.",
+};
 
 export function Overview() {
   const session = useSession();
@@ -20,24 +25,27 @@ export function Overview() {
   const layout = useLayout();
   const activity = useActivity();
   const links = useRegionLinks().data ?? [];
-  const { tone, sentence, advice } = lost
-    ? { tone: "plain", sentence: "The state of the cluster is unknown.", advice: "This is what was last heard." }
-    : (regionVerdict(cluster, layout.data, links) ?? verdictOf(cluster, activity.data));
-  const mark = tone === "good" || tone === "info" ? CHECK : EXCLAMATION;
-  const problem = activity.problem ?? layout.problem;
+  const health = useHealth();
+  const { tone, sentence, advice } = lost || health.problem ? UNKNOWN : health.data ? verdictOf(health.data) : ASKING;
+  const mark = tone === "good" ? CHECK : EXCLAMATION;
+  const problem = health.problem ?? activity.problem ?? layout.problem;
   return div(
     { class: `stack wide ${lost ? "outdated" : ""}` },
     div(
       { class: `verdict ${tone}` },
       svg({ class: "icon", viewBox: "0 0 24 24", "aria-hidden": true }, path({ d: mark })),
-      div({ "aria-live": "polite" }, h1(sentence), p(advice)),
+      div(
+        { "aria-live": "polite" },
+        h1(sentence),
+        [advice, ...remarksOn(cluster, activity.data)].map((text) => text && p(text)),
+      ),
     ),
     demoBar(session),
     problem && !problem.lost && note("bad", p(problem.message)),
     h(Regions, { links }),
     access.operate && h(Charts, { activity: activity.data }),
     h(Nodes, { activity: activity.data }),
-    layout.data && h(PartitionMap, { cluster, layout: layout.data }),
+    layout.data && h(PartitionMap, { cluster, layout: layout.data, health: health.data }),
     !access.operate && hint("Charts, sizes and lag need the role operate."),
   );
 }

@@ -1,4 +1,4 @@
-/** @import { Cluster, Layout } from "../api/types.js" */
+/** @import { Cluster, Health, Layout } from "../api/types.js" */
 import { useMemo, useState } from "preact/hooks";
 import { count, names } from "../ui/format.js";
 import { card } from "../ui/parts.js";
@@ -12,23 +12,18 @@ const ORDER = Object.keys(STATES);
 
 /**
  * A row for each node and a column for each partition.
- * @param {{cluster: Cluster, layout: Layout}} props
+ * @param {{cluster: Cluster, layout: Layout, health?: Health}} props
  */
-export function PartitionMap({ cluster, layout }) {
+export function PartitionMap({ cluster, layout, health }) {
   const [pointed, setPointed] = useState(-1);
   const columns = Math.min(COLUMNS, layout.partitions.length);
-  const health = cluster.members.map((member) => `${member.node} ${isDown(member)}`).join();
-  const rows = useMemo(() => rowsOf(cluster, layout, columns), [layout, health]);
+  const liveness = cluster.members.map((member) => `${member.node} ${isDown(member)}`).join();
+  const rows = useMemo(() => rowsOf(cluster, layout, columns), [layout, liveness]);
   const gaps = Array.from({ length: columns }, (_, x) => `M${x} 0v1`).join("");
   const point = (/** @type {PointerEvent & {currentTarget: Element}} */ event) => {
     const { left, width } = event.currentTarget.getBoundingClientRect();
     setPointed(Math.floor(((event.clientX - left) / width) * layout.partitions.length));
   };
-  const totals = [
-    `${count(cluster.partitionsWhole)} whole`,
-    `${count(cluster.partitionsDegraded)} degraded`,
-    `${count(cluster.partitionsWithoutQuorum)} without a quorum`,
-  ];
   return card(
     "Partitions",
     ul(
@@ -54,8 +49,13 @@ export function PartitionMap({ cluster, layout }) {
         span({ class: "hint right" }, count(held)),
       ]),
     ),
-    p({ class: "hint" }, describe(layout.partitions[pointed]) ?? totals.join(" · ")),
+    p({ class: "hint" }, describe(layout.partitions[pointed]) ?? (health ? totalsOf(health) : "\u00a0")),
   );
+}
+
+/** @param {Health} health */
+function totalsOf({ partitions = 0, partitionsWhole: whole = 0, partitionsWithoutQuorum: failing = 0 }) {
+  return `${count(whole)} whole · ${count(partitions - whole - failing)} degraded · ${count(failing)} without a quorum`;
 }
 
 /** @param {Layout["partitions"][number] | undefined} replicas */

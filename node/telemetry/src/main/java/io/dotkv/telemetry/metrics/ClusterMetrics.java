@@ -11,6 +11,8 @@ import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.gossip.api.GossipStatistics;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.proto.node.v1.GetHealthResponse;
+import io.dotkv.proto.node.v1.Standing;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -107,6 +109,30 @@ final class ClusterMetrics {
                         "",
                         "Partitions without a live majority of their replicas.",
                         ClusterMetrics::unavailable);
+    }
+
+    static void health(SnapshotMetrics<GetHealthResponse> of) {
+        of.whole()
+                .gauge(
+                        "dotkv.health.whole",
+                        "",
+                        "1 if every partition has all its replicas, and they vote.",
+                        health -> health.getStanding() == Standing.STANDING_WHOLE ? 1 : 0)
+                .gauge(
+                        "dotkv.health.partitions_without_quorum",
+                        "",
+                        "Partitions that cannot serve QUORUM to this node.",
+                        GetHealthResponse::getPartitionsWithoutQuorum)
+                .gauge(
+                        "dotkv.health.partitions_without_local_quorum",
+                        "",
+                        "Partitions that cannot serve LOCAL_QUORUM to this node.",
+                        GetHealthResponse::getPartitionsWithoutLocalQuorum)
+                .gauge(
+                        "dotkv.health.partitions_with_one_copy",
+                        "",
+                        "Partitions with only one replica that is up and votes.",
+                        GetHealthResponse::getPartitionsWithOneCopy);
     }
 
     private static int degraded(ClusterView view) {

@@ -18,6 +18,7 @@ import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageStatistics;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.strict.Group;
+import io.dotkv.telemetry.activity.HealthSurvey;
 import io.dotkv.telemetry.live.LogQueue;
 import io.dotkv.telemetry.otlp.OtelVariables;
 import io.grpc.ServerStreamTracer;
@@ -114,6 +115,11 @@ public final class NodeMetrics implements AutoCloseable {
             ClusterMetrics.define(metrics, cluster, statistics);
             var _ = cluster.watch(view -> view.agreement().ifPresent(this::learnNames));
         }
+    }
+
+    /** Observes the verdict on the cluster. */
+    public void observeHealth(HealthSurvey health) {
+        metrics.observe("health", () -> Metrics.await(health.forMetrics()), ClusterMetrics::health);
     }
 
     public void observeReplication(

@@ -5,6 +5,7 @@ import io.dotkv.kernel.trace.Tracer;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.telemetry.activity.ActivitySurvey;
+import io.dotkv.telemetry.activity.HealthSurvey;
 import io.dotkv.telemetry.activity.RequestTally;
 import io.dotkv.telemetry.live.InitialSettings;
 import io.dotkv.telemetry.live.LiveSettings;
@@ -15,6 +16,7 @@ import io.grpc.Channel;
 import io.grpc.ServerInterceptor;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -25,7 +27,7 @@ public final class Diagnostics implements AutoCloseable {
     private final NodeTracer tracer;
     private final SlowRequestLog slow;
     private final RequestTally requests;
-    private final Function<ActivitySurvey, BindableService> service;
+    private final BiFunction<ActivitySurvey, HealthSurvey, BindableService> service;
 
     /**
      * @param storages the channel to the storage of a node, if that is in another process
@@ -48,7 +50,7 @@ public final class Diagnostics implements AutoCloseable {
         tracer = new NodeTracer(node, settings.traces(), recent, live, clock, export);
         slow = new SlowRequestLog(settings.logs(), live, clock);
         requests = new RequestTally(clock);
-        service = activity -> new NodeGrpcService(node, live, recent, storages, activity);
+        service = (activity, health) -> new NodeGrpcService(node, live, recent, storages, activity, health);
     }
 
     public LiveSettings live() {
@@ -63,9 +65,9 @@ public final class Diagnostics implements AutoCloseable {
         return requests;
     }
 
-    /** The service for settings, traces and activity. */
-    public BindableService service(ActivitySurvey activity) {
-        return service.apply(activity);
+    /** The service for settings, traces, activity and health. */
+    public BindableService service(ActivitySurvey activity, HealthSurvey health) {
+        return service.apply(activity, health);
     }
 
     /** Traces the operations of clients, and logs the slow ones. */

@@ -5,6 +5,8 @@ import io.dotkv.proto.node.v1.GetActivityRequest;
 import io.dotkv.proto.node.v1.GetActivityResponse;
 import io.dotkv.proto.node.v1.GetConfigRequest;
 import io.dotkv.proto.node.v1.GetConfigResponse;
+import io.dotkv.proto.node.v1.GetHealthRequest;
+import io.dotkv.proto.node.v1.GetHealthResponse;
 import io.dotkv.proto.node.v1.GetTraceRequest;
 import io.dotkv.proto.node.v1.GetTraceResponse;
 import io.dotkv.proto.node.v1.NodeServiceGrpc;
@@ -12,6 +14,7 @@ import io.dotkv.proto.node.v1.SetConfigRequest;
 import io.dotkv.proto.node.v1.SetConfigResponse;
 import io.dotkv.proto.node.v1.TraceSpan;
 import io.dotkv.telemetry.activity.ActivitySurvey;
+import io.dotkv.telemetry.activity.HealthSurvey;
 import io.dotkv.telemetry.live.LiveSettings;
 import io.dotkv.wire.ErrorStatus;
 import io.dotkv.wire.UnaryReply;
@@ -25,12 +28,16 @@ import io.opentelemetry.api.trace.TraceId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Offers the live settings, the recent traces and the activity of a process. Handlers never block. */
+/**
+ * Offers the live settings, the recent traces and the activity of a process, and the health of its cluster. Handlers
+ * never block.
+ */
 final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(NodeGrpcService.class);
     private static final long PEER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -40,18 +47,21 @@ final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
     private final RecentSpans recent;
     private final Function<String, Optional<Channel>> storages;
     private final ActivitySurvey activity;
+    private final HealthSurvey health;
 
     NodeGrpcService(
             String node,
             LiveSettings live,
             RecentSpans recent,
             Function<String, Optional<Channel>> storages,
-            ActivitySurvey activity) {
+            ActivitySurvey activity,
+            HealthSurvey health) {
         this.node = node;
         this.live = live;
         this.recent = recent;
         this.storages = storages;
         this.activity = activity;
+        this.health = health;
     }
 
     @Override
@@ -101,13 +111,29 @@ final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
 
     @Override
     public void getActivity(GetActivityRequest request, StreamObserver<GetActivityResponse> out) {
+        reply("activity", activity.answer(request), out);
+    }
+
+    @Override
+    public void getHealth(GetHealthRequest request, StreamObserver<GetHealthResponse> out) {
+        if (!health.knowsMembers()) {
+            String sentence = "This process does not know the members. Ask one with the cluster or replication layer.";
+            out.onError(StatusProto.toStatusRuntimeException(
+                    ErrorStatus.of(Code.FAILED_PRECONDITION, "NO_CLUSTER_YET", sentence)
+                            .build()));
+            return;
+        }
+        reply("health", health.answer(request), out);
+    }
+
+    private static <R> void reply(String subject, CompletionStage<R> survey, StreamObserver<R> out) {
         // With a handler, the answer to a cancelled call is dropped instead of thrown back.
-        ((ServerCallStreamObserver<GetActivityResponse>) out).setOnCancelHandler(() -> {});
-        var _ = activity.answer(request).whenComplete((response, defect) -> {
+        ((ServerCallStreamObserver<R>) out).setOnCancelHandler(() -> {});
+        var _ = survey.whenComplete((response, defect) -> {
             if (defect != null) {
-                LOG.error("The activity of the members could not be gathered.", defect);
+                LOG.error("The {} of the members could not be gathered.", subject, defect);
                 out.onError(Status.INTERNAL
-                        .withDescription("The activity could not be gathered. The log of the node says why.")
+                        .withDescription("The " + subject + " could not be gathered. The log of the node says why.")
                         .asRuntimeException());
             } else {
                 out.onNext(response);

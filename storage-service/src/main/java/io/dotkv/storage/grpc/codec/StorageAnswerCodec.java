@@ -26,12 +26,14 @@ import io.dotkv.storage.api.RowPage;
 import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.StorageDescription;
+import io.dotkv.storage.api.Vote;
 import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -238,6 +240,8 @@ public final class StorageAnswerCodec {
                 .setPlacement(description.placement())
                 .setPartitions(description.partitions())
                 .setPartitionsNotVoting(description.partitionsNotVoting())
+                .addAllWithoutVote(partitionsWithout(Vote.FULL, description))
+                .addAllWithoutLocalVote(partitionsWithout(Vote.LOCAL, description))
                 .setKeysEstimate(description.keysEstimate())
                 .setDiskBytes(description.diskBytes())
                 .setLogRecordsEstimate(description.logRecordsEstimate())
@@ -279,6 +283,20 @@ public final class StorageAnswerCodec {
                         : OptionalLong.empty());
     }
 
+    private static List<Integer> partitionsWithout(Vote needed, StorageDescription description) {
+        return description.lackingVotes().entrySet().stream()
+                .filter(each -> !each.getValue().covers(needed))
+                .map(each -> each.getKey().number())
+                .toList();
+    }
+
+    private static SortedMap<PartitionId, Vote> lackingVotes(DescribeResponse response) {
+        SortedMap<PartitionId, Vote> votes = new TreeMap<>();
+        response.getWithoutVoteList().forEach(number -> votes.put(new PartitionId(number), Vote.LOCAL));
+        response.getWithoutLocalVoteList().forEach(number -> votes.put(new PartitionId(number), Vote.NONE));
+        return votes;
+    }
+
     public static StorageDescription decode(DescribeResponse response) {
         return new StorageDescription(
                 response.getClusterId(),
@@ -290,6 +308,7 @@ public final class StorageAnswerCodec {
                 response.getPlacement(),
                 response.getPartitions(),
                 response.getPartitionsNotVoting(),
+                lackingVotes(response),
                 response.getKeysEstimate(),
                 response.getDiskBytes(),
                 response.getLogRecordsEstimate(),

@@ -4,13 +4,14 @@ import com.google.common.base.Joiner;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
-import io.dotkv.cli.format.Fields;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.security.SecurityReport;
 import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.cluster.ClusterHealth;
 import io.dotkv.client.admin.cluster.ClusterInfo;
-import io.dotkv.client.admin.cluster.ClusterStatus;
+import io.dotkv.client.admin.cluster.HealthVerdict;
+import io.dotkv.client.admin.cluster.NodeReport;
 import io.dotkv.client.admin.cluster.RegionInfo;
 import io.dotkv.client.admin.security.SecurityStatus;
 import io.dotkv.client.call.DotKvException;
@@ -20,7 +21,6 @@ import io.dotkv.client.call.RefusedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -107,9 +108,9 @@ final class ClusterStatusCommand extends ConsoleCommand {
                 db.admin().async().security().status().toCompletableFuture();
         CompletableFuture<RegionInfo> regions =
                 db.admin().async().cluster().regions().toCompletableFuture();
-        ClusterStatus status;
+        ClusterHealth health;
         try {
-            status = db.admin().cluster().status();
+            health = db.admin().cluster().health();
         } catch (RefusedException refused) {
             if (!refused.reason().equals("DIFFERENT_CLUSTERS")) {
                 throw refused;
@@ -117,20 +118,13 @@ final class ClusterStatusCommand extends ConsoleCommand {
             tellApart(db);
             return ExitCode.REFUSED;
         }
-        RegionOverview report = RegionOverview.withLinks(result(regions), db);
-        Optional<RegionVerdict> here =
-                report.regions().isOn() && status.availability().isPresent()
-                        ? Optional.of(new RegionVerdict(status, report))
-                        : Optional.empty();
-        ClusterStatus judged = here.map(RegionVerdict::status).orElse(status);
-        show(judged, new SecurityReport(result(security)), report, here);
-        boolean serves = (requirement == Requirement.LOCAL_QUORUM && here.isPresent())
-                ? here.get().servesLocally()
-                : judged.serves();
-        if (!serves) {
+        show(health, new SecurityReport(result(security)), RegionOverview.withLinks(result(regions), db));
+        HealthVerdict verdict = health.verdict();
+        int failing = requirement == Requirement.LOCAL_QUORUM ? verdict.withoutLocalQuorum() : verdict.withoutQuorum();
+        if (verdict.standing() == HealthVerdict.Standing.FORMING || failing > 0) {
             return ExitCode.UNAVAILABLE;
         }
-        return requirement != Requirement.WHOLE || judged.isWhole() ? ExitCode.OK : ExitCode.NOT_WHOLE;
+        return requirement != Requirement.WHOLE || health.status().isWhole() ? ExitCode.OK : ExitCode.NOT_WHOLE;
     }
 
     /** Waits for a call, and fails as its blocking form does. */
@@ -161,29 +155,35 @@ final class ClusterStatusCommand extends ConsoleCommand {
                         .collect(Collectors.joining(" or ")));
     }
 
-    private void show(
-            ClusterStatus status, SecurityReport security, RegionOverview regions, Optional<RegionVerdict> here) {
-        String verdict = here.map(RegionVerdict::sentences)
-                .or(() -> status.availability().map(availability -> new AvailabilityReport(availability).verdict()))
-                .orElseGet(() -> forming(status.views().getFirst()));
+    private void show(ClusterHealth health, SecurityReport security, RegionOverview regions) {
+        String verdict = health.verdict().text();
         switch (output.form()) {
             case RAW -> console.out().println(verdict);
-            case JSON -> {
-                Fields json = regions.addTo(ClusterStatusJson.of(status, verdict, security, regions));
-                console.out().println(Json.of(here.map(each -> each.addTo(json)).orElse(json)));
-            }
+            case JSON -> console.out().println(Json.of(ClusterStatusJson.of(health, security, regions)));
             case TABLE -> {
                 if (watch) {
                     console.clearScreen();
                 }
-                new ClusterStatusTable(status, security, regions).printTo(console.out());
+                new ClusterStatusTable(health.status(), security, regions).printTo(console.out());
+                unreachedMembers(health).forEach(console.out()::println);
+                health.verdict().warning().ifPresent(console.out()::println);
                 console.out().println(verdict);
             }
         }
     }
 
-    private static String forming(ClusterInfo view) {
-        return "No cluster has formed yet: " + view.answeredBy() + " has met "
-                + view.members().size() + " of " + view.expectedNodes() + " expected nodes. Start the others.";
+    /** Explains the members that the table shows as up, and the verdict as down. */
+    private static Stream<String> unreachedMembers(ClusterHealth health) {
+        HealthVerdict verdict = health.verdict();
+        if (verdict.regional().filter(here -> !here.unreached().isEmpty()).isPresent()) {
+            return Stream.empty();
+        }
+        return health.status().nodes().stream()
+                .filter(node -> node.storage().isPresent())
+                .map(NodeReport::node)
+                .filter(node -> verdict.availability()
+                        .filter(all -> all.down().contains(node))
+                        .isPresent())
+                .map(node -> node + " answers this command, but " + verdict.node() + " does not reach it.");
     }
 }

@@ -2,6 +2,7 @@ package io.dotkv.cli.cluster;
 
 import io.dotkv.cli.format.Fields;
 import io.dotkv.cli.security.SecurityReport;
+import io.dotkv.client.admin.cluster.ClusterHealth;
 import io.dotkv.client.admin.cluster.ClusterStatus;
 import io.dotkv.client.admin.cluster.NodeLag;
 import io.dotkv.client.admin.cluster.NodeReport;
@@ -15,7 +16,18 @@ import java.util.List;
 final class ClusterStatusJson {
     private ClusterStatusJson() {}
 
-    static Fields of(ClusterStatus status, String verdict, SecurityReport security, RegionOverview regions) {
+    static Fields of(ClusterHealth health, SecurityReport security, RegionOverview regions) {
+        Fields json = regions.addTo(of(health.status(), health.verdict().text(), security, regions));
+        return health.verdict()
+                .regional()
+                .map(here -> json.with("region", here.region())
+                        .with("servesLocally", here.withoutLocalQuorum() == 0)
+                        .with("alone", here.isAlone())
+                        .with("unreachedRegions", here.unreached()))
+                .orElse(json);
+    }
+
+    private static Fields of(ClusterStatus status, String verdict, SecurityReport security, RegionOverview regions) {
         PartitionLayout layout = status.moves().layout();
         Fields json = new Fields()
                 .with("serves", status.serves())

@@ -42,10 +42,6 @@ record ClusterStatusTable(ClusterStatus status, SecurityReport security, RegionO
         differences.ofSettings().forEach(out::println);
         ofStorages(ClusterStatusTable::siblings).forEach(out::println);
         differences.ofFormats().forEach(out::println);
-        status.availability()
-                .map(AvailabilityReport::new)
-                .flatMap(AvailabilityReport::warning)
-                .ifPresent(out::println);
     }
 
     private void tellMoves(PrintStream out) {

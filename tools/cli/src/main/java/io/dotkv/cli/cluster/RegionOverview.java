@@ -75,14 +75,14 @@ record RegionOverview(RegionInfo regions, List<RegionLink> links) {
     }
 
     /** Whether the link from the region of the answering node to this region is down. */
-    boolean isCutOff(String region) {
+    private boolean isCutOff(String region) {
         return links.stream()
                 .anyMatch(link ->
                         !link.isUp() && link.from().equals(here()) && link.to().equals(region));
     }
 
     /** The region of the answering node. */
-    String here() {
+    private String here() {
         return regions.regionOf(regions.answeredBy());
     }
 
@@ -104,7 +104,10 @@ record RegionOverview(RegionInfo regions, List<RegionLink> links) {
             return List.of();
         }
         List<String> without = regions.membersOf("");
-        String lack = AvailabilityReport.names(without) + (without.size() == 1 ? " has no region" : " have no region");
+        String lack = without.size() > 1
+                ? String.join(", ", without.subList(0, without.size() - 1)) + " and " + without.getLast()
+                        + " have no region"
+                : String.join("", without) + " has no region";
         if (!regions.isOn()) {
             return List.of(
                     without.isEmpty()

@@ -5,23 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import io.dotkv.cli.format.Fields;
-import io.dotkv.client.admin.cluster.Availability;
-import io.dotkv.client.admin.cluster.ClusterInfo;
-import io.dotkv.client.admin.cluster.ClusterStatus;
-import io.dotkv.client.admin.cluster.MoveStatus;
-import io.dotkv.client.admin.cluster.PartitionLayout;
 import io.dotkv.client.admin.cluster.RegionInfo;
 import io.dotkv.client.admin.cluster.RegionLink;
 import io.dotkv.client.admin.cluster.ReplicasByRegion;
-import io.dotkv.client.admin.cluster.VotingStatus;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -30,8 +22,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node is in the region with which its name begins, except that n1 has none. eu1 answers. */
 final class RegionOverviewTest {
-    private static final String SIX = "eu1 eu2 eu3 us1 us2 us3";
-
     private static List<String> words(String text) {
         return Splitter.on(' ').omitEmptyStrings().splitToList(text);
     }
@@ -47,64 +37,10 @@ final class RegionOverviewTest {
         return new RegionLink(from, to, false, Optional.of(Duration.ofMinutes(5)));
     }
 
-    /** Of one partition on all nodes, of which these do not answer the command. */
-    private static RegionVerdict verdict(RegionOverview report, String silent) {
-        List<String> nodes = List.copyOf(report.regions().members().keySet());
-        Map<String, VotingStatus> up = new TreeMap<>();
-        nodes.forEach(node -> up.put(node, new VotingStatus(OptionalInt.of(1), 0, false)));
-        words(silent).forEach(up::remove);
-        PartitionLayout layout = new PartitionLayout(
-                1,
-                List.of(new PartitionLayout.Partition(0, nodes, List.of(), List.of(), PartitionLayout.Phase.STABLE)),
-                List.of(),
-                false,
-                0);
-        ClusterStatus status = new ClusterStatus(
-                Optional.of(Availability.of(List.of(nodes), up, Set.of(), nodes.size())),
-                List.of(),
-                List.of(),
-                new MoveStatus(layout, List.of(), new TreeMap<>(), Optional.empty()),
-                List.of(),
-                List.of(new ClusterInfo("c", "eu1", List.of(), 1, Optional.empty(), List.of(), List.of())));
-        return new RegionVerdict(status, report);
-    }
-
     private static String printed(RegionOverview report) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         report.printTo(new PrintStream(out, true, UTF_8));
         return out.toString(UTF_8);
-    }
-
-    @Test
-    void aRegionIsAloneAlsoIfTheCommandReachesBothSidesOfTheCut() {
-        for (RegionVerdict cut : List.of(
-                verdict(report("eu=3,us=3", SIX, down("eu", "us")), ""),
-                verdict(report("eu=3,us=3", SIX), "us1 us2 us3"))) {
-            assertThat(cut.sentences())
-                    .startsWith(
-                            "The region eu is alone: it does not reach the region us. Local reads and writes, restarts, expiry and backups go on. "
-                                    + "QUORUM, EACH_QUORUM, strict keys, consumer groups, and changes of members and users are refused.");
-            assertThat(cut.status().serves()).isFalse();
-            assertThat(cut.addTo(new Fields())).containsEntry("alone", true).containsEntry("servesLocally", true);
-        }
-    }
-
-    @Test
-    void aThirdRegionKeepsTheMajority() {
-        RegionVerdict cut = verdict(report("eu=3,us=3,ap=1", SIX + " ap1", down("eu", "us")), "");
-        assertThat(cut.sentences())
-                .startsWith("The region eu does not reach the region us.")
-                .contains("A majority of all replicas is left");
-        assertThat(cut.status().serves()).isTrue();
-        assertThat(cut.status().isWhole()).isFalse();
-    }
-
-    @Test
-    void aRegionWithoutItsMajorityIsNamedAlthoughQuorumWorks() {
-        RegionVerdict verdict = verdict(report("eu=3,us=3", SIX), "eu2 eu3");
-        assertThat(verdict.sentences()).endsWith("LOCAL_QUORUM, the default level, fails in eu for 1 of 1 partitions.");
-        assertThat(verdict.servesLocally()).isFalse();
-        assertThat(verdict.status().serves()).isTrue();
     }
 
     @Test

@@ -106,10 +106,22 @@ public final class AsyncClusterAdmin {
 
     /** See {@link ClusterAdmin#status()}. */
     public CompletionStage<ClusterStatus> status() {
-        CompletableFuture<ClusterSurvey> asked = Stages.then(
-                ClusterSurvey.ofEndpoints(caller),
-                survey -> ofOneCluster(survey).withMembers());
-        return Stages.then(asked, survey -> MoveSurvey.status(survey).thenApply(new SurveyFindings(survey)::status));
+        return Stages.map(judged(), ClusterHealth::status);
+    }
+
+    /** See {@link ClusterAdmin#health()}. */
+    public CompletionStage<ClusterHealth> health() {
+        return judged();
+    }
+
+    private CompletableFuture<ClusterHealth> judged() {
+        return Stages.then(ClusterSurvey.ofEndpoints(caller), endpoints -> {
+            // Both wait for a member that hangs, so they run side by side.
+            CompletableFuture<HealthInquiry> inquiry = HealthInquiry.of(ofOneCluster(endpoints));
+            return Stages.then(
+                    endpoints.withMembers(),
+                    survey -> MoveSurvey.status(survey).thenCombine(inquiry, new SurveyFindings(survey)::health));
+        });
     }
 
     /** See {@link ClusterAdmin#layout()}. */

@@ -1,16 +1,11 @@
 package io.dotkv.client.admin.cluster;
 
-import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /**
  * What the partitions of a cluster can serve with the nodes that are up.
@@ -48,36 +43,11 @@ public record Availability(
      */
     public static Availability of(
             List<List<String>> layout, Map<String, VotingStatus> up, Set<String> departed, int wantedReplicas) {
-        SortedMap<String, VotingStatus> votes = new TreeMap<>();
-        SortedSet<String> down = new TreeSet<>();
-        SortedMap<String, Integer> gone = new TreeMap<>();
-        layout.stream().flatMap(List::stream).forEach(node -> {
-            if (departed.contains(node)) {
-                gone.merge(node, 1, Integer::sum);
-            } else if (up.containsKey(node)) {
-                votes.put(node, up.get(node));
-            } else {
-                down.add(node);
-            }
-        });
-        List<Replicas> all =
-                layout.stream().map(nodes -> Replicas.of(nodes, votes)).toList();
-        int replicas = all.stream().mapToInt(Replicas::placed).min().orElse(0);
-        return new Availability(
-                all.size(),
-                replicas,
-                Math.max(wantedReplicas, replicas),
-                count(all, each -> each.working == each.placed),
-                count(all, each -> each.working > each.placed / 2),
-                count(all, each -> each.working == 0),
-                SingleCopies.of(all, up.values()),
-                Collections.unmodifiableSortedMap(votes),
-                Collections.unmodifiableSortedSet(down),
-                Collections.unmodifiableSortedMap(gone));
-    }
-
-    private static int count(List<Replicas> all, Predicate<Replicas> condition) {
-        return (int) all.stream().filter(condition).count();
+        List<PartitionLayout.Partition> partitions = IntStream.range(0, layout.size())
+                .mapToObj(number -> new PartitionLayout.Partition(
+                        number, layout.get(number), List.of(), List.of(), PartitionLayout.Phase.STABLE))
+                .toList();
+        return new ReplicaCount(up, Map.of(), departed).in(partitions, wantedReplicas);
     }
 
     /** Whether every partition has a majority of its replicas. */
@@ -100,30 +70,8 @@ public record Availability(
      * replica is up and votes.
      *
      * @param partitions how many there are
-     * @param isExact false if that is an upper bound: a node that catches up tells how many of its partitions do not
-     *     vote, and not which
+     * @param isExact false if that is an upper bound: of some node that catches up it is only known how many of its
+     *     partitions do not vote, and not which
      */
-    public record SingleCopies(int partitions, boolean isExact) {
-        private static SingleCopies of(List<Replicas> all, Collection<VotingStatus> up) {
-            int certain = count(all, each -> each.placed == 1 || each.working == 1);
-            int possible = count(all, each -> each.working > 1 && each.voting <= 1);
-            int notVoting = up.stream()
-                    .filter(VotingStatus::works)
-                    .mapToInt(VotingStatus::notVoting)
-                    .sum();
-            return new SingleCopies(certain + Math.min(possible, notVoting), possible == 0);
-        }
-    }
-
-    /** Of one partition: how many replicas it has, how many may vote, and how many surely do. */
-    private record Replicas(int placed, int working, int voting) {
-        static Replicas of(List<String> nodes, Map<String, VotingStatus> up) {
-            List<VotingStatus> working = nodes.stream()
-                    .flatMap(node -> Stream.ofNullable(up.get(node)))
-                    .filter(VotingStatus::works)
-                    .toList();
-            return new Replicas(nodes.size(), working.size(), (int)
-                    working.stream().filter(node -> node.notVoting() == 0).count());
-        }
-    }
+    public record SingleCopies(int partitions, boolean isExact) {}
 }

@@ -68,6 +68,17 @@ public final class ClusterAdmin {
         return Blocking.await(async.status());
     }
 
+    /**
+     * Returns the {@link #status} with its verdict. That is the verdict of one endpoint, brought up to date with what
+     * the members answer this client. With regions it is the first endpoint that answers, and otherwise the one that
+     * reaches the most members.
+     *
+     * @throws RefusedException with the reason {@code DIFFERENT_CLUSTERS} if the endpoints are not of one cluster
+     */
+    public ClusterHealth health() {
+        return Blocking.await(async.health());
+    }
+
     /** Which members hold which partitions, and which partitions move. */
     public PartitionLayout layout() {
         return Blocking.await(async.layout());

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -44,16 +43,12 @@ final class SurveyFindings {
                 .toList();
     }
 
-    ClusterStatus status(MoveStatus moves) {
-        List<NodeReport> nodes = nodes();
-        boolean isFormed = views.stream().anyMatch(ClusterInfo::isFormed);
-        return new ClusterStatus(
-                isFormed ? Optional.of(availability(nodes, moves.layout())) : Optional.empty(),
-                nodes,
-                departed,
-                moves,
-                mismatches(),
-                views);
+    ClusterHealth health(MoveStatus moves, HealthInquiry inquiry) {
+        Set<String> seemUp =
+                members.stream().filter(this::isUp).map(Found::node).collect(Collectors.toSet());
+        HealthVerdict verdict = inquiry.verdict(members, seemUp, moves.layout(), gone);
+        return new ClusterHealth(
+                verdict, new ClusterStatus(verdict.availability(), nodes(), departed, moves, mismatches(), views));
     }
 
     private boolean isUp(Found member) {
@@ -75,33 +70,6 @@ final class SurveyFindings {
                 .findFirst()
                 .filter(seen -> seen.partitions() > 0)
                 .flatMap(seen -> NodeLag.of(seen.number().getAsInt(), isUp(member), others));
-    }
-
-    private Availability availability(List<NodeReport> nodes, PartitionLayout layout) {
-        Map<String, VotingStatus> up = new TreeMap<>();
-        nodes.stream()
-                .filter(NodeReport::isUp)
-                .forEach(node -> up.put(node.node(), VotingStatus.of(node.storage(), joining(layout, node.node()))));
-        int wanted = views.stream()
-                .flatMap(view -> view.partitions().stream())
-                .mapToInt(ClusterInfo.Partitions::wantedReplicas)
-                .max()
-                .orElse(0);
-        return Availability.of(
-                layout.partitions().stream()
-                        .map(PartitionLayout.Partition::nodes)
-                        .toList(),
-                up,
-                gone,
-                wanted);
-    }
-
-    /** In how many partitions the node is a new replica, which answers no reads yet. */
-    private static int joining(PartitionLayout layout, String node) {
-        return (int) layout.partitions().stream()
-                .filter(each -> each.phase() == PartitionLayout.Phase.JOINING
-                        && each.to().contains(node))
-                .count();
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.dotkv.client.admin.cluster;
 
-import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -11,20 +10,6 @@ import java.util.OptionalInt;
  * @param hasUnreadableFiles whether a part of its files is unreadable. Its next start rebuilds them.
  */
 public record VotingStatus(OptionalInt partitions, int notVoting, boolean hasUnreadableFiles) {
-    /** @param joining in how many partitions the node is a new replica, which need not vote yet */
-    static VotingStatus of(Optional<StorageReport> storage, int joining) {
-        if (storage.isEmpty()) {
-            return new VotingStatus(OptionalInt.empty(), 0, false);
-        }
-        StorageReport.Contents held = storage.get().contents();
-        return held.partitions() == 0
-                ? new VotingStatus(OptionalInt.of(0), 0, false)
-                : new VotingStatus(
-                        OptionalInt.of(held.partitions()),
-                        Math.max(0, held.partitionsNotVoting() - joining),
-                        storage.get().damage().hasUnreadableFiles());
-    }
-
     /** Whether it can be read and written, as far as is known. */
     boolean works() {
         return partitions.isEmpty() || notVoting < partitions.getAsInt();

@@ -1,7 +1,5 @@
-package io.dotkv.cli.cluster;
+package io.dotkv.client.admin.cluster;
 
-import io.dotkv.client.admin.cluster.Availability;
-import io.dotkv.client.admin.cluster.VotingStatus;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -117,6 +115,6 @@ record AvailabilityReport(Availability cluster) {
         List<String> names = List.copyOf(nodes);
         return names.size() <= 1
                 ? String.join("", names)
-                : String.join(", ", names.subList(0, names.size() - 1)) + " and " + names.getLast();
+                : String.join(", ", names.subList(0, names.size() - 1)) + " and " + names.get(names.size() - 1);
     }
 }

@@ -1,9 +1,7 @@
-package io.dotkv.cli.cluster;
+package io.dotkv.client.admin.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.client.admin.cluster.Availability;
-import io.dotkv.client.admin.cluster.VotingStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
