@@ -124,6 +124,27 @@ class ScriptCommandsTest {
                 .isEqualTo(0L);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aScriptCanDeclareAndReadANameThatNoKeyCanHave(int database) {
+        client.call("SELECT", database);
+        String script = "return {redis.call('exists', KEYS[1], KEYS[2]), redis.call('del', KEYS[1]),"
+                + " redis.pcall('set', KEYS[1], 1).err}";
+
+        assertThat(client.text("EVAL", script, 3, "", "n".repeat(5_000), "declared"))
+                .isEqualTo("[0, 0, ERR a key has 1 to 4000 bytes, not 0]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aScriptCanSelectOnlyItsOwnDatabase(int database) {
+        client.call("SELECT", database);
+        String script = "return redis.call('select', ARGV[1])";
+
+        assertThat(client.text("EVAL", script, 0, database)).isEqualTo("OK");
+        assertThat(client.text("EVAL", script, 0, 2)).startsWith("-ERR a script cannot leave its database");
+    }
+
     @Test
     void whatCannotRunSaysWhy() {
         assertThat(client.text("EVAL", "return (", 0)).startsWith("-ERR Error compiling script");

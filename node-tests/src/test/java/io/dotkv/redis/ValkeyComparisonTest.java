@@ -82,6 +82,38 @@ class ValkeyComparisonTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 0", "1, 0", "9, 4001"})
+    void aNameThatNoKeyCanHaveIsAbsentAsInValkey(int database, int length, @TempDir Path directory) throws IOException {
+        List<String> forms = Stream.of(CommandForms.ONE_KEY, CommandForms.SEVERAL_KEYS, StreamForms.ALL)
+                .flatMap(List::stream)
+                .toList();
+        String prefix = "{impossible" + database + "}";
+        String name = "n".repeat(length);
+        try (ValkeyServer server = ValkeyServer.start(directory);
+                RespClient valkey = server.client();
+                RespClient dotkv = RedisNodes.shared().client(0)) {
+            dotkv.call("SELECT", database);
+            Seeds.run(1, random -> {
+                RandomCommands commands = new RandomCommands(random, prefix, forms);
+                for (int left = Soak.size(600, 20_000); left > 0; left--) {
+                    List<String> words = Lists.transform(commands.next(), word -> word.startsWith(prefix) ? name : word);
+                    String actual = dotkv.text(words.toArray());
+                    String expected = valkey.text(words.toArray());
+                    boolean hasCreated = valkey.text("DEL", name).equals("1");
+                    if (hasCreated || words.getFirst().equals("msetnx")) {
+                        assertThat(actual).as("%s", words).startsWith("-ERR");
+                    } else if (words.contains(name)) {
+                        // An error shows only the beginning of a long name.
+                        assertThat(actual.replaceAll("n{9,}", "n"))
+                                .as("%s", words)
+                                .isEqualTo(expected.replaceAll("n{9,}", "n"));
+                    }
+                }
+            });
+        }
+    }
+
     private static Reply inMemory(Map<String, MemoryValue> keys, List<String> words, RandomSource random) {
         if (words.size() < 2) {
             return CommandException.arity(words.getFirst()).reply();

@@ -281,8 +281,11 @@ final class RedisAccessTest {
                                 client.text("KEYS", "cart:*"),
                                 client.text("COPY", "cart:1", "cart:1", "DB", 2),
                                 client.text("SUBSCRIBE", "__keyspace@" + database + "__:cart:1")))
-                        .allMatch(reply -> reply.startsWith("-NOPERM"));
+                        .allMatch(reply -> reply.startsWith("-NOPERM"))
+                        .allMatch(reply -> reply.contains(database == 4 ? "in database 4 for" : "in database 0 for"));
             }
+            client.call("SELECT", 1);
+            assertThat(client.text("GET", "cart:1")).contains("also decide on the strict database");
             client.call("SELECT", 2);
             assertThat(client.text("MSET", "cart:1", "a", "cart:2", "b")).isEqualTo("OK");
             assertThat(client.text("MOVE", "cart:1", 4)).contains("lacks the role write in database 4");

@@ -108,14 +108,19 @@ record Caller(Kind kind, User user) {
                     "NODES_ONLY",
                     "Only nodes may call this rpc, and the caller is " + this + ".");
         }
-        String where = key == null
-                ? ""
-                : key.isEmpty() ? " for all keys; name a prefix" : " for \"" + AuditLog.text(key) + "\"";
         throw new DeniedException(
                 Code.PERMISSION_DENIED,
                 "ROLE_MISSING",
-                "User " + user.getName() + " lacks the role " + level
-                        + (database == 0 ? "" : " in database " + database) + where + ".");
+                "User " + user.getName() + " lacks the role " + level + (key == null ? "." : where(database, key)));
+    }
+
+    /** A user with roles in single databases may have selected the strict one, so it is told which roles count. */
+    private String where(int database, ByteString key) {
+        String keys = key.isEmpty() ? "all keys; name a prefix" : "\"" + AuditLog.text(key) + "\"";
+        boolean needsHint =
+                database == 0 && user.getGrantsList().stream().anyMatch(grant -> grant.getDatabasesCount() > 0);
+        return " in database " + database + " for " + keys + "."
+                + (needsHint ? " The roles in database 0 also decide on the strict database and on channels." : "");
     }
 
     @Override

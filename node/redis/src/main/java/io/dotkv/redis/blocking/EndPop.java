@@ -61,7 +61,7 @@ record EndPop(List<Key> sources, End end, long count) implements Pop {
 
     static EndPop of(List<Bytes> names, End end, long count) {
         CommandException.unless(names.size() <= MAX_SOURCES, "ERR a pop takes at most 1024 keys");
-        return new EndPop(names.stream().map(KeyNames::checked).distinct().toList(), end, count);
+        return new EndPop(names.stream().map(KeyNames::keyOf).distinct().toList(), end, count);
     }
 
     /** Reads {@code numkeys key... END [COUNT count]}. */

@@ -27,7 +27,7 @@ record MovePop(Key source, Key target, End from, End to) implements Pop {
     }
 
     static MovePop of(List<Bytes> words, End from, End to) {
-        return new MovePop(KeyNames.checked(words.get(0)), KeyNames.checked(words.get(1)), from, to);
+        return new MovePop(KeyNames.keyOf(words.get(0)), KeyNames.keyOf(words.get(1)), from, to);
     }
 
     @Override
@@ -48,7 +48,7 @@ record MovePop(Key source, Key target, End from, End to) implements Pop {
     @Override
     public CompletionStage<Reply> takeFrom(Session session, Key ignored, Keyspace keyspace) {
         return session.caller()
-                .require(Access.Role.READ_WRITE, List.of(source.bytes()))
+                .require(Access.Role.READ_WRITE, List.of(KeyNames.nameOf(source)))
                 .thenCompose(_ ->
                         keyspace.require(Command.of(Verbs.LINDEX, source, Argument.of(from == End.LEFT ? 0 : -1))))
                 .thenCompose(seen -> seen instanceof Reply.Bulk(Bytes element)

@@ -52,7 +52,7 @@ final class AvailableDatabase implements Database {
             long millis = scope.isSeparable() || scope.instantMillis() != 0
                     ? scope.instantMillis()
                     : databases.clock().wallMillis();
-            return new DirectKeyspace(number, (some, origin) -> send(caller, some, millis, origin))
+            return new DirectKeyspace(databases, number, (some, origin) -> send(caller, some, millis, origin))
                     .carryOut(caller, program);
         }
         return runLatched(caller, scope, groups, program, MAX_RUNS);

@@ -53,7 +53,7 @@ record CommandSender(Databases databases, int database, Requester caller, long h
 
     /** Gives the replies to any number of commands on latches. */
     CompletionStage<List<Reply>> sendAll(List<Command> commands) {
-        return new DirectKeyspace(database, (some, _) -> send(some, 0, null)).run(commands);
+        return new DirectKeyspace(databases, database, (some, _) -> send(some, 0, null)).run(commands);
     }
 
     private static List<Executed> executed(List<Command> commands, List<Result<Executed>> results) {

@@ -1,5 +1,9 @@
 package io.dotkv.redis.database;
 
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.MemoryValue;
+import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.kernel.ByteBudget;
@@ -131,6 +135,25 @@ public final class Databases {
         }
         caller.uses(number);
         return null;
+    }
+
+    /**
+     * Reads the number of a database.
+     *
+     * @throws CommandException if there is none with that number, or it cannot be used during an upgrade
+     */
+    public int numberIn(Bytes word) {
+        long number = Argument.integer(word);
+        CommandException.unless(number >= 0 && number < count(), "ERR DB index is out of range");
+        if (number > 1) {
+            require(Feature.REDIS_FAMILIES, "Database " + number);
+        }
+        return (int) number;
+    }
+
+    /** What a command would do if its key were absent. Nothing is read or stored. */
+    public Executed tryOnAbsentKey(Command command) {
+        return new MemoryValue().run(command, clock.wallMillis(), new CommandId(1, 1), settings.maxValueBytes());
     }
 
     public Arrivals arrivals() {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** A keyspace whose commands take effect as they are run. */
 class DirectKeyspace implements Keyspace {
 
+    private final Databases databases;
     private final int database;
     private final Sender sender;
 
@@ -25,7 +26,8 @@ class DirectKeyspace implements Keyspace {
         CompletionStage<List<Executed>> send(List<Command> commands, @Nullable String origin);
     }
 
-    DirectKeyspace(int database, Sender sender) {
+    DirectKeyspace(Databases databases, int database, Sender sender) {
+        this.databases = databases;
         this.database = database;
         this.sender = sender;
     }
@@ -42,6 +44,10 @@ class DirectKeyspace implements Keyspace {
 
     @Override
     public CompletionStage<List<Reply>> run(List<Command> commands) {
+        return Placeholders.run(databases, commands, this::runOnKeys);
+    }
+
+    private CompletionStage<List<Reply>> runOnKeys(List<Command> commands) {
         Replies replies = new Replies();
         return Requester.repeat(() -> {
                     int from = replies.size();

@@ -189,7 +189,7 @@ final class LatchedRun {
     private CompletionStage<Void> remove(List<Command> due) {
         if (!due.isEmpty()) {
             Keyspace latched =
-                    new DirectKeyspace(sender.database(), (some, _) -> latches.step(some, () -> stage(some)));
+                    new DirectKeyspace(sender.databases(), sender.database(), (some, _) -> latches.step(some, () -> stage(some)));
             boolean waits = due.stream().map(Command::key).anyMatch(unsettled::canBeOvertakenAt);
             settled = (waits ? commit() : settled)
                     .thenCompose(_ -> latched.run(due))
@@ -242,7 +242,7 @@ final class LatchedRun {
     private final class Keys extends DirectKeyspace {
 
         Keys() {
-            super(sender.database(), LatchedRun.this::send);
+            super(sender.databases(), sender.database(), LatchedRun.this::send);
         }
 
         @Override

@@ -24,6 +24,16 @@ public record Scope(
         long instantMillis,
         @Nullable Bytes script) {
 
+    /** Leaves out the names that no key can have, since there is nothing to isolate. */
+    public Scope {
+        for (Bytes name : keys) {
+            if (!KeyNames.isValid(name)) {
+                keys = keys.stream().filter(KeyNames::isValid).toList();
+                break;
+            }
+        }
+    }
+
     /** The scope of a program that stands alone. */
     public Scope(List<Bytes> keys, boolean isSeparable, boolean writes) {
         this(keys, isSeparable, writes, 0, null);

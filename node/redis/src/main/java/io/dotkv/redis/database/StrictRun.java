@@ -124,6 +124,10 @@ final class StrictRun implements Keyspace {
     @Override
     public CompletionStage<List<Reply>> run(List<Command> commands) {
         CommandException.unless(!isOver, Errors.ENDED);
+return Placeholders.run(databases, commands, this::runOnKeys);
+    }
+
+    private CompletionStage<List<Reply>> runOnKeys(List<Command> commands) {
         List<Bytes> keys = commands.stream().map(each -> each.key().bytes()).toList();
         if (Stream.concat(copies.sequencedKeySet().stream().limit(1), keys.stream())
                         .map(KeySpace::groupOf)

@@ -48,7 +48,7 @@ final class BitOperation {
     private static CompletionStage<Reply> run(Session session, Request request, Keyspace keyspace) {
         BitOperation operation = new BitOperation(
                 Argument.option(request.words().get(1)), request.after(2).size());
-        Key target = KeyNames.checked(request.words().get(2));
+        Key target = KeyNames.keyOf(request.words().get(2));
         Iterator<Command> reads =
                 EachKeyCommands.each(Verbs.GET, request.after(2)).iterator();
         PayloadBudget budget = new PayloadBudget(session.databases().room(), request.sizeBytes());

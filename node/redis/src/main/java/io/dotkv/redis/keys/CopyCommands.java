@@ -79,7 +79,7 @@ final class CopyCommands {
                 new CommandSpec(
                         "move",
                         3,
-                        Sets.immutableEnumSet(Flag.WRITE, Flag.NO_MULTI, Flag.NO_SCRIPT),
+                        Sets.immutableEnumSet(Flag.WRITE, Flag.NO_SCRIPT),
                         KeyPositions.FIRST,
                         (Handler.Local) CopyCommands::move),
                 fromAndTo("move"));
@@ -145,7 +145,7 @@ final class CopyCommands {
             for (Iterator<Bytes> rest = request.after(2).iterator(); rest.hasNext(); ) {
                 switch (Argument.option(rest.next())) {
                     case "replace" -> replaces = true;
-                    case "db" -> database = DataCommands.databaseOf(session, Argument.next(rest));
+                    case "db" -> database = session.databases().numberIn(  Argument.next(rest));
                     default -> throw CommandException.syntax();
                 }
             }
@@ -154,19 +154,19 @@ final class CopyCommands {
     }
 
     private static CompletionStage<Reply> move(Session session, Request request) {
-        int database = DataCommands.databaseOf(session, request.words().get(2));
+        int database = session.databases().numberIn(  request.words().get(2));
         CommandException.unless(database != session.database(), SAME);
-        Key key = KeyNames.checked(request.words().get(1));
+        Key key = KeyNames.keyOf(request.words().get(1));
         return new DatabaseCopy(session, new Location(session.database(), key), new Location(database, key), Mode.MOVE)
                 .run();
     }
 
     private static CompletionStage<Reply> copyAlone(Session session, Request request) {
         Location source = new Location(
-                session.database(), KeyNames.checked(request.words().get(1)));
+                session.database(), KeyNames.keyOf(request.words().get(1)));
         CopyOptions options = CopyOptions.of(session, request);
         Location target =
-                new Location(options.database, KeyNames.checked(request.words().get(2)));
+                new Location(options.database, KeyNames.keyOf(request.words().get(2)));
         if (source.database() != target.database()) {
             return new DatabaseCopy(session, source, target, options.replaces ? Mode.REPLACE : Mode.COPY).run();
         }
@@ -182,7 +182,7 @@ final class CopyCommands {
         CopyOptions options = CopyOptions.of(session, request);
         CommandException.unless(
                 options.database == keyspace.database(),
-                "ERR Copying to another database is not supported in a transaction or script");
+                "ERR Copying to another database is not supported in a script");
         List<Bytes> keys = TWO.in(request);
         CommandException.unless(!keys.getFirst().equals(keys.getLast()), SAME);
         return Described.all(keys, keyspace)
@@ -240,8 +240,8 @@ final class CopyCommands {
             throw CommandException.syntax();
         }
         Destination destination =
-                new Destination(keyspace, KeyNames.checked(request.words().get(1)), Kind.SORTED_SET, 0);
-        Described source = new Described(KeyNames.checked(request.words().get(2)), Kind.SORTED_SET, 0, 0);
+                new Destination(keyspace, KeyNames.keyOf(request.words().get(1)), Kind.SORTED_SET, 0);
+        Described source = new Described(KeyNames.keyOf(request.words().get(2)), Kind.SORTED_SET, 0, 0);
         return keyspace.require(new Command(Verbs.ZRANGE, source.key(), request.after(2)))
                 .thenCompose(range -> {
                     List<Bytes> names = ReplyParts.items(range).stream()

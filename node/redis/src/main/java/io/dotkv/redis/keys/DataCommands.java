@@ -1,5 +1,9 @@
 package io.dotkv.redis.keys;
 
+import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.session.KeyPositions;
+import io.dotkv.redis.session.Handler;
+import java.util.Set;
 import io.dotkv.bus.PeerBookmarks;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
@@ -33,7 +37,7 @@ public final class DataCommands {
     /** @param replicas how many replicas a key has */
     public static void addTo(Sessions sessions, WaitingLines lines, PeerBookmarks bookmarks, IntSupplier replicas) {
         CommandTable table = sessions.commands();
-        table.add(CommandSpec.local("select", 2, DataCommands::select, Flag.NO_MULTI, Flag.NO_SCRIPT));
+        table.add(new CommandSpec("select", 2, Set.of(), KeyPositions.NONE, new Handler.TwoWays(DataCommands::select, DataCommands::selectAgain)));
         table.add(WaitCommand.spec(replicas));
         TransactionCommands.addTo(table);
         PopCommands.addTo(sessions, lines);
@@ -54,7 +58,7 @@ public final class DataCommands {
 
     /** A node that has just started may be moving the strict database. The client's commands wait for that here. */
     private static CompletionStage<Reply> select(Session session, Request request) {
-        session.select(databaseOf(session, request.words().get(1)));
+        session.select(session.databases().numberIn(request.words().get(1)));
         Databases databases = session.databases();
         long deadlineNanos = databases.deadlineNanos();
         return Requester.repeat(() -> session.database() != 0
@@ -67,12 +71,12 @@ public final class DataCommands {
                 .thenApply(_ -> Reply.OK);
     }
 
-    static int databaseOf(Session session, Bytes word) {
-        long number = Argument.integer(word);
-        CommandException.unless(number >= 0 && number < session.databases().count(), "ERR DB index is out of range");
-        if (number > 1) {
-            session.databases().require(Feature.REDIS_FAMILIES, "Database " + number);
-        }
-        return (int) number;
+    /** A script holds keys of one database, so it can select only that one. */
+    private static CompletionStage<Reply> selectAgain(Session session, Request request, Keyspace keyspace) {
+        int number = session.databases().numberIn(request.words().get(1));
+        CommandException.unless(
+                number == keyspace.database(),
+                "ERR a script cannot leave its database: send SELECT " + number + " before the script");
+        return CompletableFuture.completedFuture(Reply.OK);
     }
 }

@@ -1,5 +1,6 @@
 package io.dotkv.redis.keys;
 
+import io.dotkv.redis.database.KeyNames;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
@@ -53,8 +54,8 @@ final class DatabaseCopy {
         return caller.require(
                         mode == Mode.MOVE ? Access.Role.READ_WRITE : Access.Role.READ,
                         source.database,
-                        List.of(source.key.bytes()))
-                .thenCompose(_ -> caller.require(Access.Role.READ_WRITE, target.database, List.of(target.key.bytes())))
+                        List.of(KeyNames.nameOf(source.key)))
+                .thenCompose(_ -> caller.require(Access.Role.READ_WRITE, target.database, List.of(KeyNames.nameOf(target.key))))
                 .thenCompose(_ -> isSourceOuter
                         ? in(source, from -> in(target, to -> copy(from, to)).thenCompose(reply -> finish(reply, from)))
                         : in(

@@ -1,5 +1,6 @@
 package io.dotkv.redis.keys;
 
+import io.dotkv.redis.database.KeyNames;
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
@@ -33,7 +34,7 @@ record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
     static CompletionStage<List<Described>> all(List<Bytes> names, Keyspace keyspace) {
         return keyspace.require(EachKeyCommands.each(Verbs.DESCRIBE, names))
                 .thenApply(replies -> IntStream.range(0, names.size())
-                        .mapToObj(at -> of(new Key(names.get(at)), ReplyParts.items(replies.get(at))))
+                        .mapToObj(at -> of(KeyNames.keyOf(names.get(at)), ReplyParts.items(replies.get(at))))
                         .toList());
     }
 

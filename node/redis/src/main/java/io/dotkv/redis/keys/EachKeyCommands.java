@@ -50,7 +50,7 @@ final class EachKeyCommands {
 
     static List<Command> each(Verb verb, List<Bytes> keys) {
         return keys.stream()
-                .map(key -> new Command(verb, KeyNames.checked(key), List.of()))
+                .map(key -> new Command(verb, KeyNames.keyOf(key), List.of()))
                 .toList();
     }
 

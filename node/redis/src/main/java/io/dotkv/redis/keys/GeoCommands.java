@@ -50,11 +50,11 @@ final class GeoCommands {
     }
 
     private static Command commandOf(Verb verb, List<Bytes> words) {
-        return new Command(verb, KeyNames.checked(words.getFirst()), words.subList(1, words.size()));
+        return new Command(verb, KeyNames.keyOf(words.getFirst()), words.subList(1, words.size()));
     }
 
     private static CompletionStage<Reply> store(Command search, Bytes target, Keyspace keyspace) {
-        Destination destination = new Destination(keyspace, KeyNames.checked(target), Kind.SORTED_SET, 0);
+        Destination destination = new Destination(keyspace, KeyNames.keyOf(target), Kind.SORTED_SET, 0);
         return keyspace.require(search)
                 .thenCompose(found -> destination.finish(Lists.transform(
                         Lists.partition(ReplyParts.items(found), 2),
@@ -91,11 +91,10 @@ final class GeoCommands {
             Database database = session.databases().get(session.database());
             List<Integer> targets = targets(request.words());
             if (targets.isEmpty()) {
-                return database.run(session.caller(), List.of(commandOf(reading, request.after(0))))
-                        .thenApply(all -> all.getFirst().reply());
+                Scope ofOneKey = new Scope(KeyPositions.FIRST.in(request), true, false);
+                return database.run(session.caller(), ofOneKey, keyspace -> run(request, keyspace));
             }
             List<Bytes> keys = List.of(request.words().get(1), request.words().get(targets.getLast()));
-            keys.forEach(KeyNames::checked);
             return database.run(session.caller(), new Scope(keys, false, true), keyspace -> {
                 keyspace.stepsOf(request.name());
                 return run(request, keyspace);

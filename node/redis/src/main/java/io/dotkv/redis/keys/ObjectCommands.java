@@ -51,7 +51,7 @@ final class ObjectCommands {
     private static CompletionStage<Reply> onKey(Verb verb, Request request, Keyspace keyspace) {
         requireArity(request, request.words().size() == 3);
         return keyspace.require(
-                Command.of(verb, KeyNames.checked(request.words().get(2))));
+                Command.of(verb, KeyNames.keyOf(request.words().get(2))));
     }
 
     private static CompletionStage<Reply> memory(Request request, Keyspace keyspace) {
@@ -68,7 +68,7 @@ final class ObjectCommands {
         }
         Bytes name = request.words().get(2);
         Bytes count = Argument.of(samples == 0 ? ObjectVerbs.MAX_SAMPLES : samples);
-        return keyspace.run(Command.of(ObjectVerbs.MEMORY, KeyNames.checked(name), count))
+        return keyspace.run(Command.of(ObjectVerbs.MEMORY, KeyNames.keyOf(name), count))
                 .thenApply(reply -> reply instanceof Reply.Int(long bytes) ? Reply.of(bytes + name.length()) : reply);
     }
 

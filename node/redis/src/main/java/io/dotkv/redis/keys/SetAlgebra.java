@@ -51,7 +51,7 @@ final class SetAlgebra {
         this.keyspace = keyspace;
         this.target = target;
         this.destination =
-                asked.use == Use.STORE ? new Destination(keyspace, KeyNames.checked(target), asked.kind, 0) : null;
+                asked.use == Use.STORE ? new Destination(keyspace, KeyNames.keyOf(target), asked.kind, 0) : null;
     }
 
     CompletionStage<Reply> run(List<Described> keys) {

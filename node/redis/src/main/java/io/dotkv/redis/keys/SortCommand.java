@@ -90,7 +90,7 @@ final class SortCommand {
                     count = Argument.integer(both.getLast());
                 }
                 case String option
-                when option.equals("store") && mayStore -> store = KeyNames.checked(Argument.next(rest));
+                when option.equals("store") && mayStore -> store = KeyNames.keyOf(Argument.next(rest));
                 default -> throw CommandException.syntax();
             }
         }

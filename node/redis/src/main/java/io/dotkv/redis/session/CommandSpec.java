@@ -106,14 +106,11 @@ public record CommandSpec(
 
     static Command commandOf(Verb verb, Request request) {
         List<Bytes> words = request.words();
-        return new Command(verb, KeyNames.checked(words.get(1)), words.subList(2, words.size()));
+        return new Command(verb, KeyNames.keyOf(words.get(1)), words.subList(2, words.size()));
     }
 
-    /** @throws CommandException for a key that clients cannot use */
     public Scope scopeOf(Request request) {
-        List<Bytes> names = keys.in(request);
-        names.forEach(KeyNames::checked);
-        Scope scope = new Scope(names, has(Flag.SEPARABLE), !has(Flag.READONLY));
+        Scope scope = new Scope(keys.in(request), has(Flag.SEPARABLE), !has(Flag.READONLY));
         return has(Flag.SCRIPT) ? scope.ofScript(request.words().get(1)) : scope;
     }
 }

@@ -199,7 +199,12 @@ public final class Session {
 
     /** Whether this node knows that the selected database takes no more data. */
     public boolean isDatabaseFull() {
-        return node.isFull(database());
+        return isFull(database());
+    }
+
+    /** The same for any database. */
+    public boolean isFull(int database) {
+        return node.isFull(database);
     }
 
     public void select(int number) {
@@ -323,8 +328,8 @@ public final class Session {
         });
     }
 
-    /** Runs a request that the client has sent. */
-    CompletionStage<Reply> run(CommandSpec command, Request request) {
+    /** Runs a request by itself, outside of any program. */
+    public CompletionStage<Reply> run(CommandSpec command, Request request) {
         return switch (command.handler()) {
             case Handler.Local local -> local.run(this, request);
             case Handler.TwoWays both -> both.alone().run(this, request);

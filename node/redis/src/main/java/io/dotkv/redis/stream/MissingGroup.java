@@ -1,5 +1,6 @@
 package io.dotkv.redis.stream;
 
+import io.dotkv.redis.database.KeyNames;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
@@ -18,10 +19,10 @@ public enum MissingGroup {
         if (!Errors.hasCode(reply, CommandException.NO_GROUP)) {
             return reply;
         }
-        String either = "key " + quoted(key.bytes()) + " or consumer group " + quoted(group);
+        String either = "key " + quoted(KeyNames.nameOf(key)) + " or consumer group " + quoted(group);
         return new Reply.Failed(CommandException.NO_GROUP + " No such "
                 + switch (this) {
-                    case OF_SUBCOMMAND -> "consumer group " + quoted(group) + " for key name " + quoted(key.bytes());
+                    case OF_SUBCOMMAND -> "consumer group " + quoted(group) + " for key name " + quoted(KeyNames.nameOf(key));
                     case OF_PENDING -> either;
                     case OF_READ -> either + " in XREADGROUP with GROUP option";
                 });

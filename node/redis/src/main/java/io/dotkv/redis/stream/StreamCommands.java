@@ -131,7 +131,7 @@ public final class StreamCommands {
     }
 
     private static Command commandOf(Verb verb, Request request, int keyAt) {
-        return new Command(verb, KeyNames.checked(request.words().get(keyAt)), request.after(keyAt));
+        return new Command(verb, KeyNames.keyOf(request.words().get(keyAt)), request.after(keyAt));
     }
 
     /**

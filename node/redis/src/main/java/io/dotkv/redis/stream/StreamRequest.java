@@ -56,7 +56,7 @@ public record StreamRequest(
         int half = halfOf(streams, request.name(), isOfGroup ? '>' : '$');
         CommandException.unless(!isOfGroup || !names.isEmpty(), "ERR Missing GROUP option for XREADGROUP");
         return new StreamRequest(
-                streams.subList(0, half).stream().map(KeyNames::checked).toList(),
+                streams.subList(0, half).stream().map(KeyNames::keyOf).toList(),
                 streams.subList(half, streams.size()),
                 count > 0 ? count : Long.MAX_VALUE,
                 blockMillis,

@@ -1,5 +1,6 @@
 package io.dotkv.redis.transaction;
 
+import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
@@ -25,19 +26,16 @@ final class QueuedRequests implements Queueing {
 
     private final Session session;
     private final List<Queued> queued = new ArrayList<>();
+    
+    /** The database of the next request. */
+    private int selected;
+
     private long sizeBytes;
     private boolean isSpoiled;
 
-    record Queued(CommandSpec command, Request request) {
-
-        /** Those of its keys that are valid. The others make it fail by itself. */
-        Stream<Bytes> keys() {
-            return command.keys().in(request).stream().filter(KeyNames::isValid);
-        }
-    }
-
     QueuedRequests(Session session) {
         this.session = session;
+        this.selected = session.database();
     }
 
     @Override
@@ -45,11 +43,18 @@ final class QueuedRequests implements Queueing {
         if (sizeBytes + request.sizeBytes() > MAX_BYTES) {
             return refused(command, new Reply.Failed("ERR a transaction has at most 64 MiB of commands"));
         }
-        if (session.isDatabaseFull() && canCreateKey(new Queued(command, request))) {
+        Queued next;
+        try {
+            next = Queued.of(command, request, selected, session.databases());
+        } catch (CommandException e) {
+            return refused(command, new Reply.Failed(String.valueOf(e.getMessage())));
+        }
+        if (lacksRoom(next)) {
             return refused(command, Reply.OOM);
         }
+        selected = next.selectedAfter();
         if (!isSpoiled) {
-            queued.add(new Queued(command, request));
+            queued.add(next);
             sizeBytes += request.sizeBytes();
         }
         return QUEUED;
@@ -69,25 +74,16 @@ final class QueuedRequests implements Queueing {
                 "EXECABORT Transaction discarded because of: " + refusal.text().replaceFirst("^ERR ", ""));
     }
 
-    /** Whether the database has become too full for one of the requests. */
+    /** Whether a database has become too full for one of the requests. */
     boolean lacksRoom() {
-        return session.isDatabaseFull() && queued.stream().anyMatch(this::canCreateKey);
+        return queued.stream().anyMatch(this::lacksRoom);
     }
 
-    /** Tries a command on an absent key in memory. */
-    private boolean canCreateKey(Queued each) {
-        Command command = each.command.onOneKey(each.request);
-        Databases databases = session.databases();
+    private boolean lacksRoom(Queued each) {
+        Command command = session.isFull(each.database()) ? each.command().onOneKey(each.request()) : null;
         return command != null
                 && command.verb().writes()
-                && new MemoryValue()
-                                .run(
-                                        command,
-                                        databases.clock().wallMillis(),
-                                        new CommandId(1, 1),
-                                        databases.settings().maxValueBytes())
-                                .effect()
-                        == Executed.Effect.CHANGED;
+                && session.databases().tryOnAbsentKey(command).effect() == Executed.Effect.CHANGED;
     }
 
     boolean isSpoiled() {

@@ -19,7 +19,7 @@ import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
-import io.dotkv.redis.transaction.QueuedRequests.Queued;
+
 import io.dotkv.replication.api.RunCommands;
 import java.util.List;
 import java.util.Objects;
@@ -85,9 +85,7 @@ public final class TransactionCommands {
         session.queueing(null);
         WatchedKeys watched = WatchedKeys.of(session).take();
         CommandException.unless(!queue.isSpoiled(), "EXECABORT Transaction discarded because of previous errors.");
-        CommandException.unless(
-                watched.canHoldIn(session.database()),
-                "EXECABORT Transaction discarded because a WATCH has failed, or was for the other database.");
+        TransactionRun run = new TransactionRun(session, queue.all(), watched);
         if (queue.lacksRoom()) {
             throw new CommandException("EXECABORT Transaction discarded because of: " + Reply.OOM.text());
         }
@@ -95,93 +93,7 @@ public final class TransactionCommands {
         long bytes = queue.sizeBytes();
         room.add(bytes);
         return session.caller()
-                .guard(() -> run(session, queue.all(), watched))
+                .guard(run::start)
                 .whenComplete((_, _) -> room.release(bytes));
-    }
-
-    private static CompletionStage<Reply> run(Session session, List<Queued> all, WatchedKeys watched) {
-        Scope scope = new Scope(
-                Stream.concat(
-                                watched.keys().stream().map(Key::bytes),
-                                all.stream().flatMap(Queued::keys))
-                        .toList(),
-                false,
-                all.stream().anyMatch(each -> !each.command().has(Flag.READONLY)));
-        Database database = session.databases().get(session.database());
-        if (!database.isStrict() && watched.keys().isEmpty() && scope.groups().size() > 1) {
-            return unisolated(
-                    session,
-                    new Scope(scope.keys(), true, true)
-                            .at(session.databases().clock().wallMillis()),
-                    all);
-        }
-        boolean isOneStep = all.stream().allMatch(each -> each.command().onOneKey(each.request()) != null);
-        return database.run(
-                session.caller(),
-                isOneStep ? scope : scope.ofScript(Bytes.EMPTY),
-                keyspace -> watched.areUnchanged(keyspace)
-                        .thenCompose(holds -> holds
-                                ? inOrder(
-                                        session,
-                                        keyspace,
-                                        all,
-                                        each -> session.runInside(keyspace, each.command(), each.request()))
-                                : CompletableFuture.completedFuture(Reply.NIL_ARRAY)));
-    }
-
-    /** As a pipeline: each request is only as isolated as it is by itself. */
-    private static CompletionStage<Reply> unisolated(Session session, Scope separable, List<Queued> all) {
-        Database database = session.databases().get(session.database());
-        return database.run(
-                session.caller(),
-                separable,
-                keyspace -> inOrder(
-                        session,
-                        keyspace,
-                        all,
-                        each -> session.caller()
-                                .guard(() -> database.run(
-                                        session.caller(),
-                                        each.command().scopeOf(each.request()).at(separable.instantMillis()),
-                                        own -> session.runInside(own, each.command(), each.request())))));
-    }
-
-    /** Consecutive commands on one key go to the keyspace together. Between steps, the loop serves others. */
-    private static CompletionStage<Reply> inOrder(
-            Session session, Keyspace keyspace, List<Queued> all, Function<Queued, CompletionStage<Reply>> runOther) {
-        Replies replies = new Replies();
-        return Requester.repeat(() -> {
-                    List<Queued> rest = all.subList(replies.size(), all.size());
-                    if (rest.isEmpty()) {
-                        return CompletableFuture.completedFuture(false);
-                    }
-                    List<Command> commands = rest.stream()
-                            .limit(RunCommands.MAX_COMMANDS)
-                            .map(each -> each.command().onOneKey(each.request()))
-                            .takeWhile(Objects::nonNull)
-                            .toList();
-                    rest.subList(0, Math.max(1, commands.size()))
-                            .forEach(each -> session.began(Source.TRANSACTION, each.command(), each.request()));
-                    long beganNanos = session.nowNanos();
-                    keyspace.stepsOf(null);
-                    CompletionStage<List<Reply>> some = commands.isEmpty()
-                            ? runOther.apply(rest.getFirst()).thenApply(List::of)
-                            : keyspace.run(commands);
-                    return some.thenApplyAsync(
-                            more -> {
-                                ended(session, rest, more, session.nowNanos() - beganNanos);
-                                more.forEach(replies::add);
-                                return true;
-                            },
-                            session.scheduler()::execute);
-                })
-                .thenApply(_ -> Reply.array(replies.list()));
-    }
-
-    private static void ended(Session session, List<Queued> steps, List<Reply> replies, long nanos) {
-        for (int at = 0; at < replies.size(); at++) {
-            Queued step = steps.get(at);
-            session.ended(Source.TRANSACTION, step.command(), step.request(), replies.get(at), nanos / replies.size());
-        }
     }
 }

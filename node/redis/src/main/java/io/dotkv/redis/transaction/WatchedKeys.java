@@ -39,7 +39,7 @@ final class WatchedKeys {
         isBroken = true;
         database = session.database();
         List<Key> keys = names.stream()
-                .map(KeyNames::checked)
+                .map(KeyNames::keyOf)
                 .distinct()
                 .filter(key -> !versions.containsKey(key))
                 .toList();
