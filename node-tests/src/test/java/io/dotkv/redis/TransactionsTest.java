@@ -1,5 +1,6 @@
 package io.dotkv.redis;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
@@ -61,6 +62,101 @@ class TransactionsTest {
             assertThat(client.call((Object[]) command.split(" ", -1))).isEqualTo("QUEUED");
         }
         return client.text("EXEC");
+    }
+
+    private static int selected(RespClient client) {
+        return Integer.parseInt(client.text("CLIENT", "INFO").replaceAll("(?s).* db=(\\d+) .*", "$1"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "1, 1", "4, 4", "0, 1", "1, 4", "4, 0"})
+    void aTransactionWithKeysInOneDatabaseCanSelectItAndTheSelectionStays(int before, int database) {
+        String select = "SELECT " + database;
+        String key = "selected" + before;
+        try (RespClient client = client(0, before);
+                RespClient other = client(1, database)) {
+            assertThat(exec(client, "PING", select, "INCR " + key, select, "SELECT 16", "INCR " + key, "SELECT 7"))
+                    .isEqualTo("[PONG, OK, 1, OK, -ERR DB index is out of range, 2, OK]");
+            assertThat(selected(client)).isEqualTo(7);
+            assertThat(other.text("GET", key)).isEqualTo("2");
+        }
+    }
+
+    @Test
+    void aTransactionOverSeveralAvailableDatabasesRunsInOrder() {
+        try (RespClient client = client(0, 0);
+                RespClient other = client(1, 0)) {
+            assertThat(exec(
+                            client,
+                            "SET spread zero",
+                            "SELECT 2",
+                            "SET spread two",
+                            "MOVE spread 3",
+                            "MGET spread spread",
+                            "SELECT 3",
+                            "COPY spread spread:copy DB 0",
+                            "GET spread"))
+                    .isEqualTo("[OK, OK, OK, 1, [null, null], OK, 1, two]");
+            assertThat(other.text("MGET", "spread", "spread:copy")).isEqualTo("[zero, two]");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UNWATCH, SELECT 1, strict database",
+        "UNWATCH, MOVE refused 1, strict database",
+        "UNWATCH, COPY refused refused DB 1, strict database",
+        "WATCH refused, SELECT 2, after WATCH",
+        "WATCH refused, MOVE refused 2, after WATCH"
+    })
+    void aTransactionThatCannotBeIsolatedOverItsDatabasesAppliesNothing(String first, String crossing, String why) {
+        try (RespClient client = client(0, 0)) {
+            client.call((Object[]) first.split(" ", -1));
+
+            assertThat(exec(client, "SET refused 1", crossing, "SET refused 2"))
+                    .startsWith("-EXECABORT")
+                    .contains(why);
+            assertThat(selected(client)).isZero();
+            for (int database = 0; database < 3; database++) {
+                client.call("SELECT", database);
+                assertThat(client.text("EXISTS", "refused")).isEqualTo("0");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aWatchGuardsATransactionThatSelectsItsDatabase(int database) {
+        try (RespClient client = client(0, database);
+                RespClient other = client(1, database)) {
+            client.call("WATCH", "reselected");
+            client.call("SELECT", 0);
+            other.call("SET", "reselected", "other");
+
+            assertThat(exec(client, "SELECT " + database, "SET reselected own")).isEqualTo("null");
+            assertThat(selected(client)).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "0, 4001", "1, 0", "1, 70000", "5, 4097"})
+    void aNameThatNoKeyCanHaveStandsBesideRealKeysAndCannotBeWritten(int database, int length) {
+        String name = "n".repeat(length);
+        String list = "beside" + length;
+        try (RespClient client = client(0, database)) {
+            client.call("RPUSH", list, "a", "b");
+            assertThat(client.text("WATCH", name, list)).isEqualTo("OK");
+            assertThat(exec(client, "GET " + name, "LLEN " + list, "DEL " + name)).isEqualTo("[null, 2, 0]");
+
+            for (String write : List.of("SET ? v", "MSET ! 1 ? 2", "RENAME ! ?", "RPOPLPUSH ! ?", "COPY ! ? DB 2")) {
+                assertThat(client.text((Object[]) write.replace("?", name).replace("!", list).split(" ", -1)))
+                        .as(write)
+                        .isEqualTo("-ERR a key has 1 to 4000 bytes, not " + length);
+            }
+            assertThat(client.text("EXISTS", name, list, name, list)).isEqualTo("2");
+            assertThat(client.text("BLPOP", name, list, 0)).isEqualTo("[" + list + ", a]");
+            assertThat(client.text("BLPOP", name, "0.01")).isEqualTo("null");
+        }
     }
 
     @ParameterizedTest

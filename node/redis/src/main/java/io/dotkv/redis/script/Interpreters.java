@@ -23,7 +23,7 @@ final class Interpreters {
     private final LongSupplier nanos;
     private final ByteBudget memory;
     private final ScriptThreads threads = new ScriptThreads();
-    private final LongAdder compilations = new LongAdder();
+    
 
     /** @param nanos monotonic; neither throws nor allocates */
     Interpreters(ScriptLimits limits, LongSupplier nanos) {
@@ -46,9 +46,6 @@ final class Interpreters {
         ScriptBudget budget =
                 new ScriptBudget(limits, memory, nanos, invocation == null ? () -> null : invocation.killedBy());
         ScriptSteps steps = new ScriptSteps(user, script, invocation, budget, pool);
-        if (!steps.isCompiled()) {
-            compilations.increment();
-        }
         new ScriptRun(
                         steps,
                         call -> Objects.requireNonNull(invocation).commands().apply(call),
@@ -59,6 +56,6 @@ final class Interpreters {
 
     /** How many runs have found no snapshot of their script. */
     long compilations() {
-        return compilations.sum();
+        return pool.compilations();
     }
 }

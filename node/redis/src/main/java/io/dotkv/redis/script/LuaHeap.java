@@ -8,8 +8,8 @@ import java.lang.invoke.MethodHandle;
 import java.util.Arrays;
 
 /**
- * The memory of one state of Lua. Blocks come from one region for as long as they fit, and then <i>spill</i> to the
- * allocator of LuaJIT. A state that has not spilled lies wholly in the region, so a copy of the region is a snapshot of
+ * The memory of one state of Lua. Blocks come from one region for as long as they fit, and then <i>spill</i> to a
+ * {@link LuaAllocator}. A state that has not spilled lies wholly in the region, so a copy of the region is a snapshot of
  * the state. After each {@link #restore}, the same requests get the same addresses in the region.
  *
  * <p>It is used by one thread at a time.
@@ -17,13 +17,9 @@ import java.util.Arrays;
 final class LuaHeap {
 
     /*
-     * LuaJIT needs addresses of at most 47 bits, which malloc does not promise. So all memory comes from LuaJIT's own
-     * allocator, and an empty state, the owner, is the only way to get one. Pages that are never touched cost nothing.
-     *
-     * Freed blocks of the region form a list for each size class, linked by offsets in their first four bytes.
+     * Pages of the region that are never touched cost nothing. Its freed blocks form a list for each size class, linked
+     * by offsets in their first four bytes.
      */
-
-    private static final int REGION_BYTES = 1 << 20;
 
     /** What a run may allocate behind the snapshot before it spills. */
     private static final int RUN_BYTES = 128 << 10;
@@ -35,33 +31,36 @@ final class LuaHeap {
     private static final int SMALL_BYTES = 128;
 
     private static final int NONE = -1;
-    private static final MethodHandle ALLOCATE = allocatorOfLuaJit();
+    private static final MemorySegment MEMORY = LuaAllocator.MEMORY;
 
-    @SuppressWarnings("restricted")
-    private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
-
-    private final long owner = newOwner();
-    private final long allocator;
+    private final LuaAllocator ofRegion = new LuaAllocator();
+    private final LuaAllocator spilled = new LuaAllocator();
     private final long region;
-    private final int[] firstFree = new int[classOf(REGION_BYTES) + 1];
-    private int limit = (REGION_BYTES - RUN_BYTES) / 2;
+    private final int regionBytes;
+    private final int[] firstFree;
+    private int limit;
     private int top;
     private int snapshotBytes;
-    private boolean hasSpilled;
 
-    /** @throws CommandException if the system has no memory */
-    LuaHeap() {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment found = arena.allocate(ValueLayout.JAVA_LONG);
-            LuaFunction.GET_ALLOCATOR.call(owner, found.address());
-            allocator = found.get(ValueLayout.JAVA_LONG, 0);
-        }
-        region = outside(0, 0, REGION_BYTES);
+    /**
+     * @param roomBytes the largest state of which it can take a snapshot
+     * @throws CommandException if the system has no memory
+     */
+    LuaHeap(int roomBytes) {
+        limit = roomBytes;
+        regionBytes = 2 * roomBytes + RUN_BYTES;
+        region = ofRegion.allocate(regionBytes);
         if (region == 0) {
-            LuaFunction.CLOSE.call(owner);
-            throw noMemory();
+            ofRegion.freeAll();
+            throw LuaAllocator.noMemory();
         }
+        firstFree = new int[classOf(regionBytes) + 1];
         Arrays.fill(firstFree, NONE);
+    }
+
+    /** The largest state whose heap, with its snapshot, takes at most so many bytes. */
+    static long roomWithin(long bytes) {
+        return (bytes - OWNER_BYTES - RUN_BYTES) / 2;
     }
 
     /** Whether a new block of this size would lie in the region. */
@@ -71,8 +70,8 @@ final class LuaHeap {
 
     /** Allocates, resizes or frees, as Lua asks of an allocator. It gives 0 if the system has no memory. */
     long reallocate(long block, long oldBytes, long newBytes) {
-        if (block != 0 && (block < region || block >= region + REGION_BYTES)) {
-            return outside(block, oldBytes, newBytes);
+        if (block != 0 && (block < region || block >= region + regionBytes)) {
+            return spilled.resize(block, oldBytes, newBytes);
         }
         long moved = newBytes == 0 ? 0 : allocate(newBytes);
         if (block != 0 && moved != 0) {
@@ -88,8 +87,7 @@ final class LuaHeap {
 
     private long allocate(long bytes) {
         if (!fits(bytes)) {
-            hasSpilled = true;
-            return outside(0, 0, bytes);
+            return spilled.allocate(bytes);
         }
         int sizeClass = classOf((int) bytes);
         int offset = firstFree[sizeClass];
@@ -102,9 +100,9 @@ final class LuaHeap {
         return region + offset;
     }
 
-    /** Whether a block has ever been allocated outside the region. */
+    /** Whether a block has been allocated outside the region, since the last {@link #restore}. */
     boolean hasSpilled() {
-        return hasSpilled;
+        return spilled.isUsed();
     }
 
     /** The most memory that this heap would take, without spilling, after a {@link #snapshot} at this moment. */
@@ -125,22 +123,19 @@ final class LuaHeap {
         Arrays.fill(firstFree, NONE);
     }
 
-    /** Gives each byte of the region the value that it had at the snapshot. Spilled blocks must have been freed. */
+    /** Gives each byte of the region the value that it had at the snapshot. Frees the spilled blocks. */
     void restore() {
+        spilled.freeAll();
         MemorySegment.copy(MEMORY, region + limit, MEMORY, region, snapshotBytes);
         MEMORY.asSlice(region + snapshotBytes, top - snapshotBytes).fill((byte) 0);
         top = snapshotBytes;
         Arrays.fill(firstFree, NONE);
     }
 
-    /** Gives the memory back to the system. Spilled blocks must have been freed. */
+    /** Gives the memory back to the system. */
     void close() {
-        outside(region, REGION_BYTES, 0);
-        LuaFunction.CLOSE.call(owner);
-    }
-
-    private long outside(long block, long oldBytes, long newBytes) {
-        return LuaFunction.invoke(ALLOCATE, allocator, block, oldBytes, newBytes);
+        spilled.freeAll();
+        ofRegion.freeAll();
     }
 
     /** The distance between the size classes around this size. */
@@ -156,24 +151,5 @@ final class LuaHeap {
     private static int classOf(int bytes) {
         int shift = Integer.numberOfTrailingZeros(stepOf(bytes));
         return 4 * shift + ((bytes - 1) >> shift);
-    }
-
-    static CommandException noMemory() {
-        return new CommandException("OOM this node has no memory for a script");
-    }
-
-    private static long newOwner() {
-        long state = LuaFunction.NEW_STATE.call(0);
-        if (state == 0) {
-            throw noMemory();
-        }
-        return state;
-    }
-
-    private static MethodHandle allocatorOfLuaJit() {
-        long state = newOwner();
-        long function = LuaFunction.GET_ALLOCATOR.call(state, 0);
-        LuaFunction.CLOSE.call(state);
-        return LuaFunction.bind(MemorySegment.ofAddress(function), "ppppp");
     }
 }

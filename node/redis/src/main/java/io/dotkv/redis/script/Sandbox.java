@@ -50,23 +50,24 @@ final class Sandbox {
     private static final long LIMITED_ALLOCATOR = upcall("allocate", "ppppp");
     private static final long CHECKING_HOOK = upcall("hook", "vpp");
 
-    private final LuaHeap heap = new LuaHeap();
+    private final LuaHeap heap;
     private final long state;
     private final LuaStack stack;
     private final long endingHook;
 
-    /** Null while the state is built or freed. */
+    /** Null while the state is built. */
     private @Nullable ScriptBudget budget;
 
     private boolean isRunning;
 
-    /** Its stack has the function that {@code sandbox.lua} returns. */
-    Sandbox() {
+    /** Its stack has the function that {@code sandbox.lua} returns. See {@link LuaHeap} for the room. */
+    Sandbox(int roomBytes) {
+        heap = new LuaHeap(roomBytes);
         ENTERED.set(this);
         state = LuaFunction.NEW_STATE_WITH_ALLOCATOR.call(LIMITED_ALLOCATOR, 0);
         if (state == 0) {
             heap.close();
-            throw LuaHeap.noMemory();
+            throw LuaAllocator.noMemory();
         }
         stack = new LuaStack(LuaFunction.NEW_THREAD.call(state));
         for (long library : LIBRARIES) {
@@ -135,22 +136,12 @@ final class Sandbox {
 
     /** Makes the state what it was at the snapshot of its heap, however the run has ended. */
     void restore() {
-        freeSpilled();
         heap.restore();
     }
 
+    /** A state holds nothing but memory, so it need not be closed itself. */
     void close() {
-        freeSpilled();
         heap.close();
-    }
-
-    /** Only the state knows its blocks outside the region, and it frees them when it is closed. */
-    private void freeSpilled() {
-        if (heap.hasSpilled()) {
-            ENTERED.set(this);
-            LuaFunction.CLOSE.call(state);
-            leave();
-        }
     }
 
     private void end() {

@@ -41,6 +41,9 @@ final class ScriptRun {
     private final CompletableFuture<Reply> result;
     private volatile Scheduler.Cancellable look = () -> {};
 
+    /** Null unless the run has had to wait for a sandbox. */
+    private volatile @Nullable CompletableFuture<@Nullable Sandbox> awaited;
+
     /** This and the next two are guarded by the run. */
     private Phase phase = Phase.QUEUED;
 
@@ -58,15 +61,18 @@ final class ScriptRun {
     void start(Scheduler timer) {
         lookLater(timer);
         var _ = result.whenComplete((_, _) -> look.cancel());
-        var _ = CompletableFuture.runAsync(this::begin, threads).exceptionally(thrown -> {
-            steps.end().completeExceptionally(thrown);
-            return null;
-        });
+        var _ = CompletableFuture.runAsync(this::begin, threads).exceptionally(this::fail);
+    }
+
+    private @Nullable Void fail(Throwable thrown) {
+        steps.end().completeExceptionally(thrown);
+        return null;
     }
 
     private void lookLater(Scheduler timer) {
         look = timer.schedule(
                 () -> {
+                    stopWaiting();
                     CommandException overdue = giveUpIfOverdue();
                     if (overdue != null) {
                         result.complete(overdue.reply());
@@ -98,9 +104,28 @@ final class ScriptRun {
         return !isGivenUp;
     }
 
+    /** A run takes its sandbox only when it has a thread, so that those in the queue need none. */
     private void begin() {
-        steps.open();
+        CompletableFuture<@Nullable Sandbox> pooled = steps.askPool();
+        if (pooled.isDone()) {
+            beginIn(pooled.resultNow());
+        } else {
+            awaited = pooled;
+            var _ = pooled.thenAcceptAsync(this::beginIn, threads).exceptionally(this::fail);
+        }
+    }
+
+    private void beginIn(@Nullable Sandbox pooled) {
+        steps.open(pooled);
         step(null);
+    }
+
+    /** The runs that have the sandboxes may be long, or wait for the keys of this one. So it makes its own. */
+    private void stopWaiting() {
+        CompletableFuture<@Nullable Sandbox> pooled = awaited;
+        if (pooled != null) {
+            pooled.complete(null);
+        }
     }
 
     /** Goes on for as long as calls are answered at once. Their time does not count as computing. */

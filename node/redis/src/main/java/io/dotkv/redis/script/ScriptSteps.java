@@ -39,7 +39,7 @@ final class ScriptSteps {
     private final ScriptBudget budget;
     private final SandboxPool pool;
     private final CompletableFuture<Reply> result = new CompletableFuture<>();
-    private final boolean isCompiled;
+    private boolean isCompiled;
     private @Nullable Sandbox sandbox;
     private boolean isResp3;
     private int logLines;
@@ -52,8 +52,6 @@ final class ScriptSteps {
         this.invocation = invocation;
         this.budget = budget;
         this.pool = pool;
-        this.sandbox = pool.take(name);
-        this.isCompiled = sandbox != null;
     }
 
     String sha() {
@@ -68,17 +66,18 @@ final class ScriptSteps {
         return result;
     }
 
-    /** Whether the pool had a sandbox with this script. */
-    boolean isCompiled() {
-        return isCompiled;
+    /** See {@link SandboxPool#take}. */
+    CompletableFuture<@Nullable Sandbox> askPool() {
+        return pool.take(name);
     }
 
     /** Makes a sandbox unless the pool had one. The time for this is not the script's. */
-    void open() {
-        if (!isCompiled) {
+    void open(@Nullable Sandbox pooled) {
+        isCompiled = pooled != null;
+        if (pooled == null) {
             LuaLibrary.load();
-            sandbox = new Sandbox();
         }
+        sandbox = pooled != null ? pooled : new Sandbox(pool.roomFor(script));
     }
 
     /**
@@ -161,7 +160,7 @@ final class ScriptSteps {
             String question = stack.line(1);
             switch (question) {
                 case "compiled" -> {
-                    pool.admit(entered);
+                    pool.admit(name, script, entered);
                     return invoke(entered);
                 }
                 case "returned" -> {

@@ -7,21 +7,32 @@
 
 local ask, getinfo = coroutine.yield, debug.getinfo
 local PIECE_BYTES = 1024
+local LARGE_SOURCE_BYTES = 16384
 local DEEPEST_LIBRARY_CALL = 4096
 
 -- The node takes this hook off, and puts it on every instruction of a script that has to end.
 debug.sethook(function() error("the script is ended", 0) end, "", 2 ^ 30)
 
-local maxSourceBytes, onlyLine, chunkName, chunkSource
+local maxSourceBytes, chunkName, chunkSource
 
--- The line that the script is at. A tail call leaves none.
+-- The script, or the function of a library that is called.
+local entry
+
+-- The line of the entry, if all its instructions are on one.
+local function onlyLine()
+  local lines = entry and getinfo(entry, "L").activelines or {}
+  local first = next(lines)
+  if first and not next(lines, first) then return first end
+end
+
+-- The line that the script is at. A tail call, as in `return redis.call(...)`, leaves no frame that tells it.
 local function line()
   for level = 2, DEEPEST_LIBRARY_CALL do
     local frame = getinfo(level, "Sl")
     if not frame then break end
     if frame.source == chunkSource then return frame.currentline end
   end
-  return onlyLine
+  return onlyLine()
 end
 
 -- What the libraries are given.
@@ -302,8 +313,9 @@ end
 -- snapshot at the question "compiled", so each run begins with the answer to that question. A library that
 -- is given no function to call returns its declarations.
 return function(source, maxBytes, name)
-  maxSourceBytes, onlyLine = maxBytes, not string.find(source, "\n", 1, true) and 1 or nil
-  chunkName, chunkSource = name, "@" .. name
+  maxSourceBytes, chunkName, chunkSource = maxBytes, name, "@" .. name
+  -- Garbage that lies between the objects of a large script would make its snapshot larger.
+  local pause = collectgarbage("setpause", #source > LARGE_SOURCE_BYTES and 110 or 200)
   local isLibrary, registry = name == "user_function", nil
   local script, problem = compile(source, chunkSource)
   if not script then
@@ -315,9 +327,11 @@ return function(source, maxBytes, name)
     registry.protect(globals, source)
   end
   preload(source)
+  collectgarbage("setpause", pause)
   -- After a full collection, the next one is so far away that most runs have none.
   collectgarbage()
   local seed, keys, arguments, called = ask("compiled")
+  entry = called and registry.callbacks[called] or script
   if called then
     script = function() return registry.callbacks[called](keys, arguments) end
   elseif isLibrary then

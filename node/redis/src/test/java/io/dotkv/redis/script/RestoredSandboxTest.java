@@ -1,5 +1,8 @@
 package io.dotkv.redis.script;
 
+import java.util.stream.IntStream;
+import java.util.stream.Collectors;
+import java.util.Locale;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Reply;
@@ -23,6 +26,8 @@ class RestoredSandboxTest {
 
     private final AtomicLong clock = new AtomicLong();
     private final Interpreters interpreters = new Interpreters(ScriptLimits.of(16 << 20), () -> clock.addAndGet(1_000));
+    private final Interpreters ofDefaultNode = new Interpreters(ScriptLimits.of(64 << 20), clock::get);
+    private final SimulatedTime timer = new SimulatedTime(1);
 
     private final AtomicLong calls = new AtomicLong();
     private long compiledBefore;
@@ -109,6 +114,7 @@ class RestoredSandboxTest {
                 "collectgarbage() collectgarbage('setpause', 1) collectgarbage('stop')",
                 "loadstring('return 1LL')",
                 "math.left = 1 error('failed')",
+                "math.left = {} for i = 1, 2e4 do math.left[i] = ARGV[1] .. i end math.large = ('x'):rep(1e6)",
                 "math.left = 1 while true do redis.call('slow') end"
             })
     void aRunLeavesNothingToTheNextRunOfItsScript(String change) {
@@ -126,10 +132,94 @@ class RestoredSandboxTest {
     }
 
     @Test
-    void aScriptThatIsTooLargeForASnapshotIsCompiledForEachRun() {
-        String source = "local x = 0 " + "x=x+1 ".repeat(40_000) + "redis.call('ping') return x";
+    void theLargestScriptIsCompiledOnce() {
+        String source = "local x = 0 " + "x=x+1 ".repeat(43_000) + "redis.call('ping') return x";
 
-        assertThat(List.of(run(source), run(source))).containsOnly(Reply.of(40_000));
-        assertThat(wasRestored()).isFalse();
+        assertThat(List.of(run(source), run(source))).containsOnly(Reply.of(43_000));
+        assertThat(wasRestored()).isTrue();
+    }
+
+    @Test
+    void largeLibrariesAreCompiledOnceAlsoAfterEachReplacement() {
+        List<LuaScript> stable = List.of(library(2_200, "-- first"), library(1_600, "-- second"));
+        for (int version = 0; version < 6; version++) {
+            LuaScript replaced = library(1_600, "-- version " + version);
+            for (LuaScript each : List.of(replaced, stable.getFirst(), stable.getLast(), replaced)) {
+                assertThat(call(each).join()).isEqualTo(Reply.of(300_000));
+            }
+        }
+
+        assertThat(ofDefaultNode.compilations()).isEqualTo(2 + 6);
+    }
+
+    @Test
+    void aLibraryThatBuildsLargeTablesGetsMoreRoom() {
+        LuaScript library = library(1, "local t = {} for i = 1, 1e4 do t[i] = {i} end redis.register_function('t', function() return t end)");
+
+        IntStream.range(0, 5).forEach(_ -> call(library).join());
+
+        assertThat(ofDefaultNode.compilations()).isEqualTo(2);
+    }
+
+    @Test
+    void aLibraryWhoseStateExceedsThePoolIsCompiledForEachCall() {
+        LuaScript library = library(1, "local s = ('x'):rep(9e6) redis.register_function('s', function() return s end)");
+
+        IntStream.range(0, 5).forEach(_ -> assertThat(call(library).join()).isEqualTo(Reply.of(300_000)));
+
+        assertThat(ofDefaultNode.compilations()).isEqualTo(5);
+    }
+
+    @Test
+    void manyCallsOfALargeLibraryShareItsSandboxes() {
+        LuaScript library = library(1_600, "");
+        mayReply = new CompletableFuture<>();
+        List<CompletableFuture<Reply>> all = Stream.generate(() -> call(library)).limit(40).toList();
+        // The threads take runs in order, so all calls have begun when this script has ended.
+        ofDefaultNode.run("ada", LuaScript.of(Bytes.utf8("")), null, timer).toCompletableFuture().join();
+        mayReply.complete(true);
+
+        assertThat(all).map(CompletableFuture::join).containsOnly(Reply.of(300_000));
+        assertThat(ofDefaultNode.compilations()).isLessThanOrEqualTo(5 + ScriptThreads.USUAL);
+    }
+
+    @Test
+    void aCallDoesNotWaitForEverForTheSandboxOfAnother() {
+        LuaScript library = library(2_200, "");
+        mayReply = new CompletableFuture<>();
+        List<CompletableFuture<Reply>> all = Stream.generate(() -> call(library)).limit(4 + ScriptThreads.USUAL).toList();
+        ofDefaultNode.run("ada", LuaScript.of(Bytes.utf8("")), null, timer).toCompletableFuture().join();
+
+        while (calls.get() < all.size() && all.stream().noneMatch(CompletableFuture::isDone)) {
+            timer.runFor(TimeUnit.SECONDS.toNanos(1));
+        }
+        mayReply.complete(true);
+
+        assertThat(all).map(CompletableFuture::join).containsOnly(Reply.of(300_000));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"error('x')", "redis.call()", "cjson.decode('{')"})
+    void anErrorInTheTailCallOfAFunctionOfOneStatementNamesItsLine(String call) {
+        String source = "#!lua name=shop\nredis.register_function('f0', function()\n  return " + call + "\nend)";
+
+        assertThat(((Reply.Failed) call(LuaScript.ofLibrary(Bytes.utf8(source))).join()).text())
+                .endsWith("script: on @user_function:3.");
+    }
+
+    /** Each function needs more memory than a heap has for a run. */
+    private static LuaScript library(int functions, String more) {
+        String function = "redis.register_function('f%d', function(k, a) redis.call('ping', %<d) return #('x'):rep(3e5) end)\n";
+        return LuaScript.ofLibrary(Bytes.utf8(IntStream.range(0, functions)
+                .mapToObj(at -> String.format(Locale.ROOT, function, at))
+                .collect(Collectors.joining("", "#!lua name=shop\n", more))));
+    }
+
+    private CompletableFuture<Reply> call(LuaScript library) {
+        Invocation invocation = new Invocation(List.of(), List.of(), 1, this::reply, "f0", () -> null);
+        return ofDefaultNode
+                .run("ada", library, invocation, timer)
+                .toCompletableFuture()
+                .orTimeout(1, TimeUnit.MINUTES);
     }
 }

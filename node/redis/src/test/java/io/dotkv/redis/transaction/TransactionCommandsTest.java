@@ -40,68 +40,6 @@ class TransactionCommandsTest {
         strict.expect("EXISTS apart:a apart:b > 0");
     }
 
-    @ParameterizedTest
-    @CsvSource({"0, 0", "1, 1", "4, 4", "0, 1", "1, 4", "4, 0"})
-    void aTransactionWithKeysInOneDatabaseCanSelectItAndTheSelectionStays(int before, int database) {
-        SessionClient client = redis.client(0, before);
-        String select = "SELECT " + database;
-
-        assertThat(client.exec("PING", select, "INCR stock", select, "SELECT 16", "SELECT x", "INCR stock", "SELECT 7"))
-                .isEqualTo("[PONG, OK, 1, OK, -ERR DB index is out of range, "
-                        + "-ERR value is not an integer or out of range, 2, OK]");
-        assertThat(client.session().database()).isEqualTo(7);
-        redis.client(1, database).expect("GET stock > 2");
-    }
-
-    @Test
-    void aTransactionOverSeveralAvailableDatabasesRunsInOrder() {
-        SessionClient client = redis.client();
-
-        assertThat(client.exec(
-                        "SET k zero", "SELECT 2", "SET k two", "MOVE k 3", "DBSIZE", "SELECT 3", "COPY k c DB 0", "GET k"))
-                .isEqualTo("[OK, OK, OK, 1, 0, OK, 1, two]");
-        redis.client().expect("MGET k c > [zero, two]");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "PING, SELECT 1, strict database",
-        "PING, MOVE k 1, strict database",
-        "PING, COPY k c DB 1, strict database",
-        "WATCH k, SELECT 2, after WATCH",
-        "WATCH k, MOVE k 2, after WATCH"
-    })
-    void aTransactionThatCannotBeIsolatedOverItsDatabasesAppliesNothing(String first, String crossing, String why) {
-        SessionClient client = redis.client();
-        client.call(first);
-
-        assertThat(client.exec("SET k 1", crossing, "SET k 2")).startsWith("-EXECABORT").contains(why);
-        assertThat(client.session().database()).isZero();
-        IntStream.range(0, 3).forEach(database -> redis.client(0, database).expect("DBSIZE > 0"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void aWatchGuardsATransactionThatSelectsItsDatabase(int database) {
-        SessionClient client = redis.client(0, database);
-        client.expect("WATCH k > OK\nSELECT 0 > OK");
-        redis.client(1, database).expect("SET k other > OK");
-
-        assertThat(client.exec("SELECT " + database, "SET k own")).isEqualTo("null");
-        assertThat(client.session().database()).isZero();
-    }
-
-    @Test
-    void aDatabaseThatAnUpgradeHasNotOpenedDiscardsTheTransaction() {
-        SessionClient client = redis.client();
-        redis.beginUpgrade();
-        client.expect("MULTI > OK");
-
-        assertThat(client.call("SELECT 2")).contains("Database 2");
-        client.expect("SET k 1 > QUEUED");
-        assertThat(client.call("EXEC")).startsWith("-EXECABORT");
-    }
-
     @Test
     void aFailedWatchLetsNothingCommit() {
         SessionClient client = redis.client();
