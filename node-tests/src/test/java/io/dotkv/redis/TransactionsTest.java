@@ -1,6 +1,5 @@
 package io.dotkv.redis;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
@@ -19,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that race on real threads, and the commands for which the launcher connects the nodes. */
@@ -146,10 +146,12 @@ class TransactionsTest {
         try (RespClient client = client(0, database)) {
             client.call("RPUSH", list, "a", "b");
             assertThat(client.text("WATCH", name, list)).isEqualTo("OK");
-            assertThat(exec(client, "GET " + name, "LLEN " + list, "DEL " + name)).isEqualTo("[null, 2, 0]");
+            assertThat(exec(client, "GET " + name, "LLEN " + list, "DEL " + name))
+                    .isEqualTo("[null, 2, 0]");
 
             for (String write : List.of("SET ? v", "MSET ! 1 ? 2", "RENAME ! ?", "RPOPLPUSH ! ?", "COPY ! ? DB 2")) {
-                assertThat(client.text((Object[]) write.replace("?", name).replace("!", list).split(" ", -1)))
+                assertThat(client.text((Object[])
+                                write.replace("?", name).replace("!", list).split(" ", -1)))
                         .as(write)
                         .isEqualTo("-ERR a key has 1 to 4000 bytes, not " + length);
             }

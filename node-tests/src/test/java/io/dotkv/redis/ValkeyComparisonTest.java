@@ -97,7 +97,8 @@ class ValkeyComparisonTest {
             Seeds.run(1, random -> {
                 RandomCommands commands = new RandomCommands(random, prefix, forms);
                 for (int left = Soak.size(600, 20_000); left > 0; left--) {
-                    List<String> words = Lists.transform(commands.next(), word -> word.startsWith(prefix) ? name : word);
+                    List<String> words =
+                            Lists.transform(commands.next(), word -> word.startsWith(prefix) ? name : word);
                     String actual = dotkv.text(words.toArray());
                     String expected = valkey.text(words.toArray());
                     boolean hasCreated = valkey.text("DEL", name).equals("1");

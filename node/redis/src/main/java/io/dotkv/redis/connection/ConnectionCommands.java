@@ -61,7 +61,7 @@ public final class ConnectionCommands {
                         CommandSpec.local("config", -2, config, NO_SCRIPT, WHILE_BUSY),
                         CommandSpec.local(
                                 "info", -1, new InfoCommand(port, node, counters, observation.tracking, parameters)),
-                        CommandSpec.local("slowlog", -2, timing.slowlog(), NO_SCRIPT),
+                        CommandSpec.local("slowlog", -2, timing.slowlog()),
                         CommandSpec.local("latency", -2, timing.latency(), NO_SCRIPT),
                         CommandSpec.local(
                                 "monitor",

@@ -1,11 +1,11 @@
 package io.dotkv.redis.database;
 
-import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Argument;
-import io.dotkv.commands.MemoryValue;
-import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.MemoryValue;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;

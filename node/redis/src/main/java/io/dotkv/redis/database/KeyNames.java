@@ -8,8 +8,8 @@ import java.util.Arrays;
 
 /**
  * The rule for the names in commands. No key can have a name that is empty, too long or reserved. In a command, such a
- * name is represented by a <i>placeholder</i>: an internal key that is {@linkplain Placeholders always absent}. It holds
- * the length and the beginning of the name, for error replies.
+ * name is represented by a <i>placeholder</i>: an internal key that is {@linkplain Placeholders always absent}. It
+ * holds the length and the beginning of the name, for error replies.
  */
 public final class KeyNames {
     private static final Bytes PLACEHOLDER = Key.RESERVED.concat(Bytes.utf8("?"));

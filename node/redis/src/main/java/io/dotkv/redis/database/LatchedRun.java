@@ -188,8 +188,8 @@ final class LatchedRun {
     /** Stages postponed removals, once they cannot survive a fault without the other changes. */
     private CompletionStage<Void> remove(List<Command> due) {
         if (!due.isEmpty()) {
-            Keyspace latched =
-                    new DirectKeyspace(sender.databases(), sender.database(), (some, _) -> latches.step(some, () -> stage(some)));
+            Keyspace latched = new DirectKeyspace(
+                    sender.databases(), sender.database(), (some, _) -> latches.step(some, () -> stage(some)));
             boolean waits = due.stream().map(Command::key).anyMatch(unsettled::canBeOvertakenAt);
             settled = (waits ? commit() : settled)
                     .thenCompose(_ -> latched.run(due))

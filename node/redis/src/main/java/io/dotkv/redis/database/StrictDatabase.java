@@ -59,7 +59,8 @@ final class StrictDatabase implements Database {
     public CompletionStage<Reply> run(Requester caller, Scope scope, KeyProgram program) {
         if (scope.groups().size() > 1) {
             return scope.isSeparable()
-                    ? new DirectKeyspace(databases, number, (some, origin) -> send(caller, some, origin)).carryOut(caller, program)
+                    ? new DirectKeyspace(databases, number, (some, origin) -> send(caller, some, origin))
+                            .carryOut(caller, program)
                     : CompletableFuture.completedFuture(Errors.CROSSSLOT);
         }
         return transact(caller, scope, false, run -> caller.guard(() -> program.run(run)))

@@ -124,7 +124,7 @@ final class StrictRun implements Keyspace {
     @Override
     public CompletionStage<List<Reply>> run(List<Command> commands) {
         CommandException.unless(!isOver, Errors.ENDED);
-return Placeholders.run(databases, commands, this::runOnKeys);
+        return Placeholders.run(databases, commands, this::runOnKeys);
     }
 
     private CompletionStage<List<Reply>> runOnKeys(List<Command> commands) {

@@ -145,7 +145,7 @@ final class CopyCommands {
             for (Iterator<Bytes> rest = request.after(2).iterator(); rest.hasNext(); ) {
                 switch (Argument.option(rest.next())) {
                     case "replace" -> replaces = true;
-                    case "db" -> database = session.databases().numberIn(  Argument.next(rest));
+                    case "db" -> database = session.databases().numberIn(Argument.next(rest));
                     default -> throw CommandException.syntax();
                 }
             }
@@ -154,7 +154,7 @@ final class CopyCommands {
     }
 
     private static CompletionStage<Reply> move(Session session, Request request) {
-        int database = session.databases().numberIn(  request.words().get(2));
+        int database = session.databases().numberIn(request.words().get(2));
         CommandException.unless(database != session.database(), SAME);
         Key key = KeyNames.keyOf(request.words().get(1));
         return new DatabaseCopy(session, new Location(session.database(), key), new Location(database, key), Mode.MOVE)
@@ -162,8 +162,8 @@ final class CopyCommands {
     }
 
     private static CompletionStage<Reply> copyAlone(Session session, Request request) {
-        Location source = new Location(
-                session.database(), KeyNames.keyOf(request.words().get(1)));
+        Location source =
+                new Location(session.database(), KeyNames.keyOf(request.words().get(1)));
         CopyOptions options = CopyOptions.of(session, request);
         Location target =
                 new Location(options.database, KeyNames.keyOf(request.words().get(2)));

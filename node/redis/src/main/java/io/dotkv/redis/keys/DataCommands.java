@@ -1,27 +1,24 @@
 package io.dotkv.redis.keys;
 
-import io.dotkv.redis.database.Keyspace;
-import io.dotkv.redis.session.KeyPositions;
-import io.dotkv.redis.session.Handler;
-import java.util.Set;
 import io.dotkv.bus.PeerBookmarks;
-import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
-import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Feature;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.blocking.PopCommands;
 import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Requester;
 import io.dotkv.redis.session.CommandSpec;
-import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
+import io.dotkv.redis.session.Handler;
+import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.Sessions;
 import io.dotkv.redis.stream.StreamCommands;
 import io.dotkv.redis.transaction.TransactionCommands;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -37,7 +34,12 @@ public final class DataCommands {
     /** @param replicas how many replicas a key has */
     public static void addTo(Sessions sessions, WaitingLines lines, PeerBookmarks bookmarks, IntSupplier replicas) {
         CommandTable table = sessions.commands();
-        table.add(new CommandSpec("select", 2, Set.of(), KeyPositions.NONE, new Handler.TwoWays(DataCommands::select, DataCommands::selectAgain)));
+        table.add(new CommandSpec(
+                "select",
+                2,
+                Set.of(),
+                KeyPositions.NONE,
+                new Handler.TwoWays(DataCommands::select, DataCommands::selectAgain)));
         table.add(WaitCommand.spec(replicas));
         TransactionCommands.addTo(table);
         PopCommands.addTo(sessions, lines);

@@ -1,11 +1,11 @@
 package io.dotkv.redis.keys;
 
-import io.dotkv.redis.database.KeyNames;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.KeyProgram;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Requester;
@@ -55,7 +55,8 @@ final class DatabaseCopy {
                         mode == Mode.MOVE ? Access.Role.READ_WRITE : Access.Role.READ,
                         source.database,
                         List.of(KeyNames.nameOf(source.key)))
-                .thenCompose(_ -> caller.require(Access.Role.READ_WRITE, target.database, List.of(KeyNames.nameOf(target.key))))
+                .thenCompose(_ ->
+                        caller.require(Access.Role.READ_WRITE, target.database, List.of(KeyNames.nameOf(target.key))))
                 .thenCompose(_ -> isSourceOuter
                         ? in(source, from -> in(target, to -> copy(from, to)).thenCompose(reply -> finish(reply, from)))
                         : in(

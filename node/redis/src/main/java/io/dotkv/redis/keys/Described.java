@@ -1,6 +1,5 @@
 package io.dotkv.redis.keys;
 
-import io.dotkv.redis.database.KeyNames;
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
@@ -12,6 +11,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
+import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Requester;
 import java.util.List;

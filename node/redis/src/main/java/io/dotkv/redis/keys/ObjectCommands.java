@@ -50,8 +50,7 @@ final class ObjectCommands {
 
     private static CompletionStage<Reply> onKey(Verb verb, Request request, Keyspace keyspace) {
         requireArity(request, request.words().size() == 3);
-        return keyspace.require(
-                Command.of(verb, KeyNames.keyOf(request.words().get(2))));
+        return keyspace.require(Command.of(verb, KeyNames.keyOf(request.words().get(2))));
     }
 
     private static CompletionStage<Reply> memory(Request request, Keyspace keyspace) {

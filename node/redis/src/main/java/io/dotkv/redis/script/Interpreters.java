@@ -6,7 +6,6 @@ import io.dotkv.kernel.ports.Scheduler;
 import java.lang.ref.Cleaner;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +22,6 @@ final class Interpreters {
     private final LongSupplier nanos;
     private final ByteBudget memory;
     private final ScriptThreads threads = new ScriptThreads();
-    
 
     /** @param nanos monotonic; neither throws nor allocates */
     Interpreters(ScriptLimits limits, LongSupplier nanos) {

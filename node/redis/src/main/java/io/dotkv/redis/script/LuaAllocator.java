@@ -43,7 +43,9 @@ final class LuaAllocator {
         return linked(invoke(0, 0, HEADER_BYTES + bytes));
     }
 
-    /** Resizes a block, or frees it if the new size is 0. If the system has no memory, it gives 0 and keeps the block. */
+    /**
+     * Resizes a block, or frees it if the new size is 0. If the system has no memory, it gives 0 and keeps the block.
+     */
     long resize(long block, long oldBytes, long newBytes) {
         if (oldBytes < LARGE_BYTES && newBytes < LARGE_BYTES) {
             return invoke(block, oldBytes, newBytes);

@@ -1,16 +1,14 @@
 package io.dotkv.redis.script;
 
 import io.dotkv.commands.CommandException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.util.Arrays;
 
 /**
  * The memory of one state of Lua. Blocks come from one region for as long as they fit, and then <i>spill</i> to a
- * {@link LuaAllocator}. A state that has not spilled lies wholly in the region, so a copy of the region is a snapshot of
- * the state. After each {@link #restore}, the same requests get the same addresses in the region.
+ * {@link LuaAllocator}. A state that has not spilled lies wholly in the region, so a copy of the region is a snapshot
+ * of the state. After each {@link #restore}, the same requests get the same addresses in the region.
  *
  * <p>It is used by one thread at a time.
  */

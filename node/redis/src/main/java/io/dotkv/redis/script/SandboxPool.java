@@ -44,9 +44,9 @@ final class SandboxPool {
     }
 
     /**
-     * Gives a sandbox as it was at its snapshot, or null if the run has to make one. If the costly sandboxes of a script
-     * have half of the pool and all run, the result is the next one that is given back. The caller ends that wait by
-     * completing the result with null.
+     * Gives a sandbox as it was at its snapshot, or null if the run has to make one. If the costly sandboxes of a
+     * script have half of the pool and all run, the result is the next one that is given back. The caller ends that
+     * wait by completing the result with null.
      */
     synchronized CompletableFuture<@Nullable Sandbox> take(ScriptName name) {
         CompletableFuture<@Nullable Sandbox> taken = new CompletableFuture<>();

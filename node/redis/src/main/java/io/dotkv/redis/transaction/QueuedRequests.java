@@ -1,21 +1,15 @@
 package io.dotkv.redis.transaction;
 
-import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Command;
-import io.dotkv.commands.CommandId;
+import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
-import io.dotkv.commands.MemoryValue;
 import io.dotkv.commands.Reply;
-import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
-import io.dotkv.redis.database.Databases;
-import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.Queueing;
 import io.dotkv.redis.session.Session;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The requests between {@code MULTI} and {@code EXEC}. After one was refused, none runs. */
@@ -26,7 +20,7 @@ final class QueuedRequests implements Queueing {
 
     private final Session session;
     private final List<Queued> queued = new ArrayList<>();
-    
+
     /** The database of the next request. */
     private int selected;
 

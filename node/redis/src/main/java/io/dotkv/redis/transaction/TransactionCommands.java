@@ -1,33 +1,17 @@
 package io.dotkv.redis.transaction;
 
-import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
-import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Key;
 import io.dotkv.redis.Request;
-import io.dotkv.redis.database.Database;
-import io.dotkv.redis.database.Keyspace;
-import io.dotkv.redis.database.Replies;
-import io.dotkv.redis.database.Requester;
-import io.dotkv.redis.database.Scope;
-import io.dotkv.redis.session.CommandObserver.Source;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
-
-import io.dotkv.replication.api.RunCommands;
-import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** The commands of transactions. */
 public final class TransactionCommands {
@@ -92,8 +76,6 @@ public final class TransactionCommands {
         ByteBudget room = session.databases().room();
         long bytes = queue.sizeBytes();
         room.add(bytes);
-        return session.caller()
-                .guard(run::start)
-                .whenComplete((_, _) -> room.release(bytes));
+        return session.caller().guard(run::start).whenComplete((_, _) -> room.release(bytes));
     }
 }

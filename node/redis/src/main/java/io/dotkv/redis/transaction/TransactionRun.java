@@ -46,7 +46,8 @@ final class TransactionRun {
         this.all = all;
         this.watched = watched;
         this.selectedBefore = session.database();
-        this.used = all.stream().flatMapToInt(Queued::databases).distinct().boxed().toList();
+        this.used =
+                all.stream().flatMapToInt(Queued::databases).distinct().boxed().toList();
         this.database = session.databases().get(used.isEmpty() ? selectedBefore : used.getFirst());
         CommandException.unless(
                 watched.canHoldIn(database.number()), DISCARDED + "a WATCH has failed, or was for the other database.");
@@ -112,7 +113,10 @@ final class TransactionRun {
         Scope unlatched = new Scope(List.of(commands.getFirst().key().bytes()), true, true).at(millis);
         return session.databases()
                 .get(session.database())
-                .run(session.caller(), unlatched, keyspace -> keyspace.run(commands).thenApply(Reply::array))
+                .run(
+                        session.caller(),
+                        unlatched,
+                        keyspace -> keyspace.run(commands).thenApply(Reply::array))
                 .thenApply(reply ->
                         reply instanceof Reply.Items each ? each.items() : Collections.nCopies(commands.size(), reply));
     }

@@ -1,8 +1,5 @@
 package io.dotkv.redis.script;
 
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
-import java.util.Locale;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Reply;
@@ -14,6 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -154,7 +153,9 @@ class RestoredSandboxTest {
 
     @Test
     void aLibraryThatBuildsLargeTablesGetsMoreRoom() {
-        LuaScript library = library(1, "local t = {} for i = 1, 1e4 do t[i] = {i} end redis.register_function('t', function() return t end)");
+        LuaScript library = library(
+                1,
+                "local t = {} for i = 1, 1e4 do t[i] = {i} end redis.register_function('t', function() return t end)");
 
         IntStream.range(0, 5).forEach(_ -> call(library).join());
 
@@ -163,7 +164,8 @@ class RestoredSandboxTest {
 
     @Test
     void aLibraryWhoseStateExceedsThePoolIsCompiledForEachCall() {
-        LuaScript library = library(1, "local s = ('x'):rep(9e6) redis.register_function('s', function() return s end)");
+        LuaScript library =
+                library(1, "local s = ('x'):rep(9e6) redis.register_function('s', function() return s end)");
 
         IntStream.range(0, 5).forEach(_ -> assertThat(call(library).join()).isEqualTo(Reply.of(300_000)));
 
@@ -174,9 +176,13 @@ class RestoredSandboxTest {
     void manyCallsOfALargeLibraryShareItsSandboxes() {
         LuaScript library = library(1_600, "");
         mayReply = new CompletableFuture<>();
-        List<CompletableFuture<Reply>> all = Stream.generate(() -> call(library)).limit(40).toList();
+        List<CompletableFuture<Reply>> all =
+                Stream.generate(() -> call(library)).limit(40).toList();
         // The threads take runs in order, so all calls have begun when this script has ended.
-        ofDefaultNode.run("ada", LuaScript.of(Bytes.utf8("")), null, timer).toCompletableFuture().join();
+        ofDefaultNode
+                .run("ada", LuaScript.of(Bytes.utf8("")), null, timer)
+                .toCompletableFuture()
+                .join();
         mayReply.complete(true);
 
         assertThat(all).map(CompletableFuture::join).containsOnly(Reply.of(300_000));
@@ -187,8 +193,13 @@ class RestoredSandboxTest {
     void aCallDoesNotWaitForEverForTheSandboxOfAnother() {
         LuaScript library = library(2_200, "");
         mayReply = new CompletableFuture<>();
-        List<CompletableFuture<Reply>> all = Stream.generate(() -> call(library)).limit(4 + ScriptThreads.USUAL).toList();
-        ofDefaultNode.run("ada", LuaScript.of(Bytes.utf8("")), null, timer).toCompletableFuture().join();
+        List<CompletableFuture<Reply>> all = Stream.generate(() -> call(library))
+                .limit(4 + ScriptThreads.USUAL)
+                .toList();
+        ofDefaultNode
+                .run("ada", LuaScript.of(Bytes.utf8("")), null, timer)
+                .toCompletableFuture()
+                .join();
 
         while (calls.get() < all.size() && all.stream().noneMatch(CompletableFuture::isDone)) {
             timer.runFor(TimeUnit.SECONDS.toNanos(1));
@@ -209,9 +220,9 @@ class RestoredSandboxTest {
 
     /** Each function needs more memory than a heap has for a run. */
     private static LuaScript library(int functions, String more) {
-        String function = "redis.register_function('f%d', function(k, a) redis.call('ping', %<d) return #('x'):rep(3e5) end)\n";
         return LuaScript.ofLibrary(Bytes.utf8(IntStream.range(0, functions)
-                .mapToObj(at -> String.format(Locale.ROOT, function, at))
+                .mapToObj(at -> "redis.register_function('f" + at + "', function(k, a) redis.call('ping', " + at
+                        + ") return #('x'):rep(3e5) end)\n")
                 .collect(Collectors.joining("", "#!lua name=shop\n", more))));
     }
 

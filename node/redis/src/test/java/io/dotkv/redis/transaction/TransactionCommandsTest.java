@@ -1,12 +1,11 @@
 package io.dotkv.redis.transaction;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.redis.SessionClient;
 import io.dotkv.redis.SimulatedRedis;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
