@@ -8,12 +8,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A set of origins, as runs that neither overlap nor touch. One thread. */
-final class PassedOrigins {
+public final class PassedOrigins {
 
     private final TreeMap<Origin, Run> byFirst = new TreeMap<>();
 
-    PassedOrigins(List<Run> runs) {
+    public PassedOrigins(List<Run> runs) {
         runs.forEach(run -> add(run.first().token(), run.first().number(), run.lastNumber()));
+    }
+
+    public boolean contains(Origin origin) {
+        return firstMissing(origin.token(), origin.number()) != origin.number();
     }
 
     /** The least number of a token, from this one on, that is not in the set. */

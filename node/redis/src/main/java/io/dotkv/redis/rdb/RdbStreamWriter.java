@@ -5,6 +5,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multimaps;
 import io.dotkv.commands.CommandException;
+import io.dotkv.commands.PassedOrigins;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.StreamId;
@@ -111,10 +112,10 @@ final class RdbStreamWriter {
 
     /** A payload has only a cursor, so that moves back before an entry which came late and is not yet delivered. */
     private StreamId cursorOf(StreamRecord.Group group) {
+        PassedOrigins passed = new PassedOrigins(group.passed());
         return entries.stream()
                 .takeWhile(entry -> !entry.id().isAbove(group.cursor()))
-                .filter(entry ->
-                        entry.id().isAbove(group.start()) && !group.passed().contains(entry.origin()))
+                .filter(entry -> entry.id().isAbove(group.start()) && !passed.contains(entry.origin()))
                 .findFirst()
                 .map(late -> late.id().previous())
                 .orElse(group.cursor());
