@@ -44,7 +44,7 @@ public record DumpedValue(Kind kind, List<Element> elements) {
         int end = payload.length() - FOOTER_BYTES;
         CommandException.unless(
                 end >= 0
-                        && RdbType.isKnownVersion(all.getChar(end))
+                        && RdbType.isPlausibleVersion(all.getChar(end))
                         && all.getLong(end + Short.BYTES) == checksum(payload),
                 "ERR DUMP payload version or checksum are wrong");
         return new RdbInput(payload.array(), end, budget);

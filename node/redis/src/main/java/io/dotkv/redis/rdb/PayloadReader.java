@@ -16,6 +16,7 @@ final class PayloadReader {
 
     private static final int PLAIN_NODE = 1;
     private static final int PACKED_NODE = 2;
+    private static final String NEGATIVE_EXPIRY = "the expiry of a field is negative";
 
     private final RdbInput in;
     private final RdbType type;
@@ -38,18 +39,46 @@ final class PayloadReader {
                 in.repeat(() -> add(scored(in.string(), Double.longBitsToDouble(in.littleEndian(Long.BYTES)))));
             case ZSET_WITH_TEXT_SCORES -> in.repeat(() -> add(scored(in.string(), textScore())));
             case HASH_WITH_EXPIRIES -> in.repeat(() -> add(element(in::string).expiring(expiry())));
+            case HASH_WITH_RELATIVE_EXPIRIES -> readRelativeExpiries();
+            case HASH_LISTPACK_WITH_EXPIRIES -> readPackedExpiries();
             case HASH_ZIPMAP -> addAll(PackedStrings.zipmap(in.nested()));
             case SET_INTSET -> addAll(PackedStrings.intset(in.nested()));
             case LIST_ZIPLIST, ZSET_ZIPLIST, HASH_ZIPLIST -> addAll(PackedStrings.ziplist(in.nested()));
             case HASH_LISTPACK, ZSET_LISTPACK, SET_LISTPACK -> addAll(PackedStrings.listpack(in.nested()));
             case LIST_OF_ZIPLISTS -> in.repeat(() -> addAll(PackedStrings.ziplist(in.nested())));
             case LIST_OF_LISTPACKS -> in.repeat(this::readListNode);
-            case STREAM, STREAM_WITHOUT_COUNTS, STREAM_WITHOUT_ACTIVE_TIMES ->
+            case STREAM,
+                    STREAM_WITHOUT_COUNTS,
+                    STREAM_WITHOUT_ACTIVE_TIMES,
+                    STREAM_WITH_PRODUCERS,
+                    STREAM_WITH_RELEASED_ENTRIES ->
                 new RdbStreamReader(in, type, token, record -> add(StreamRecords.encode(record))).read();
         }
         RdbInput.require(in.remaining() == 0, "bytes follow the value");
         RdbInput.require(!elements.isEmpty(), "the collection is empty");
         return elements;
+    }
+
+    /** The earliest expiry comes first. Before each field stands 0 for no expiry, 1 for the earliest, and so on. */
+    private void readRelativeExpiries() {
+        long earliest = in.littleEndian(Long.BYTES);
+        in.repeat(() -> {
+            long distance = in.length();
+            long millis = distance == 0 ? 0 : earliest + distance - 1;
+            RdbInput.require(earliest >= 0 && distance >= 0 && millis >= 0, NEGATIVE_EXPIRY);
+            add(element(in::string).expiring(distance == 0 ? 0 : Math.max(1, millis)));
+        });
+    }
+
+    /** The earliest expiry comes first. After each field stands its own, or 0 for none. */
+    private void readPackedExpiries() {
+        in.raw(Long.BYTES);
+        for (PackedStrings strings = PackedStrings.listpack(in.nested()); strings.hasNext(); ) {
+            Element field = element(strings::next);
+            long millis = strings.nextInteger();
+            RdbInput.require(millis >= 0, NEGATIVE_EXPIRY);
+            add(field.expiring(millis));
+        }
     }
 
     private void readListNode() {
@@ -101,7 +130,7 @@ final class PayloadReader {
 
     private long expiry() {
         long millis = in.littleEndian(Long.BYTES);
-        RdbInput.require(millis >= DumpedValue.NO_EXPIRY, "the expiry of a field is negative");
+        RdbInput.require(millis >= DumpedValue.NO_EXPIRY, NEGATIVE_EXPIRY);
         return millis == DumpedValue.NO_EXPIRY ? 0 : Math.max(1, millis);
     }
 }

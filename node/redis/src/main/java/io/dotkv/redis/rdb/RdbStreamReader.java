@@ -15,10 +15,11 @@ import java.util.stream.Stream;
  * Reads a stream into its records, with all entries under one new writer. One thread.
  *
  * <pre>
- * stream   nodes, length, last id, first id, highest deleted id, entries added, groups
+ * stream   nodes, length, last id, first id, highest deleted id, entries added, groups, producers
  * node     base id, and a listpack: live entries, deleted entries, the usual field names with their count, 0, entries
  * entry    flags, id minus the base id, the values of the usual fields or a count and pairs, its number of items
- * group    name, last delivered id, entries read, pending ids with time and count, consumers with their pending ids
+ * group    name, last delivered id, entries read, pending ids with time and count, consumers with their pending ids,
+ *          the pending ids that XNACK has released
  * </pre>
  */
 final class RdbStreamReader {
@@ -58,6 +59,27 @@ final class RdbStreamReader {
         }
         records.accept(new StreamRecord.Meta(last, maxDeleted, added - ids.size()));
         in.repeat(this::readGroup);
+        if (type.includes(RdbType.STREAM_WITH_PRODUCERS)) {
+            skipProducers();
+        }
+    }
+
+    /**
+     * What Redis keeps for {@code XADD IDMP}, which DotKV does not have: two settings, the producers with a name and an
+     * id for each recent entry, and two counts.
+     */
+    private void skipProducers() {
+        in.length();
+        in.length();
+        in.repeat(() -> {
+            in.string();
+            in.repeat(() -> {
+                in.string();
+                var _ = id();
+            });
+        });
+        in.length();
+        in.length();
     }
 
     private StreamId top() {
@@ -116,6 +138,10 @@ final class RdbStreamReader {
         });
         Bytes digest = group.digest();
         in.repeat(() -> readConsumer(digest, unowned));
+        if (type.includes(RdbType.STREAM_WITH_RELEASED_ENTRIES)) {
+            // Redis too shows these entries with an empty name as their consumer.
+            readPending(digest, Bytes.EMPTY, unowned);
+        }
         RdbInput.require(unowned.isEmpty(), "a pending entry has no consumer");
         records.accept(group);
     }
@@ -123,8 +149,12 @@ final class RdbStreamReader {
     private void readConsumer(Bytes group, Map<StreamId, Delivered> unowned) {
         Bytes name = in.string();
         long seenMillis = in.littleEndian(Long.BYTES);
-        long activeMillis = type == RdbType.STREAM ? in.littleEndian(Long.BYTES) : seenMillis;
+        long activeMillis = type.includes(RdbType.STREAM) ? in.littleEndian(Long.BYTES) : seenMillis;
         records.accept(new StreamRecord.Consumer(group, name, seenMillis, activeMillis));
+        readPending(group, name, unowned);
+    }
+
+    private void readPending(Bytes group, Bytes name, Map<StreamId, Delivered> unowned) {
         in.repeat(() -> {
             StreamId id = rawId(in);
             Delivered delivered = unowned.remove(id);

@@ -24,13 +24,21 @@ enum RdbType {
     STREAM_WITHOUT_ACTIVE_TIMES(19, Kind.STREAM),
     SET_LISTPACK(20, Kind.SET),
     STREAM(21, Kind.STREAM),
-    /** Of Valkey 9. Redis has given its code another meaning. */
-    HASH_WITH_EXPIRIES(22, Kind.HASH);
+    /** Of Valkey. From this code on, Valkey and Redis give the codes different meanings. */
+    HASH_WITH_EXPIRIES(22, Kind.HASH),
+    /** Of Redis, as all that follow. */
+    HASH_WITH_RELATIVE_EXPIRIES(24, Kind.HASH),
+    HASH_LISTPACK_WITH_EXPIRIES(25, Kind.HASH),
+    STREAM_WITH_PRODUCERS(26, Kind.STREAM),
+    STREAM_WITH_RELEASED_ENTRIES(27, Kind.STREAM);
 
     private static final int REDIS_5 = 9;
     static final int REDIS_7_2 = 11;
-    private static final int REDIS_7_4 = 12;
+
+    /** The versions of Redis are below this one, and those of Valkey count on from it. */
     static final int VALKEY_9 = 80;
+
+    private static final int MAX_VERSION = 99;
 
     final int code;
     final Kind kind;
@@ -40,16 +48,28 @@ enum RdbType {
         this.kind = kind;
     }
 
-    static boolean isKnownVersion(int version) {
-        return version <= REDIS_7_4 || version == VALKEY_9;
+    /** A new version adds encodings and keeps the old ones, so it is the type that says whether a payload is known. */
+    static boolean isPlausibleVersion(int version) {
+        return version <= MAX_VERSION;
     }
 
     static RdbType of(int code, int version) {
         return Stream.of(values())
-                .filter(type -> type.code == code && (type != HASH_WITH_EXPIRIES || version == VALKEY_9))
+                .filter(type -> type.code == code && type.existsIn(version))
                 .findFirst()
-                .orElseThrow(() ->
-                        RdbInput.damaged("the type " + code + " of RDB version " + version + " is not supported"));
+                .orElseThrow(
+                        () -> RdbInput.damaged(
+                                "the type " + code + " of RDB version " + version
+                                        + " is not supported; DotKV restores strings, lists, sets, sorted sets, hashes and streams in the encodings of Redis 8.8 and Valkey 9.1"));
+    }
+
+    private boolean existsIn(int version) {
+        return code < HASH_WITH_EXPIRIES.code || (this == HASH_WITH_EXPIRIES) == (version >= VALKEY_9);
+    }
+
+    /** Whether this encoding of a stream has the parts of another. Each adds parts to the one before. */
+    boolean includes(RdbType stream) {
+        return code >= stream.code;
     }
 
     /** The version with which a payload is written: a low one, so that many servers restore it. */

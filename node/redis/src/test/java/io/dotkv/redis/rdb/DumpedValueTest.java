@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.StreamId;
 import io.dotkv.kernel.collections.StreamRecord;
 import io.dotkv.kernel.collections.StreamRecords;
+import io.dotkv.kernel.testkit.Soak;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +22,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The encodings that Valkey no longer writes, and damaged payloads. {@code DumpComparisonTest} has the others. */
+/** The encodings that Valkey does not write, and damaged payloads. {@code DumpComparisonTest} has the others. */
 class DumpedValueTest {
 
     /** The strings {@code a}, 5, {@code b} and -300. */
@@ -49,10 +53,32 @@ class DumpedValueTest {
             "00c3050a0061e00000",
             "aaaaaaaaaa");
 
+    /**
+     * Of Redis 8.8: the entries 1-1 and 2-1, which the consumer {@code c} has read. It has released the second. A
+     * producer follows the group.
+     */
+    private static final String NEWEST_STREAM = ("1b0110ONE"
+                    + "28280000000f00020100010101816102000102010001000181620204"
+                    + "010201010100018162020401ff" + "02020101010000" + "02" + "010167020102"
+                    + "02ONETIME01TWO000000000000000001" + "010163TIMETIME01ONE" + "01TWO"
+                    + "40644064" + "01" + "0170" + "01" + "01690101" + "0100")
+            .replace("ONE", "00000000000000010000000000000001")
+            .replace("TWO", "00000000000000020000000000000001")
+            .replace("TIME", "0900000000000000");
+
+    /** Of Redis 8.8, in both encodings: the fields {@code a} and {@code b} expire, and {@code c} does not. */
+    private static final List<String> HASHES_OF_REDIS = List.of(
+            "1900409452a30300002c2c00000009008161020101f400409452a3030000098162020201f405409452a30300000981630203010001ff",
+            "1800409452a303000003000163c003060162c002010161c001");
+
     private final ByteBudget room = new ByteBudget(64 << 20);
 
     private DumpedValue decode(byte[] body) {
-        return decode(DumpedValue.sealed(new RdbOutput(0).raw(Bytes.wrap(body)), 80));
+        return decode(DumpedValue.sealed(new RdbOutput(0).raw(Bytes.wrap(body)), 14));
+    }
+
+    private static Bytes sealed(String hex, int version) {
+        return DumpedValue.sealed(new RdbOutput(0).raw(Bytes.wrap(HexFormat.of().parseHex(hex))), version);
     }
 
     private DumpedValue decode(String hex) {
@@ -83,12 +109,51 @@ class DumpedValueTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {9, 12, 13, 14, 15, 80, 81})
+    void aKnownEncodingIsReadUnderTheVersionOfAnyServer(int version) {
+        assertThat(decode(sealed("000161", version)).elements())
+                .containsExactly(Element.field(Bytes.EMPTY, Bytes.utf8("a")));
+        assertThat(DumpedLibraries.decode(sealed("f50161", version), new PayloadBudget(room, 0)))
+                .containsExactly(Bytes.utf8("a"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"16, 14, type 22", "18, 80, type 24", "1b, 81, type 27", "000161, 222, version or checksum"})
+    void aCodeThatMeansSomethingElseToTheServerIsRefused(String hex, int version, String why) {
+        assertThatThrownBy(() -> decode(sealed(hex, version))).hasMessageContaining(why);
+    }
+
+    @Test
+    void theFieldsOfAHashOfRedisKeepTheirExpiries() {
+        for (String hex : HASHES_OF_REDIS) {
+            assertThat(decode(hex).elements())
+                    .containsExactlyInAnyOrder(
+                            Element.field(Bytes.utf8("a"), Bytes.utf8("1")).expiring(4_000_000_000_000L),
+                            Element.field(Bytes.utf8("b"), Bytes.utf8("2")).expiring(4_000_000_000_005L),
+                            Element.field(Bytes.utf8("c"), Bytes.utf8("3")));
+        }
+    }
+
+    @Test
+    void anEntryThatRedisHasReleasedStaysPending() {
+        assertThat(decode(NEWEST_STREAM).elements().stream().map(StreamRecords::decode))
+                .filteredOn(StreamRecord.Pending.class::isInstance)
+                .map(StreamRecord.Pending.class::cast)
+                .map(one -> one.id() + " " + Argument.shown(one.consumer()) + " " + one.deliveredMillis())
+                .containsExactly("1-1 c 9", "2-1  0");
+        // Redis 8.6 has the producers, but no released entries.
+        String before = OLDEST_STREAM.replaceFirst("^0f(.*ff010501).*", "1a$1" + "0501000001" + "00" + "0101000000");
+        assertThat(decode(sealed(before, 13)).elements()).hasSize(3);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "0005, ends within",
         "000161ff, bytes follow",
         "020201610161, twice",
         "0200, empty",
         "07, type 7",
+        "1c0100000301780e, type 28 of RDB version 14 is not supported",
         "03010161fd, not a number",
         "00c302032000, compressed",
         "00c301807fffffff00, 16 MiB"
@@ -101,10 +166,9 @@ class DumpedValueTest {
 
     @Test
     void damageUnderAValidChecksumGivesAValueOrAnErrorReply() {
-        for (String hex : Stream.concat(SAMPLES.keySet().stream(), Stream.of(OLDEST_STREAM))
-                .toList()) {
+        for (String hex : Iterables.concat(SAMPLES.keySet(), HASHES_OF_REDIS, List.of(OLDEST_STREAM, NEWEST_STREAM))) {
             for (int at = 0; at < hex.length() / 2; at++) {
-                for (int wrong = 0; wrong < 256; wrong++) {
+                for (int wrong = 0; wrong < 256; wrong += hex.length() > 300 ? Soak.size(5, 1) : 1) {
                     byte[] body = HexFormat.of().parseHex(hex);
                     body[at] = (byte) wrong;
                     Throwable thrown = catchThrowable(() -> decode(body));

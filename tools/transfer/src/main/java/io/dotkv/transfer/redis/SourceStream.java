@@ -97,7 +97,8 @@ final class SourceStream {
                         id(each.get(0)),
                         StreamRecord.Origin.UNKNOWN,
                         word(each.get(1)),
-                        ago(number(each.get(2))),
+                        // Redis gives -1 for an entry that XNACK has released, which any consumer may claim at once.
+                        number(each.get(2)) < 0 ? 0 : ago(number(each.get(2))),
                         number(each.get(3))))
                 .toList();
         if (page.size() >= count && !page.getLast().id().equals(StreamId.MAX)) {
