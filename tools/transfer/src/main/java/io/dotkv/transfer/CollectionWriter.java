@@ -42,7 +42,7 @@ public final class CollectionWriter {
     static final Set<DataType> TYPES =
             Set.of(DataType.SET, DataType.MAP, DataType.SORTED_SET, DataType.LIST, TypeNames.STREAM);
 
-    private static final long CALL_BYTES = 512 << 10;
+    static final long CALL_BYTES = 512 << 10;
 
     private final AsyncCollectionKeys<Bytes, Bytes> collections;
     private final Bytes key;

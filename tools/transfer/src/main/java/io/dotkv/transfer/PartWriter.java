@@ -7,6 +7,7 @@ import io.dotkv.client.call.ErrorCode;
 import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.collections.AsyncCollectionKeys;
 import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Codec;
 import io.dotkv.client.data.Content;
 import io.dotkv.client.data.DataType;
 import java.time.Instant;
@@ -107,7 +108,32 @@ final class PartWriter {
                     entry.key(),
                     new ContentChanges.Update(each.changes(), each.expiresAt().or(part::expiresAt))));
         }
+        if (part.expiresAt().isPresent()) {
+            Set<Bytes> lasting = Maps.filterValues(Contents.fields(entry.content()), PartWriter::isLastingField)
+                    .keySet();
+            ElementBatches.of(Sets.filter(lasting, needsUpdate::test), Bytes::size, CollectionWriter.CALL_BYTES)
+                    .forEach(names -> calls.add(() -> persist(entry.key(), names)));
+        }
         return EntryWriter.inOrder(calls, Supplier::get).thenApply(_ -> true);
+    }
+
+    private static boolean isLastingField(Content<Bytes> field) {
+        return field.expiries().isEmpty()
+                && (field.has(DataType.LAST_WRITE) || field.has(DataType.COUNTER))
+                && !field.has(DataType.MAP);
+    }
+
+    /**
+     * An update has given these fields the expiry of the key as their own. They would keep it when the key gets a later
+     * one. A cluster that does not know the expiry of fields yet cannot take it away.
+     */
+    private CompletionStage<Integer> persist(Bytes key, List<Bytes> fields) {
+        return collections
+                .hash(key, Codec.binary())
+                .persist(fields)
+                .exceptionallyCompose(thrown -> Compatibility.needsUpgrade(thrown)
+                        ? CompletableFuture.completedFuture(0)
+                        : CompletableFuture.failedFuture(thrown));
     }
 
     /** The elements with an expiry of their own, and the fields that hold more than one value. */
