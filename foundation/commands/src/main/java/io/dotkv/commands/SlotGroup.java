@@ -55,24 +55,25 @@ record SlotGroup(SlotStream stream, Group state, Bytes digest) {
     }
 
     Iterable<Pending> pending(StreamId first, StreamId last) {
-        return first.isAbove(last)
-                ? List.of()
-                : stream.walk(Pending.class, StreamRecords.pending(digest, first, last), false);
+        return stream.pending(digest, first, last);
     }
 
-    Iterable<Pending> pending() {
-        return pending(StreamId.ZERO, StreamId.MAX);
+    Iterable<Pending> pendingOf(Bytes consumer, StreamId first, StreamId last) {
+        return stream.pending(digest, consumer, first, last);
+    }
+
+    long pendingCount() {
+        return stream.groupIndex().pendingCount(digest);
     }
 
     /** How many entries are pending, for each consumer that has any. */
     SortedMap<Bytes, Long> pendingCounts() {
         SortedMap<Bytes, Long> counts = new TreeMap<>();
         Allowance names = Allowance.ofReply();
-        for (Pending pending : pending()) {
-            if (counts.merge(pending.consumer(), 1L, Long::sum) == 1) {
-                names.take(pending.consumer().length());
-            }
-        }
+        stream.groupIndex().forEachPendingCount(digest, (consumer, count) -> {
+            names.take(consumer.length());
+            counts.put(consumer, count);
+        });
         return counts;
     }
 
@@ -95,7 +96,7 @@ record SlotGroup(SlotStream stream, Group state, Bytes digest) {
     }
 
     List<Consumer> consumers() {
-        return stream.list(Consumer.class, StreamRecords.consumers(digest));
+        return stream.consumers(digest);
     }
 
     /**

@@ -2,18 +2,22 @@ package io.dotkv.commands;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.GroupIndex;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.collections.StreamId;
 import io.dotkv.kernel.collections.StreamRecord;
+import io.dotkv.kernel.collections.StreamRecord.Consumer;
 import io.dotkv.kernel.collections.StreamRecord.Entry;
 import io.dotkv.kernel.collections.StreamRecord.Meta;
 import io.dotkv.kernel.collections.StreamRecord.Origin;
+import io.dotkv.kernel.collections.StreamRecord.Pending;
 import io.dotkv.kernel.collections.StreamRecord.Writer;
 import io.dotkv.kernel.collections.StreamRecords;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The stream in a slot, as records. Walks and totals are those of the start of the command. One thread. */
@@ -30,6 +34,7 @@ final class SlotStream {
     private @Nullable List<Writer> writers;
     private @Nullable StreamId firstId;
     private @Nullable StreamId topId;
+    private @Nullable GroupIndex groupIndex;
     private long length = -1;
     private int visited;
 
@@ -160,6 +165,29 @@ final class SlotStream {
                                 && hasAllOf(writer));
     }
 
+    GroupIndex groupIndex() {
+        if (groupIndex == null) {
+            groupIndex = Objects.requireNonNullElse(slot.state().groupIndex(), new WalkedGroups(this));
+        }
+        return groupIndex;
+    }
+
+    List<Consumer> consumers(Bytes group) {
+        return list(Consumer.class, StreamRecords.consumers(group));
+    }
+
+    /** The pending entries of a group between two ids, which are included. */
+    Iterable<Pending> pending(Bytes group, StreamId first, StreamId last) {
+        return first.isAbove(last) ? List.of() : walk(Pending.class, StreamRecords.pending(group, first, last), false);
+    }
+
+    /** The same for one consumer. */
+    Iterable<Pending> pending(Bytes group, Bytes consumer, StreamId first, StreamId last) {
+        return first.isAbove(last)
+                ? List.of()
+                : () -> visiting(groupIndex().pending(group, consumer, first, last), pending -> pending);
+    }
+
     /** The record with a name, after the changes that this command has made so far. */
     <T extends StreamRecord> @Nullable T get(Class<T> type, Bytes name) {
         Element element = elements.get(name);
@@ -169,15 +197,17 @@ final class SlotStream {
     /** All records of a range, which must fit into a reply. */
     <T extends StreamRecord> List<T> list(Class<T> type, Range range) {
         return SlotElements.take(elements.walk(range, false, 0), Long.MAX_VALUE).stream()
-                .map(element -> visit(type, element))
+                .map(element -> visit(type.cast(StreamRecords.decode(element))))
                 .toList();
     }
 
     <T extends StreamRecord> Iterable<T> walk(Class<T> type, Range range, boolean isReverse) {
-        return () -> new Iterator<>() {
-            private final Iterator<Element> rest =
-                    elements.walk(range, isReverse, 0).iterator();
+        return () -> visiting(
+                elements.walk(range, isReverse, 0).iterator(), element -> type.cast(StreamRecords.decode(element)));
+    }
 
+    private <S, T> Iterator<T> visiting(Iterator<S> rest, Function<S, T> recordOf) {
+        return new Iterator<>() {
             @Override
             public boolean hasNext() {
                 return rest.hasNext();
@@ -185,16 +215,16 @@ final class SlotStream {
 
             @Override
             public T next() {
-                return visit(type, rest.next());
+                return visit(recordOf.apply(rest.next()));
             }
         };
     }
 
-    private <T extends StreamRecord> T visit(Class<T> type, Element element) {
+    private <T> T visit(T record) {
         CommandException.unless(
                 ++visited <= MAX_VISITED,
                 "ERR the command would go through more than 1000000 pending entries and consumers: read them in ranges with XPENDING, and acknowledge them");
-        return type.cast(StreamRecords.decode(element));
+        return record;
     }
 
     static @Nullable Entry firstOf(Iterable<Entry> walk) {

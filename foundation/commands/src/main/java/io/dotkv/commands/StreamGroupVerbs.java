@@ -154,14 +154,12 @@ final class StreamGroupVerbs {
         long before = Argument.count(words.getFirst());
         SlotGroup group = SlotGroup.existing(existing(slot), words.get(1));
         int removed = 0;
-        for (Pending pending : group.pending()) {
-            if (pending.consumer().equals(words.get(2))) {
-                if (removed == SlotStream.STEP) {
-                    return step(before + removed, true);
-                }
-                group.stream().remove(pending);
-                removed++;
+        for (Pending pending : group.pendingOf(words.get(2), StreamId.ZERO, StreamId.MAX)) {
+            if (removed == SlotStream.STEP) {
+                return step(before + removed, true);
             }
+            group.stream().remove(pending);
+            removed++;
         }
         Consumer consumer = group.consumer(words.get(2));
         if (consumer != null) {
@@ -219,10 +217,11 @@ final class StreamGroupVerbs {
         StreamReplies room = new StreamReplies();
         List<Reply> found = new ArrayList<>();
         long left = SlotStream.STEP;
-        for (Iterator<Pending> rest = group.pending(after, StreamId.MAX).iterator();
+        for (Iterator<Pending> rest =
+                        group.pendingOf(consumer, after, StreamId.MAX).iterator();
                 found.size() < count && left > 0 && rest.hasNext(); ) {
             Pending pending = rest.next();
-            if (!pending.consumer().equals(consumer) || pending.id().equals(after)) {
+            if (pending.id().equals(after)) {
                 continue;
             }
             left--;

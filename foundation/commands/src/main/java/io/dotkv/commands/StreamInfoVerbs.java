@@ -10,6 +10,7 @@ import io.dotkv.kernel.collections.StreamRecords;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -44,7 +45,7 @@ final class StreamInfoVerbs {
                 .with("entries-added", stream.entriesAdded())
                 .with("recorded-first-entry-id", stream.firstId());
         if (words.isEmpty()) {
-            return fields.with("groups", groups().size())
+            return fields.with("groups", stream.groupIndex().groupCount())
                     .with("first-entry", replies.entry(stream.end(false)))
                     .with("last-entry", replies.entry(stream.end(true)))
                     .map();
@@ -68,18 +69,26 @@ final class StreamInfoVerbs {
     private Reply inFull(SlotGroup group, long count) {
         SortedMap<Bytes, Long> counts = group.pendingCounts();
         List<Reply> ofGroup = new ArrayList<>();
-        Map<Bytes, List<Reply>> byConsumer = new HashMap<>();
-        for (Pending pending : group.pending()) {
-            Reply id = StreamReplies.id(pending.id());
-            Reply time = Reply.of(pending.deliveredMillis());
-            if (ofGroup.size() < count) {
-                ofGroup.add(replies.row(id, Reply.of(pending.consumer()), time, Reply.of(pending.deliveries())));
-            }
-            List<Reply> own = byConsumer.computeIfAbsent(pending.consumer(), _ -> new ArrayList<>());
-            if (own.size() < count) {
-                own.add(replies.row(id, time, Reply.of(pending.deliveries())));
-            }
+        for (Iterator<Pending> rest = group.pending(StreamId.ZERO, StreamId.MAX).iterator();
+                ofGroup.size() < count && rest.hasNext(); ) {
+            Pending pending = rest.next();
+            ofGroup.add(replies.row(
+                    StreamReplies.id(pending.id()),
+                    Reply.of(pending.consumer()),
+                    Reply.of(pending.deliveredMillis()),
+                    Reply.of(pending.deliveries())));
         }
+        Map<Bytes, List<Reply>> byConsumer = new HashMap<>();
+        stream.groupIndex()
+                .forFirstPendingOfEach(
+                        group.digest(),
+                        count,
+                        pending -> byConsumer
+                                .computeIfAbsent(pending.consumer(), _ -> new ArrayList<>())
+                                .add(replies.row(
+                                        StreamReplies.id(pending.id()),
+                                        Reply.of(pending.deliveredMillis()),
+                                        Reply.of(pending.deliveries()))));
         Reply consumers = each(
                 group.consumers(),
                 consumer -> named(consumer.name())
@@ -98,8 +107,8 @@ final class StreamInfoVerbs {
     private Reply ofGroups() {
         return each(groups(), group -> {
             StreamReplies.Fields sizes = named(group.state().name())
-                    .with("consumers", group.consumers().size())
-                    .with("pending", SlotGroup.total(group.pendingCounts()));
+                    .with("consumers", stream.groupIndex().consumerCount(group.digest()))
+                    .with("pending", group.pendingCount());
             return withProgress(sizes, group.state()).map();
         });
     }

@@ -95,10 +95,11 @@ final class StreamPendingVerbs {
         SlotGroup group = groupOf(words, slot);
         StreamReplies replies = new StreamReplies();
         List<Reply> rows = new ArrayList<>();
-        for (Iterator<Pending> rest = group.pending(first, last).iterator(); rows.size() < count && rest.hasNext(); ) {
+        Iterable<Pending> asked =
+                range.size() == 3 ? group.pending(first, last) : group.pendingOf(range.get(3), first, last);
+        for (Iterator<Pending> rest = asked.iterator(); rows.size() < count && rest.hasNext(); ) {
             Pending each = rest.next();
-            if (group.idleMillis(each) >= idleMillis
-                    && (range.size() == 3 || each.consumer().equals(range.get(3)))) {
+            if (group.idleMillis(each) >= idleMillis) {
                 rows.add(replies.row(
                         StreamReplies.id(each.id()),
                         Reply.of(each.consumer()),

@@ -24,12 +24,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The work of the engine for a command does not grow with the stream, nor with what was removed from it. */
+/**
+ * The work of the engine for a command does not grow with the stream, its pending entries, or what was removed from it.
+ */
 @Tag("simulation")
 class StreamCostTest {
 
     private static final int MANY = Soak.size(1_000, 50_000);
-    private static final int ROUNDS = 20;
+    private static final int ROUNDS = 10;
 
     private final EngineWork work = new EngineWork();
     private final SimulatedCluster cluster =
@@ -87,8 +89,26 @@ class StreamCostTest {
             measure(costs, "XREADGROUP", ".xreadgroup g c > 2");
             assertThat(measure(costs, "XACK", "xack g " + (last - 1) + " " + last))
                     .isEqualTo(Reply.of(2));
+            measureBesideTheBacklog(costs);
         }
         return Maps.transformValues(costs, all -> all.stream().sorted().toList().get(ROUNDS / 2));
+    }
+
+    /** The consumer {@code d} gets two pending entries. All others are those of {@code c}. */
+    private void measureBesideTheBacklog(Map<String, List<Long>> costs) {
+        measure(costs, "XCLAIM", ".xclaim g d 0 " + (last - 1) + " " + last + " force");
+        measure(costs, "XAUTOCLAIM", ".xautoclaim g d 0 " + (last - 1) + " count 2");
+        measure(costs, "XREADGROUP 0", ".xreadgroup g d 0 10");
+        measure(costs, "XREADGROUP 0 without entries", ".xreadgroup g idle 0 10");
+        measure(costs, "XPENDING", ".xpending g");
+        measure(costs, "XPENDING of all", ".xpending g - + 5");
+        measure(costs, "XPENDING of one", ".xpending g - + 5 d");
+        measure(costs, "XINFO GROUPS", ".xinfo-groups");
+        measure(costs, "XINFO CONSUMERS", ".xinfo-consumers g");
+        measure(costs, "XINFO STREAM", ".xinfo-stream");
+        measure(costs, "XINFO STREAM FULL", ".xinfo-stream full count 5");
+        assertThat(measure(costs, "XGROUP DELCONSUMER", ".xgroup-delconsumer 0 g d"))
+                .isEqualTo(Reply.array(List.of(Reply.of(2), Reply.of(0))));
     }
 
     private Reply measure(Map<String, List<Long>> costs, String name, String line) {

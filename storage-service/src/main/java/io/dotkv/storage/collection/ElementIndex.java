@@ -44,6 +44,9 @@ final class ElementIndex {
     private final DigestIndex digests;
     private final Overlay rows;
 
+    /** Only a stream has these. */
+    private final @Nullable GroupRecords groups;
+
     /** Inline leaves whose elements are known to have no row as well. */
     private DotSet onlyInline = DotSet.EMPTY;
 
@@ -58,6 +61,9 @@ final class ElementIndex {
         this.order = new OrderIndex(places.elementOrder(control), header, gaps);
         this.digests = new DigestIndex(places.elementDigests(control), gaps);
         this.rows = new Overlay(gaps);
+        this.groups = keys.kind() == Kind.STREAM
+                ? new GroupRecords(places.streamGroups(control), header, engine, gaps)
+                : null;
     }
 
     ElementRows keys() {
@@ -226,6 +232,9 @@ final class ElementIndex {
         long ordered = keys.kind().isOrdered() ? header.size : header.expiring;
         if (ordered > 0 || (mayHaveOrder && !isCounted())) {
             order.wipe();
+            if (groups != null) {
+                groups.wipe();
+            }
         }
         if ((hasDigests() && header.size > 0) || !isCounted()) {
             digests.wipe();
@@ -233,6 +242,7 @@ final class ElementIndex {
         header.size = 0;
         header.entries = 0;
         header.expiring = 0;
+        header.groupsUpTo = null;
         header.hasSubtotals = true;
         header.highest = DotSet.EMPTY;
     }
@@ -276,6 +286,9 @@ final class ElementIndex {
                 order.add(place, digest);
             } else {
                 order.remove(place);
+            }
+            if (groups != null && groups.follows(place)) {
+                groups.tally(ElementLeaves.element(Kind.STREAM, leaves), digest, sign);
             }
         }
         if (sign > 0) {
@@ -333,6 +346,11 @@ final class ElementIndex {
         return order;
     }
 
+    @Nullable
+    GroupRecords groups() {
+        return groups;
+    }
+
     Overlay.Walk walkOrder(Range range, boolean isReverse) {
         return order.walk(engine, range, isReverse);
     }
@@ -350,10 +368,13 @@ final class ElementIndex {
     void addTo(Engine.Batch batch) {
         order.addTo(batch);
         digests.addTo(batch);
+        if (groups != null) {
+            groups.addTo(batch);
+        }
         if (isVacant()) {
             batch.delete(places.elementIndex(control));
         } else {
-            batch.put(places.elementIndex(control), header.encode());
+            batch.put(places.elementIndex(control), header.encode(keys.kind()));
         }
     }
 
@@ -361,5 +382,8 @@ final class ElementIndex {
         order.written();
         digests.written();
         rows.written();
+        if (groups != null) {
+            groups.written();
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.dotkv.storage.collection;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.Encoding;
@@ -50,7 +51,14 @@ final class IndexHeader {
     @Nullable
     Bytes high;
 
-    byte[] encode() {
+    /**
+     * The {@link GroupRecords} of a stream lack the records above this order; null when they lack none. It is empty for
+     * a header of folder format 5, which does not have it.
+     */
+    @Nullable
+    Bytes groupsUpTo;
+
+    byte[] encode(Kind kind) {
         ByteWriter writer = new ByteWriter(96);
         writer.writeVarint(rows);
         writer.writeVarint(size);
@@ -64,6 +72,9 @@ final class IndexHeader {
         if (hasSubtotals) {
             writer.writeVarint(entries);
             writer.writeVarint(expiring);
+            if (kind == Kind.STREAM) {
+                write(writer, groupsUpTo);
+            }
         }
         writer.writeChecksum();
         return writer.toByteArray();
@@ -86,6 +97,7 @@ final class IndexHeader {
             header.entries = reader.readVarint();
             header.expiring = reader.readVarint();
         }
+        header.groupsUpTo = reader.remaining() > 0 ? read(reader) : Bytes.EMPTY;
         reader.expectEnd();
         return header;
     }

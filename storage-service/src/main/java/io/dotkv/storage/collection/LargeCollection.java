@@ -7,6 +7,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.GroupIndex;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.collections.Scores;
@@ -132,6 +133,23 @@ final class LargeCollection implements AutoCloseable {
                     Bytes.wrap(Arrays.copyOf(order.array(), Scores.BYTES)),
                     Bytes.EMPTY);
         }
+        return read(digest);
+    }
+
+    /** The index of the consumer groups of a stream, once it is complete. */
+    @Nullable
+    GroupIndex groupIndex() {
+        GroupRecords records = index.groups();
+        return records == null ? null : IndexedGroups.of(this, records, ports.indexes());
+    }
+
+    /** The element whose digest an index lists. */
+    Element listed(Bytes digest) {
+        ports.indexes().step();
+        return read(digest);
+    }
+
+    private Element read(Bytes digest) {
         List<Leaf> leaves = index.undeleted(ports.row(index.rowKey(digest)));
         if (leaves.isEmpty()) {
             throw new StaleIndexException(index);
@@ -158,7 +176,8 @@ final class LargeCollection implements AutoCloseable {
         }
     }
 
-    private Overlay.Walk opened(Overlay.Walk walk) {
+    /** The walk is closed when the command ends. */
+    Overlay.Walk opened(Overlay.Walk walk) {
         walks.add(walk);
         return walk;
     }

@@ -91,7 +91,8 @@ final class Overlay {
                 isReverse ? to : null);
     }
 
-    private @Nullable Entry get(View view, Bytes key) {
+    @Nullable
+    Entry get(View view, Bytes key) {
         Optional<byte[]> change = staged().get(key);
         byte[] value = change != null ? change.orElse(null) : hidesStored ? null : view.get(key.array());
         return value == null ? null : new Entry(key, Bytes.wrap(value), change != null);

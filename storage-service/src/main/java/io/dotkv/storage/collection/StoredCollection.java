@@ -10,6 +10,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.GroupIndex;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.collections.StreamRecords;
@@ -94,6 +95,12 @@ final class StoredCollection {
 
     boolean hasAllBefore(Bytes name) {
         return large != null && large.hasAllBefore(name);
+    }
+
+    /** The index knows nothing of inline elements. */
+    @Nullable
+    GroupIndex groupIndex() {
+        return large == null || !inline.isEmpty() ? null : large.groupIndex();
     }
 
     long count(Range range) {

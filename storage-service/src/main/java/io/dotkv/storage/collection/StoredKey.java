@@ -5,6 +5,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.GroupIndex;
 import io.dotkv.kernel.collections.KeyState;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
@@ -160,6 +161,11 @@ public final class StoredKey implements KeyState, AutoCloseable {
     @Override
     public boolean hasAllBefore(Kind kind, Bytes name) {
         return collection(kind).hasAllBefore(name);
+    }
+
+    @Override
+    public @Nullable GroupIndex groupIndex() {
+        return collection(Kind.STREAM).groupIndex();
     }
 
     /** A change writes or removes a leaf, or renews one. That of an element row writes the head. */

@@ -62,11 +62,15 @@ final class CommandedReplicas {
 
     /** Each other replica gets the change at once, later or never. Returns the words of the reply. */
     List<String> run(Host host, String line) {
+        return run(host, commandOf(line));
+    }
+
+    List<String> run(Host host, Command command) {
         Execution execution = host.peer
                 .replica
                 .commands()
                 .run(
-                        commandOf(line),
+                        command,
                         new CommandRunner.Attempt(
                                 new CommandId(random.nextLong(), random.nextLong()),
                                 ANYWAY,

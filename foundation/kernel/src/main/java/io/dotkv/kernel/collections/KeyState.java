@@ -49,6 +49,11 @@ public interface KeyState {
      */
     boolean hasAllBefore(Kind kind, Bytes name);
 
+    /** The index of the consumer groups of the stream; null if this copy of the key has none. */
+    default @Nullable GroupIndex groupIndex() {
+        return null;
+    }
+
     /** Bytes that differ after each change of the key. An absent key has none. */
     Bytes version();
 }

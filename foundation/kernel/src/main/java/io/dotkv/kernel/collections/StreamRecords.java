@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@linkplain StreamRecord records} of a stream as elements. Name and rank begin with the tag of the record's type,
@@ -45,6 +46,9 @@ public final class StreamRecords {
     public static final Range WRITERS = new Range(tag(WRITER), tag(WRITER + 1));
     public static final Range GROUPS = new Range(tag(GROUP), tag(GROUP + 1));
     public static final Bytes META_NAME = tag(META);
+
+    /** The groups, their consumers and their pending entries. */
+    public static final Range OF_GROUPS = new Range(tag(PENDING), null);
 
     private StreamRecords() {}
 
@@ -149,6 +153,15 @@ public final class StreamRecords {
             return read(element);
         } catch (MalformedException e) {
             throw new IllegalArgumentException("an element of a stream is no record", e);
+        }
+    }
+
+    /** The record of an element; null if it is malformed. */
+    public static @Nullable StreamRecord decodeIfReadable(Element element) {
+        try {
+            return read(element);
+        } catch (MalformedException _) {
+            return null;
         }
     }
 

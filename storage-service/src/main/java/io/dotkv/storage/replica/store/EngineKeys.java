@@ -38,6 +38,7 @@ import java.util.Optional;
  * 17 key of a control row   what is derived from the element rows of a large collection
  * 18 the same key, order    digest of the name of an element of a large sorted set or list
  * 19 the same key, digest   mark of an element of a large collection that was filled again after a delete
+ * 20 the same key, more     what is derived from the consumer groups of a stream
  * 254 (partition 65,535)    node, id: a write that is kept for a replica on another node
  * 255 (partition 65,535)    id of the storage
  * </pre>
@@ -60,6 +61,7 @@ public final class EngineKeys extends RebuildKeys {
     private static final byte ELEMENT_INDEX = 17;
     private static final byte ELEMENT_ORDER = 18;
     private static final byte ELEMENT_DIGESTS = 19;
+    private static final byte STREAM_GROUPS = 20;
     private static final int LOG_BYTES = HEADER + 16;
 
     public EngineKeys(PartitionId partition) {
@@ -195,6 +197,13 @@ public final class EngineKeys extends RebuildKeys {
     /** What the listed digests of a large collection begin with. */
     public byte[] elementDigests(Key control) {
         return place(ELEMENT_DIGESTS, control.bytes().length())
+                .put(control.bytes().array())
+                .array();
+    }
+
+    /** What the counts and the lists of the consumer groups of a stream begin with. */
+    public byte[] streamGroups(Key control) {
+        return place(STREAM_GROUPS, control.bytes().length())
                 .put(control.bytes().array())
                 .array();
     }
