@@ -36,7 +36,7 @@ class DatabaseCopyTest {
                 """.replace("TO", Integer.toString(to)));
         redis.client(1, to).expect("LRANGE k 0 -1 > [a, b]\nTTL k > 100\nGET c > new\nTTL c > -1");
         source.expect("MOVE k " + from + " > -ERR source and destination objects are the same");
-        assertThat(source.exec("COPY k k DB " + to)).contains("not supported in a transaction");
+        assertThat(source.exec("COPY k k DB " + to)).startsWith(from == 1 || to == 1 ? "-EXECABORT" : "[0]");
     }
 
     @ParameterizedTest
