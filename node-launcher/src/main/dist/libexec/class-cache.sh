@@ -39,10 +39,18 @@ check_class_cache() {
   fi
 }
 
+# Whether the environment has an option that Java refuses beside our cache, or a file of options that could have one.
+# Sets "excluding" to the pattern of such options.
+excludes_cache() {
+  excluding='-Xshare|SharedArchive|SharedClassList|DumpLoadedClassList|ArchiveClassesAtExit|RecordDynamicDumpInfo'
+  excluding+='|AOT(CacheOutput|Configuration|Mode=(record|create))|VMOptionsFile|(^| )@'
+  others_match "$excluding"
+}
+
 use_class_cache() {
-  local trouble='' cache=$home/lib/commands.aot
+  local trouble='' cache=$home/lib/commands.aot excluding
   if [[ $command =~ ^(node|bench-floor-node|sim)$ ]] || ! [ -r "$cache" ]; then cache=$home/lib/dotkv.aot; fi
-  [ -r "$cache" ] || return 0
+  if ! [ -r "$cache" ] || excludes_cache; then return 0; fi
   check_class_cache
   if [ -z "$trouble" ]; then
     dotkv_java=("$java" "-XX:AOTCache=$cache" "${dotkv_java[@]:1}")
@@ -74,7 +82,8 @@ train() {
 
 # make_class_cache [--profiles]
 make_class_cache() {
-  local cache=$home/lib/dotkv.aot now said kind=nodes
+  local cache=$home/lib/dotkv.aot now said kind=nodes excluding
+  if excludes_cache; then drop_options "$excluding"; fi
   [ "${1:-}" != --profiles ] || kind=profiles
   rm -f "$cache" "$cache.txt" "$home/lib/commands.aot" "$home/lib/cached.jar" &&
     said=$("${dotkv_java[@]}" -cp "$class_path" io.dotkv.launcher.CacheableJar "$home/lib/cached.jar" 2>&1) &&

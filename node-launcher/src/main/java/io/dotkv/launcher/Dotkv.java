@@ -54,6 +54,14 @@ public final class Dotkv implements Runnable, CommandLines {
     public static void main(String[] arguments) {
         Locale.setDefault(Locale.ROOT); // libraries format, too
         OneLog.install();
+        // Java would end with 1, which to scripts means "not found".
+        Thread.currentThread().setUncaughtExceptionHandler((thread, error) -> {
+            try {
+                thread.getThreadGroup().uncaughtException(thread, error);
+            } finally {
+                System.exit(ExitCode.INTERNAL);
+            }
+        });
         System.exit(run(Console.ofProcess(), arguments));
     }
 

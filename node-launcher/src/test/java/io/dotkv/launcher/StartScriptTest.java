@@ -19,6 +19,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -62,17 +63,40 @@ class StartScriptTest {
                 .contains("-XX:+UseSerialGC");
     }
 
-    @Test
-    void optionsThatJavaRefusesDoNotLookLikeAMissingKey() throws Exception {
-        Run run = program.run("JAVA_TOOL_OPTIONS=-XX:+NoSuchThing dotkv version");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            JAVA_TOOL_OPTIONS=-XX:+NoSuchThing                                    | NoSuchThing
+            _JAVA_OPTIONS="-Xlog:gc -XX:+NoSuchThing -XX:ArchiveClassesAtExit=a"  | NoSuchThing
+            JDK_JAVA_OPTIONS=-javaagent:missing.jar=x                             | the agent missing.jar
+            rm dist/lib/dotkv.jar;                                                | without
+            """)
+    void aJavaThatCannotStartDoesNotLookLikeAMissingKey(String before, String cause) throws Exception {
+        Run run = program.run(before + " dotkv version");
         assertThat(run.exitCode()).isEqualTo(7);
-        assertThat(run.err()).contains("NoSuchThing", "dotkv: Java does not start with the options");
+        assertThat(run.err()).contains(cause, "dotkv: Java does not start");
     }
 
     @Test
     void optionsThatAreMeantForLargerProgramsDoNoHarm() throws Exception {
         Run run = program.run("JAVA_TOOL_OPTIONS='-XX:+UseG1GC -Xms1g -Xmx1g' dotkv version");
         assertThat(run.out()).as(run.err()).startsWith("dotkv ");
+        for (String sizes : List.of("_JAVA_OPTIONS=-Xms1g", "DOTKV_JAVA_OPTS=-Xms1g", "JAVA_TOOL_OPTIONS=-Xmn512m")) {
+            assertThat(options(sizes + " dotkv get k")).noneMatch(option -> option.startsWith("-Xmx"));
+        }
+    }
+
+    @Test
+    void theClassCacheYieldsToOptionsThatExcludeIt() throws Exception {
+        shown("DOTKV_JAVA_OPTS=-Xshare:off dotkv --make-class-cache");
+        assertThat(folder.resolve("dist/lib/dotkv.aot")).content().doesNotContain("-Xshare");
+        assertThat(shown("JAVA_TOOL_OPTIONS=-Xss1m dotkv get k").out()).contains("-XX:AOTCache=");
+        for (String excluding : List.of(
+                "JAVA_TOOL_OPTIONS=-Xshare:auto",
+                "_JAVA_OPTIONS=-XX:SharedArchiveFile=other.jsa",
+                "DOTKV_JAVA_OPTS=-XX:DumpLoadedClassList=list",
+                "JDK_JAVA_OPTIONS=@options")) {
+            assertThat(shown(excluding + " dotkv get k").out()).doesNotContain("AOTCache", "cached.jar");
+        }
     }
 
     @Test
