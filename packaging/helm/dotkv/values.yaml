@@ -13,6 +13,7 @@ imagePullSecrets: []
 # These count when the cluster forms, and cannot change afterwards.
 cluster:
   # The pods that form the cluster (--expect), and that others join through. 1 is for development, and cannot grow.
+  # A region with region.seeds may have fewer pods.
   founders: 3
   # A power of two, and at least 10 for each pod that the cluster may ever have.
   partitions: 256
@@ -70,7 +71,7 @@ storage:
 
 # Further options of "dotkv node", such as ["--log-format=json", "--retain=orders/=7d"].
 options: []
-# Further options of Java. Commands of kubectl exec get them too: for a port or -Xms, run those through
+# Further options of Java. Commands of kubectl exec get them too: if they open a port, run those through
 # bash -c 'DOTKV_JAVA_OPTS= dotkv …'.
 javaOptions: ""
 extraEnv: []

@@ -72,7 +72,8 @@ securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
 {{- if and $v.tls.certManager.issuerRef (not $v.tls.authorities) -}}
 {{- fail "tls.certManager needs tls.authorities: the ca.crt in its secrets cannot be used to replace an authority." -}}
 {{- end -}}
-{{- if and $least (lt $least $founders) -}}
+{{- /* A region that joins through region.seeds forms no cluster, and so may have any number of pods. */ -}}
+{{- if and $least (lt $least $founders) (not ($v.region).seeds) -}}
 {{- fail (printf "%d pods are fewer than cluster.founders, which is %d." $least $founders) -}}
 {{- end -}}
 {{- if ge (int $v.stopDelaySeconds) (int $v.terminationGracePeriodSeconds) -}}
@@ -98,7 +99,7 @@ securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
 {{- if and $v.zones.nodeLabel $v.zones.names -}}
 {{- fail "Set only one of zones.nodeLabel and zones.names." -}}
 {{- end -}}
-{{- if and $v.backup.claim $v.tls.authorities (not $v.backup.tokenSecret) -}}
+{{- if and $v.backup.claim $v.tls.authorities (not $v.backup.tokenSecret) (not $v.insecure) -}}
 {{- fail "With TLS, backups need backup.tokenSecret." -}}
 {{- end -}}
 {{- if and $v.metrics.podMonitor.enabled (not $v.metrics.enabled) -}}

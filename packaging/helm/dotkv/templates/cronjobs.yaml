@@ -1,4 +1,6 @@
 {{- $backup := .Values.backup }}
+{{- /* While a running cluster is being secured, there is no token yet, and the nodes still accept plain calls. */}}
+{{- $hasCredentials := and .Values.tls.authorities $backup.tokenSecret }}
 {{- range $kind, $schedule := dict "full" $backup.schedule "incremental" $backup.incrementalSchedule }}
 {{- if and $backup.claim $schedule }}
 ---
@@ -32,7 +34,7 @@ spec:
                 {{- if eq $kind "incremental" }}
                 - --incremental
                 {{- end }}
-                {{- if $.Values.tls.authorities }}
+                {{- if $hasCredentials }}
                 - --certs=/etc/dotkv
                 - --token-file=/etc/dotkv/token
                 {{- end }}
@@ -43,7 +45,7 @@ spec:
               volumeMounts:
                 - {name: backups, mountPath: /backups}
                 - {name: tmp, mountPath: /tmp}
-                {{- if $.Values.tls.authorities }}
+                {{- if $hasCredentials }}
                 - {name: credentials, mountPath: /etc/dotkv, readOnly: true}
                 {{- end }}
           volumes:
@@ -51,7 +53,7 @@ spec:
               persistentVolumeClaim: {claimName: {{ quote $backup.claim }}}
             - name: tmp
               emptyDir: {}
-            {{- if $.Values.tls.authorities }}
+            {{- if $hasCredentials }}
             - name: credentials
               projected:
                 defaultMode: 0440
