@@ -21,7 +21,7 @@
     <dependency>
       <groupId>io.dotkv</groupId>
       <artifactId>client</artifactId>
-      <version>1.0.0</version>
+      <version>1.2.0-SNAPSHOT</version>
     </dependency>
   </dependencies>
 

@@ -37,7 +37,7 @@
     <dependency>
       <groupId>io.dotkv</groupId>
       <artifactId>testkit</artifactId>
-      <version>1.0.0</version>
+      <version>1.2.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
     <dependency>

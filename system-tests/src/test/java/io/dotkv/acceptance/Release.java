@@ -36,6 +36,11 @@ record Release(String commit) {
         return all().stream().skip(2).toList();
     }
 
+    /** Whether it has sixteen databases, streams and functions. Its secured node is in a region. */
+    boolean hasDatabasesAndRegions() {
+        return all().indexOf(this) >= 3;
+    }
+
     /** A release runs all commands of those before it. So the short form takes only the last one. */
     static List<Release> lastOrAll() {
         return Program.SOAK ? all() : List.of(all().getLast());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.dotkv.launcher.RespClient;
 import io.dotkv.launcher.Run;
 import io.dotkv.proto.replication.v1.DeleteRequest;
 import io.dotkv.proto.replication.v1.Entry;
@@ -25,13 +26,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("acceptance")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ReleasedDumpsTest {
+    private final int redis = RunningNode.freePort();
+
     @AutoClose
-    private final RunningCluster cluster = new RunningCluster(1, RunningNode::start, "--engine", "memory");
+    private final RunningCluster cluster =
+            new RunningCluster(1, RunningNode::start, "--engine", "memory", "--redis", "127.0.0.1:" + redis);
 
     private final RunningNode node = cluster.node(1);
 
     @BeforeEach
     void deleteAllKeys() {
+        try (RespClient client = RespClient.to(redis)) {
+            assertThat(client.text("FLUSHALL")).isEqualTo("OK");
+        }
+        // That leaves the data types that Redis lacks.
         ScanRequest all = ScanRequest.newBuilder().setForm(Form.RAW).build();
         for (Entry entry : node.replication().scan(all).getEntriesList()) {
             var _ = node.replication()
@@ -68,6 +76,12 @@ final class ReleasedDumpsTest {
                 .isEqualTo("7");
         assertThat(Long.parseLong(Calls.command(node.endpoint(), "next", "ids").strip()))
                 .isGreaterThan(10);
+        if (release.hasRedis()) {
+            assertThat(new RedisTranscript(release.lines("redis-reads.txt"))
+                            .ofBackup()
+                            .differences(redis))
+                    .isEmpty();
+        }
     }
 
     /** The first release wrote a line for each sibling, of which a load keeps the last. */
@@ -75,7 +89,7 @@ final class ReleasedDumpsTest {
         Map<String, String> lastLines = new LinkedHashMap<>();
         for (String line : release.lines("dump.jsonl")) {
             JsonObject entry = JsonParser.parseString(line).getAsJsonObject();
-            lastLines.put(entry.get("key") + " " + entry.get("rawKey"), line);
+            lastLines.put(entry.get("database") + " " + entry.get("key") + " " + entry.get("rawKey"), line);
         }
         assertThat(JsonFacts.VALUES.of(Calls.command(node.endpoint(), "dump")))
                 .containsAll(JsonFacts.VALUES.of(String.join("\n", lastLines.values())));

@@ -82,7 +82,7 @@ final class ReleasedFoldersTest {
             node.awaitServing();
             String dump = Calls.command(node.endpoint(), "dump")
                     .lines()
-                    .filter(line -> !line.startsWith("{\"key\":\"late:"))
+                    .filter(line -> !line.contains("\"key\":\"late:"))
                     .collect(Collectors.joining("\n"));
             assertThat(Sets.difference(
                             JsonFacts.VALUES.of(String.join("\n", release.lines("dump.jsonl"))),
@@ -108,6 +108,14 @@ final class ReleasedFoldersTest {
             assertThat(client.call("zrank", "late:ranks", "m2500")).isEqualTo(1_999L);
             assertThat(client.call("zadd", "late:long", 0, "first")).isEqualTo(1L);
             assertThat(client.call("zrank", "late:long", "m".repeat(300) + 555)).isEqualTo(555L);
+            if (release.hasDatabasesAndRegions()) {
+                assertThat(client.call("xreadgroup", "group", "workers", "cy", "count", 1, "streams", "r:jobs", ">"))
+                        .isEqualTo(List.of(List.of("r:jobs", List.of(List.of("6-1", List.of("job", "6"))))));
+                assertThat(client.call("xack", "r:jobs", "workers", "2-1", "4-1", "6-1"))
+                        .isEqualTo(2L);
+                assertThat(client.call("xadd", "r:jobs", "100-*", "job", "next"))
+                        .isEqualTo("100-2");
+            }
         }
     }
 

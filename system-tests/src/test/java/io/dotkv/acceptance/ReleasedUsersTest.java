@@ -3,6 +3,7 @@ package io.dotkv.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import com.google.common.collect.ObjectArrays;
 import io.dotkv.launcher.Run;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,6 +59,17 @@ final class ReleasedUsersTest {
             Run revoked = Run.of(
                     "get", "shop:1", "-o", "json", "--certs", certs, "--token-file", token, "-e", node.endpoint());
             assertThat(revoked.out()).contains("ROLE_MISSING");
+            if (release.hasDatabasesAndRegions()) {
+                String[] get = {
+                    "get", "stock:1", "-o", "json", "--certs", certs, "--token-file", token, "-e", node.endpoint()
+                };
+                assertThat(Run.of(ObjectArrays.concat(get, "--database=2")).out())
+                        .contains("pears");
+                assertThat(Run.of(get).out()).contains("ROLE_MISSING");
+                assertThat(Run.of("cluster", "status", "-o", "json", "--certs", certs, "-e", node.endpoint())
+                                .out())
+                        .contains("\"regions\":[{\"region\":\"eu\"");
+            }
         }
     }
 
@@ -66,7 +78,7 @@ final class ReleasedUsersTest {
     void commandsHaveTheirExitCodesAndJsonFields(Release release) {
         assumeFalse(release.isFirst(), "it has no users");
         try (RunningNode node = node()) {
-            awaitServing(node.start());
+            awaitServing(release.hasDatabasesAndRegions() ? node.startWith("--region", "eu") : node.start());
             assertThat(Transcript.of(release.lines("security.txt"))
                             .differences(JsonFacts.TYPES, folder, "--certs", certs, "-e", node.endpoint()))
                     .isEmpty();

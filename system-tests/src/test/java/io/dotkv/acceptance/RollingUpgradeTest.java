@@ -2,6 +2,7 @@ package io.dotkv.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.Feature;
 import io.dotkv.launcher.RespClient;
 import io.dotkv.launcher.Run;
 import io.dotkv.proto.storage.v1.DescribeRequest;
@@ -12,21 +13,27 @@ import java.util.Random;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /**
  * A cluster of the last release is upgraded node by node, as {@code docs/operate/upgrade.md} says, while the clients of
  * the drill work through all nodes. {@code make test} builds that release, and names its start script in the property.
+ * The property may also name an earlier release, from 1.0.0 on.
  */
 @Tag("acceptance")
 @Order(2)
-@EnabledIfSystemProperty(named = "dotkv.release", matches = ".+")
+@EnabledIf("hasReleaseOrMustHave")
 final class RollingUpgradeTest {
-    private final String release =
-            Path.of(System.getProperty("dotkv.release")).toAbsolutePath().toString();
+    private static final String RELEASE = System.getProperty("dotkv.release", "");
+
+    /** A copy without the history of git cannot build the release. In CI, that is a failure. */
+    static boolean hasReleaseOrMustHave() {
+        return !RELEASE.isEmpty() || !System.getenv().getOrDefault("CI", "").isEmpty();
+    }
 
     @Test
     void everyWorkloadKeepsItsPromisesWhileTheNodesAreUpgraded() throws IOException {
+        assertThat(Path.of(RELEASE)).as("the start script of the last release").isRegularFile();
         long seed = Long.getLong("dotkv.seed", System.nanoTime());
         System.out.println("The upgrade has -Ddotkv.seed=" + seed);
         Random random = new Random(seed);
@@ -34,16 +41,24 @@ final class RollingUpgradeTest {
                 new RunningCluster(3, node -> ofRelease(node).withRedis().start(), "--partitions", "16")) {
             Faults faults = new Faults(cluster.nodes(), random);
             List<Workload> workloads = DrillTest.workloads(faults, seed);
+            JobsInDatabases jobs = new JobsInDatabases(cluster.nodes());
+            boolean hasFamilies = Feature.REDIS_FAMILIES.isIn(formatOf(cluster.node(1)));
             try (Clients clients = new Clients(workloads, random)) {
                 clients.awaitProgress();
+                if (hasFamilies) {
+                    jobs.workThroughEachNode();
+                }
                 for (RunningNode node : cluster.nodes()) {
                     assertThat(node.stop()).isZero();
                     clients.awaitProgress();
                     node.through().start().awaitServing();
                     awaitWhole(cluster);
                     assertStatusTellsFormats(cluster);
-                    assertNewDatabasesWaitForTheLastNode(
-                            node, node.equals(cluster.nodes().getLast()));
+                    if (hasFamilies || node.equals(cluster.nodes().getLast())) {
+                        jobs.workThroughEachNode();
+                    } else {
+                        assertFurtherDatabasesAreRefused(node);
+                    }
                     clients.awaitProgress();
                 }
             }
@@ -54,22 +69,19 @@ final class RollingUpgradeTest {
         }
     }
 
-    private static void assertNewDatabasesWaitForTheLastNode(RunningNode upgraded, boolean isLast) throws IOException {
+    private static void assertFurtherDatabasesAreRefused(RunningNode upgraded) throws IOException {
         try (RespClient client = upgraded.connectRedis()) {
-            if (isLast) {
-                Calls.await("database 2 opens", () -> client.text("SELECT", 2).equals("OK"));
-                assertThat(client.text("SET", "new", "v")).isEqualTo("OK");
-            } else {
-                assertThat(client.text("SELECT", 2))
-                        .startsWith("-ERR Database 2")
-                        .contains("finish the upgrade");
-            }
+            assertThat(client.text("SELECT", 2)).startsWith("-ERR Database 2").contains("finish the upgrade");
         }
     }
 
     /** The shell replaces the start script of this version with that of the release. */
-    private RunningNode ofRelease(RunningNode node) {
-        return node.through("bash", "-c", "shift && exec \"$0\" \"$@\"", release);
+    private static RunningNode ofRelease(RunningNode node) {
+        return node.through(
+                "bash",
+                "-c",
+                "shift && exec \"$0\" \"$@\"",
+                Path.of(RELEASE).toAbsolutePath().toString());
     }
 
     /** Each node coordinates writes, whichever version the acceptors of the register run. */
@@ -86,11 +98,13 @@ final class RollingUpgradeTest {
                                         > 0));
     }
 
+    private static int formatOf(RunningNode node) {
+        return node.storage().describe(DescribeRequest.getDefaultInstance()).getFormat();
+    }
+
     private static void assertStatusTellsFormats(RunningCluster cluster) {
         long formats = cluster.nodes().stream()
-                .map(node -> node.storage()
-                        .describe(DescribeRequest.getDefaultInstance())
-                        .getFormat())
+                .map(RollingUpgradeTest::formatOf)
                 .distinct()
                 .count();
         assertThat(Calls.command(cluster.endpoints(), "cluster", "status", "-o", "json"))
