@@ -6,6 +6,7 @@ import io.dotkv.kernel.testkit.Until;
 import io.dotkv.launcher.RespClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,9 +29,8 @@ final class CacheSettingsTest {
                 .isEqualTo("31");
         listener.call("SUBSCRIBE", "__keyspace@" + CACHE + "__:entry");
         try {
-            assertThat(set("notify-keyspace-events", "Ke")).isEqualTo("OK");
-            assertThat(set("maxmemory", "2Mb")).isEqualTo("OK");
-            assertThat(set("maxmemory-policy", "volatile-ttl")).isEqualTo("OK");
+            assertThat(set("notify-keyspace-events", "Ke", "maxmemory", "2Mb", "maxmemory-policy", "volatile-ttl"))
+                    .isEqualTo("OK");
             assertThat(admin.text("INFO", "memory")).contains("maxmemory:2097152", "maxmemory_policy:volatile-ttl");
             admin.call("SELECT", 0);
             assertThat(admin.text("CONFIG", "GET", "maxmemory-policy")).contains("noeviction");
@@ -83,7 +83,26 @@ final class CacheSettingsTest {
         }
     }
 
-    private String set(String name, String value) {
-        return admin.text("CONFIG", "SET", name, value);
+    @Test
+    void severalParametersAreSetAllOrNone() {
+        admin.call("SELECT", 1);
+        String before = admin.text("CONFIG", "GET", "slowlog-max-len", "notify-*", "maxmemory*");
+
+        assertThat(set("slowlog-max-len", "7", "maxmemory", "much")).endsWith("must be a memory value");
+        assertThat(set("slowlog-max-len", "7", "databases", "2")).endsWith("immutable config");
+        assertThat(set("slowlog-max-len", "7", "nothing", "2")).startsWith("-ERR Unknown option");
+        assertThat(set("slowlog-max-len", "7", "SLOWLOG-max-len", "8")).endsWith("duplicate parameter");
+        assertThat(set("slowlog-max-len", "7", "maxmemory")).isEqualTo("-ERR syntax error");
+        assertThat(set("slowlog-max-len", "7", "notify-keyspace-events", "Kl", "maxmemory", "1"))
+                .contains("never a cache");
+
+        assertThat(admin.text("CONFIG", "GET", "slowlog-max-len", "notify-*", "maxmemory*"))
+                .isEqualTo(before)
+                .contains("slowlog-max-len", "maxmemory-policy");
+    }
+
+    private String set(String... namesAndValues) {
+        return admin.text(Stream.concat(Stream.of("CONFIG", "SET"), Stream.of(namesAndValues))
+                .toArray());
     }
 }

@@ -73,6 +73,40 @@ class ConnectionCommandsTest {
     }
 
     @Test
+    void clientsAreFilteredByAllThatTheirLinesShow() {
+        try (RespClient other = SharedNode.redis()) {
+            String id = other.text("CLIENT", "ID");
+            other.call("CLIENT", "SETNAME", "worker");
+            other.call("CLIENT", "CAPA", "redirect");
+            other.call("SELECT", 3);
+            other.call("WATCH", "a", "b");
+            other.call("PSUBSCRIBE", "news.*");
+
+            assertThat(client.text("CLIENT", "LIST", "NAME", "worker", "IP", "127.0.0.1"))
+                    .contains(" sub=0 psub=1 ssub=0 watch=2");
+            for (String filter : List.of("NAME worker", "DB 3", "FLAGS P", "CAPA r", "TYPE pubsub", "ID " + id)) {
+                assertThat(client.text((Object[]) ("CLIENT LIST " + filter).split(" ", -1)))
+                        .contains("name=worker");
+                assertThat(client.text((Object[]) ("CLIENT LIST NOT-" + filter).split(" ", -1)))
+                        .isNotEmpty()
+                        .doesNotContain("name=worker");
+            }
+            assertThat(client.text("CLIENT", "LIST", "ID", id, "IDLE", 1_000)).isEmpty();
+            assertThat(client.text("INFO"))
+                    .containsPattern("watching_clients:[1-9]")
+                    .containsPattern("pubsub_patterns:[1-9]");
+        }
+    }
+
+    @Test
+    void aNodeWithoutADiskPromisesNone() {
+        client.call("SET", "unsynced", 1);
+        assertThat(client.text("WAITAOF", 0, 1, 0)).isEqualTo("[0, 0]");
+        assertThat(client.text("WAITAOF", 1, 0, 0)).contains("appendonly is disabled");
+        assertThat(client.text("INFO", "persistence")).contains("aof_enabled:0").doesNotContain("last_save");
+    }
+
+    @Test
     void repliesCanBeSkippedAndTurnedOff() throws IOException {
         client.write("CLIENT REPLY SKIP\nECHO a\nECHO b\nCLIENT REPLY OFF\nECHO c\nCLIENT REPLY ON\nQUIT\n");
 
@@ -98,6 +132,11 @@ class ConnectionCommandsTest {
                 .isEqualTo("[[echo, 2, [], 0, 0, 0, [], [], [], []], null]");
         assertThat(client.call("COMMAND", "LIST", "FILTERBY", "PATTERN", "ech*"))
                 .isEqualTo(List.of("echo"));
+        assertThat(client.text("COMMAND", "GETKEYS", "MSETEX", 2, "a", 1, "b", 2, "NX"))
+                .isEqualTo("[a, b]");
+        assertThat(client.text("ACL", "CAT", "hyperloglog")).isEqualTo("[pfadd, pfcount, pfmerge]");
+        assertThat(client.text("ACL", "WHOAMI")).isEqualTo("default");
+        assertThat(client.text("INFO", "server")).contains("\nos:" + System.getProperty("os.name") + " ");
         assertThat(client.text("ROLE")).isEqualTo("[master, 0, []]");
     }
 }

@@ -249,6 +249,9 @@ final class RedisAccessTest {
                     "SLOWLOG RESET",
                     "LATENCY RESET",
                     "CONFIG RESETSTAT",
+                    "COMMANDLOG GET 1 SLOW",
+                    "COMMANDLOG RESET SLOW",
+                    "CONFIG SET notify-keyspace-events Exg",
                     "CONFIG SET slowlog-max-len 1")) {
                 assertThat(client.text((Object[]) command.split(" ", -1)))
                         .as(command)

@@ -2,19 +2,20 @@ package io.dotkv.commands;
 
 import io.dotkv.kernel.Bytes;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of {@code SET} and {@code GETEX}, in lower case. An option may be repeated, but it excludes the others of
- * its sort.
+ * The options of {@code SET}, {@code MSETEX} and {@code GETEX}, in lower case. An option may be repeated, but it
+ * excludes the others of its sort.
  *
  * @param condition {@code nx}, {@code xx}, {@code ifeq} or empty
  * @param compared the word after {@code ifeq}
  * @param expiry {@code keepttl}, {@code persist}, the name of an {@link ExpiryUnit}, or empty
  * @param amount the word after a unit
  */
-record StringOptions(
+public record StringOptions(
         String condition,
         Bytes compared,
         boolean returnsOld,
@@ -46,6 +47,25 @@ record StringOptions(
             }
         }
         return new StringOptions(condition, compared, returnsOld, expiry, amount);
+    }
+
+    /**
+     * Those of {@code MSETEX}, which are the ones of {@code SET} that do not read the value. It checks the time too.
+     */
+    public static StringOptions ofSeveralKeys(List<Bytes> words, long nowMillis) {
+        StringOptions options = parse(words.iterator(), true);
+        if (options.behaviorOfSet() == Behavior.EXCHANGES) {
+            throw CommandException.syntax();
+        }
+        var _ = options.expiresMillis(nowMillis, "msetex");
+        return options;
+    }
+
+    /** The words that give a {@code SET} this expiry. */
+    public List<Bytes> expiryWords() {
+        return expiry.isEmpty()
+                ? List.of()
+                : amount == null ? List.of(Bytes.utf8(expiry)) : List.of(Bytes.utf8(expiry), amount);
     }
 
     private static String chosen(String before, String option, boolean isAllowed) {

@@ -20,9 +20,11 @@ import io.dotkv.redis.port.SpoolSpace;
 import io.dotkv.redis.pubsub.KeyWakeups;
 import io.dotkv.redis.pubsub.KeyspaceEvents;
 import io.dotkv.redis.pubsub.PubSubCommands;
+import io.dotkv.redis.pubsub.SubscriptionCounts;
 import io.dotkv.redis.script.RunningScripts;
 import io.dotkv.redis.script.ScriptCommands;
 import io.dotkv.redis.script.ScriptLimits;
+import io.dotkv.redis.script.ScriptMemory;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Sessions;
 import io.dotkv.replication.api.ClientApi;
@@ -41,6 +43,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,18 +97,29 @@ final class RedisServices {
                 api,
                 ports.security(),
                 new RedisPort.Room(databases.room(), server.unsentAnswers(), SpoolSpace.in(settings.data())));
+        Supplier<ScriptMemory> scriptMemory = ScriptCommands.addTo(
+                commands, ScriptLimits.of(settings.memory().scriptBytes()), scripts, choice.runsScripts());
         NodeFacts facts = new NodeFacts(
                 settings.name().name(),
                 Objects.requireNonNullElse(Node.class.getPackage().getImplementationVersion(), "unknown"),
+                settings.layout().role().zone(),
+                diskOf(settings.storage()),
                 this::port,
                 Connections.bound(FileLimits.ofProcess(), settings.memory()),
                 () -> Node.isServing(layers.replication()) && isReady(),
                 keysOf(
                         layers.storage(),
                         Objects.requireNonNull(layers.replication()).evictions()::evictedKeys),
+                new NodeFacts.Parts(
+                        scriptMemory,
+                        () -> SubscriptionCounts.of(layers.bus()),
+                        server::rejectedConnections,
+                        () -> ports.security()
+                                .certificates()
+                                .map(own -> new NodeFacts.Certificate(own.serial(), own.expiresAt()))),
                 Objects.requireNonNull(layers.replication()).admin()::regionLags);
         DataCommands.addTo(sessions, lines, layers.bus().bookmarks(), layers::replicas);
-        ScriptCommands.addTo(commands, ScriptLimits.of(settings.memory().scriptBytes()), scripts, choice.runsScripts());
+
         new PubSubCommands(layers.bus(), settings.memory().inboxBytes()).addTo(commands);
 
         ConnectionCommands.addTo(commands, port, facts, parameters(facts, events), observation);
@@ -117,6 +131,15 @@ final class RedisServices {
         });
     }
 
+    private static NodeFacts.Disk diskOf(NodeSettings.StorageChoice storage) {
+        if (!storage.engine().isDurable()) {
+            return NodeFacts.Disk.NONE;
+        }
+        return storage.durability() == StorageSettings.Durability.SYNC
+                ? NodeFacts.Disk.SYNCED
+                : NodeFacts.Disk.PERIODIC;
+    }
+
     private static NodeFacts.Keys keysOf(@Nullable LocalStorage storage, LongSupplier evicted) {
         return storage == null
                 ? new NodeFacts.Keys(() -> CompletableFuture.completedFuture(List.of()), () -> 0, evicted)
@@ -126,8 +149,8 @@ final class RedisServices {
 
     /** What is true of a node in the words of Redis. */
     private List<ConfigParameter> parameters(NodeFacts facts, KeyspaceEvents events) {
-        boolean isDurable = settings.storage().engine().isDurable();
-        boolean isSynced = settings.storage().durability() == StorageSettings.Durability.SYNC;
+        boolean isDurable = facts.disk() != NodeFacts.Disk.NONE;
+        boolean isSynced = facts.disk() == NodeFacts.Disk.SYNCED;
         return List.of(
                 events,
                 ConfigParameter.fixed("appendonly", isDurable ? "yes" : "no"),

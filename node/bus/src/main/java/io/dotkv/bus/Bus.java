@@ -197,6 +197,11 @@ public final class Bus implements AutoCloseable {
                 .distinct();
     }
 
+    /** How many topics of a space have listeners on this node. It costs one read of a counter. */
+    public int topicsHere(Space space) {
+        return local.topicsIn(space);
+    }
+
     /** The classes of keyspace notifications. */
     public String eventLetters() {
         return setting.value().getLetters();

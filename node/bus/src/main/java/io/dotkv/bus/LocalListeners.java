@@ -2,10 +2,12 @@ package io.dotkv.bus;
 
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.proto.bus.v1.Space;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalListeners {
 
     private final TopicTable<Listeners> table = new TopicTable<>();
+    private final AtomicIntegerArray topicsBySpace = new AtomicIntegerArray(Space.values().length);
     private final ByteBudget room;
     private final Demand demand;
 
@@ -50,6 +53,9 @@ final class LocalListeners {
             return null;
         }
         Listeners among = table.of(topic.space()).computeIfAbsent(topic, _ -> new Listeners());
+        if (among.all.isEmpty()) {
+            topicsBySpace.incrementAndGet(topic.space().getNumber());
+        }
         Entry entry = new Entry(topic, listener, among);
         among.all.add(entry);
         demand.change(topic.space(), 1);
@@ -72,8 +78,13 @@ final class LocalListeners {
             room.release(2 * entry.topic.weightBytes());
             if (entry.among.all.isEmpty()) {
                 table.of(entry.topic.space()).remove(entry.topic);
+                topicsBySpace.decrementAndGet(entry.topic.space().getNumber());
             }
         }
+    }
+
+    int topicsIn(Space space) {
+        return topicsBySpace.get(space.getNumber());
     }
 
     int count(Topic topic) {

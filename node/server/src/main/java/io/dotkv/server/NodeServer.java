@@ -185,6 +185,11 @@ public final class NodeServer {
         return unsent;
     }
 
+    /** How many connections were refused for being over a limit. */
+    public long rejectedConnections() {
+        return gate.rejected();
+    }
+
     public void start() throws IOException {
         server.start();
     }

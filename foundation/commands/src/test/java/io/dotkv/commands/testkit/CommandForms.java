@@ -100,6 +100,7 @@ public final class CommandForms {
             """
             mget @string @any @string?
             =mset|msetnx @string $text @string,$text?
+            =msetex 1,@string,$text|2,@string,$text,@any,$text nx|xx|get? keepttl|ex,$seconds|px,$millis|pxat,$atMillis?
             del|unlink|exists|exists|touch @any @any
             =rename|renamenx @any @any
             =rename|copy @list,@list|@zset,@zset|@hash,@hash|@set,@set

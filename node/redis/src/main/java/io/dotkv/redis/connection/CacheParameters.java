@@ -1,17 +1,16 @@
 package io.dotkv.redis.connection;
 
+import static io.dotkv.redis.connection.ConfigParameter.refusal;
+
 import com.google.common.base.Ascii;
 import com.google.common.math.LongMath;
 import com.google.common.primitives.Longs;
 import io.dotkv.cluster.api.state.EvictionPolicy;
 import io.dotkv.cluster.api.state.KeyspaceSettings.CacheLimit;
-import io.dotkv.commands.CommandException;
-import io.dotkv.commands.Reply;
+import io.dotkv.proto.security.v1.Change;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.SettingsRegister;
 import io.dotkv.redis.session.Session;
-import io.dotkv.replication.api.Access;
-import io.dotkv.replication.api.Operation;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -63,10 +62,6 @@ public record CacheParameters(SettingsRegister register) {
         return LongMath.saturatedMultiply(number, LongMath.pow(parts.group(3).isEmpty() ? 1_000 : 1_024, power));
     }
 
-    private static CommandException refusal(String name, String why) {
-        return new CommandException("ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + why);
-    }
-
     private record OfDatabase(
             String name,
             SettingsRegister register,
@@ -83,18 +78,32 @@ public record CacheParameters(SettingsRegister register) {
             return part.apply(register.current().cache(session.database())).toString();
         }
 
+        @Override
+        public Change parse(String value) {
+            return new LimitChange(name, register, parser.apply(value));
+        }
+    }
+
+    /**
+     * A change of the selected database's limit, on which the cluster agrees in one step.
+     *
+     * @param name of the parameter that an error names
+     */
+    record LimitChange(String name, SettingsRegister register, UnaryOperator<CacheLimit> change)
+            implements ConfigParameter.Change {
+        LimitChange and(LimitChange next) {
+            return new LimitChange(name, register, limit -> next.change.apply(change.apply(limit)));
+        }
+
         /**
          * A client may write keys that must stay as soon as it has the reply. So the old policy must have ended, also
          * if another request has replaced it.
          */
         @Override
-        public CompletionStage<Reply> set(Session session, String value) {
-            UnaryOperator<CacheLimit> change = parser.apply(value);
+        public CompletionStage<?> apply(Session session) {
             int database = session.database();
             AtomicLong pauseNanos = new AtomicLong();
-            return session.execute(new Operation.Authorize(List.of(Access.Role.ADMIN.anywhere())))
-                    .thenApply(Errors::orThrow)
-                    .thenCompose(_ -> register.update(settings -> {
+            return register.update(settings -> {
                         CacheLimit before = settings.cache(database);
                         CacheLimit after = change.apply(before);
                         if (after.equals(before)) {
@@ -106,10 +115,10 @@ public record CacheParameters(SettingsRegister register) {
                         }
                         pauseNanos.set(SPREAD_NANOS);
                         return settings.withCache(database, after);
-                    }))
+                    })
                     .thenApply(Errors::orThrow)
                     .thenCompose(_ -> register.oldPoliciesEnded())
-                    .thenApplyAsync(_ -> Reply.OK, task -> session.scheduler().schedule(task, pauseNanos.get()));
+                    .thenRunAsync(() -> {}, task -> session.scheduler().schedule(task, pauseNanos.get()));
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.dotkv.redis.connection;
 
-import static io.dotkv.redis.connection.Subcommands.integer;
 import static io.dotkv.redis.connection.Subcommands.text;
 
 import io.dotkv.commands.Argument;
@@ -11,16 +10,16 @@ import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.port.ClientConnection;
 import io.dotkv.redis.port.ClientProfile;
 import io.dotkv.redis.port.RedisPort;
+import io.dotkv.redis.pubsub.SubscriptionCounts;
+import io.dotkv.redis.session.Alternatives;
 import io.dotkv.redis.session.Session;
+import io.dotkv.redis.transaction.TransactionCommands;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -33,7 +32,6 @@ record ClientCommand(RedisPort port) {
 
     private static final int MAX_LABEL_BYTES = 1024;
     private static final int MAX_FILTER_WORDS = 256;
-    private static final String NO_ID = "ERR client-id should be greater than 0";
 
     Subcommands subcommands(Observation observation) {
         Subcommands all = new Subcommands("client");
@@ -46,13 +44,17 @@ record ClientCommand(RedisPort port) {
         });
         all.add("SETINFO (LIB-NAME|LIB-VER) <value>", 2, 2, ClientCommand::setInfo);
         all.add("REPLY (ON|OFF|SKIP)", 1, 1, ClientCommand::reply);
-        all.addLater(
-                "LIST [ID <id> ...] [TYPE|USER|ADDR|LADDR|MAXAGE|SKIPME <value>] ...", 0, MAX_FILTER_WORDS, this::list);
-        all.addLater(
-                "KILL (<ip:port>|(ID|TYPE|USER|ADDR|LADDR|MAXAGE|SKIPME <value>) ...)",
-                1,
-                MAX_FILTER_WORDS,
-                this::kill);
+        all.add("CAPA <capability> ...", 1, MAX_FILTER_WORDS, ClientCommand::capabilities);
+        // The limit of a cache never closes a connection, and nothing pauses one.
+        all.add("NO-EVICT (ON|OFF)", 1, 1, (_, words) -> {
+            var _ = isOn(words.getFirst());
+            return Reply.OK;
+        });
+        all.add("UNPAUSE", 0, 0, (_, _) -> Reply.OK);
+        all.add("NO-TOUCH OFF", 1, 1, (_, words) -> alwaysOff("no-touch", words.getFirst()));
+        all.add("IMPORT-SOURCE OFF", 1, 1, (_, words) -> alwaysOff("import-source", words.getFirst()));
+        all.addLater("LIST [<filter> <value>] ...", 0, MAX_FILTER_WORDS, this::list);
+        all.addLater("KILL (<ip:port>|(<filter> <value>) ...)", 1, MAX_FILTER_WORDS, this::kill);
         all.addLater("UNBLOCK <id> [TIMEOUT|ERROR]", 1, 2, this::unblock);
         new TrackingCommands(this, observation).addTo(all);
         return all;
@@ -84,6 +86,27 @@ record ClientCommand(RedisPort port) {
         return Reply.OK;
     }
 
+    private static Reply capabilities(ClientConnection client, List<Bytes> words) {
+        if (words.stream().map(Argument::option).anyMatch("redirect"::equals)) {
+            client.profile().takeRedirects();
+        }
+        return Reply.OK;
+    }
+
+    private static Reply alwaysOff(String mode, Bytes word) {
+        return isOn(word)
+                ? new Reply.Failed(Alternatives.appendedTo("ERR " + mode + " cannot be switched on", "client|" + mode))
+                : Reply.OK;
+    }
+
+    private static boolean isOn(Bytes word) {
+        return switch (Argument.option(word)) {
+            case "on" -> true;
+            case "off" -> false;
+            default -> throw CommandException.syntax();
+        };
+    }
+
     private static Reply reply(ClientConnection client, List<Bytes> words) {
         ClientProfile profile = client.profile();
         profile.dropReplies(
@@ -98,7 +121,7 @@ record ClientCommand(RedisPort port) {
 
     private CompletionStage<Reply> list(ClientConnection caller, List<Bytes> words) {
         record Line(long id, String text) {}
-        return each(caller, filterOf(caller, words, false), client -> new Line(client.id(), lineOf(client)))
+        return each(caller, ClientFilter.of(caller, words, false), client -> new Line(client.id(), lineOf(client)))
                 .thenApply(lines -> Reply.text(lines.stream()
                         .sorted(Comparator.comparingLong(Line::id))
                         .map(Line::text)
@@ -108,8 +131,8 @@ record ClientCommand(RedisPort port) {
     private CompletionStage<Reply> kill(ClientConnection caller, List<Bytes> words) {
         boolean isByAddress = words.size() == 1;
         Predicate<ClientConnection> filter = isByAddress
-                ? filterOf(caller, List.of(Bytes.utf8("addr"), words.getFirst()), false)
-                : filterOf(caller, words, true);
+                ? ClientFilter.of(caller, List.of(Bytes.utf8("addr"), words.getFirst()), false)
+                : ClientFilter.of(caller, words, true);
         return interfere(caller, filter, client -> {
                     if (client.id() == caller.id()) {
                         client.session().quit();
@@ -162,62 +185,6 @@ record ClientCommand(RedisPort port) {
                 .map(action));
     }
 
-    private static Predicate<ClientConnection> filterOf(
-            ClientConnection caller, List<Bytes> words, boolean skipsCaller) {
-        List<Predicate<ClientConnection>> all = new ArrayList<>();
-        Set<Long> ids = new HashSet<>();
-        boolean skips = skipsCaller;
-        for (int at = 0; at < words.size(); at += 2) {
-            if (at + 1 == words.size()) {
-                throw CommandException.syntax();
-            }
-            String option = Argument.option(words.get(at));
-            if (option.equals("id")) {
-                ids.add(idOf(words.get(at + 1)));
-                while (at + 2 < words.size() && text(words.get(at + 2)).matches("\\d+")) {
-                    ids.add(idOf(words.get(++at + 1)));
-                }
-            } else if (option.equals("skipme")) {
-                skips = isYes(words.get(at + 1));
-            } else {
-                all.add(filterOf(option, words.get(at + 1)));
-            }
-        }
-        long skipped = skips ? caller.id() : 0;
-        return client -> client.id() != skipped
-                && (ids.isEmpty() || ids.contains(client.id()))
-                && all.stream().allMatch(filter -> filter.test(client));
-    }
-
-    private static Predicate<ClientConnection> filterOf(String option, Bytes word) {
-        String value = text(word);
-        return switch (option) {
-            case "addr" -> client -> client.login().peer().equals(value);
-            case "laddr" -> client -> client.localAddress().equals(value);
-            case "user" -> client -> client.login().user().equals(value);
-            case "maxage" -> {
-                long seconds = integer(word, "ERR maxage is not an integer or out of range");
-                yield client -> client.ageSeconds() >= seconds;
-            }
-            case "type" ->
-                switch (Argument.option(word)) {
-                    case "normal" -> client -> !client.session().isSubscribed();
-                    case "pubsub" -> client -> client.session().isSubscribed();
-                    case "master", "primary", "replica", "slave" -> _ -> false;
-                    default -> throw new CommandException("ERR Unknown client type '" + Argument.shown(word) + "'");
-                };
-            default -> throw CommandException.syntax();
-        };
-    }
-
-    private static long idOf(Bytes word) {
-        long id = integer(word, NO_ID);
-        if (id < 1) {
-            throw new CommandException(NO_ID);
-        }
-        return id;
-    }
-
     static boolean isYes(Bytes word) {
         return switch (Argument.option(word)) {
             case "yes" -> true;
@@ -226,21 +193,30 @@ record ClientCommand(RedisPort port) {
         };
     }
 
-    private static String lineOf(ClientConnection client) {
-        Session session = client.session();
-        ClientProfile profile = client.profile();
+    static String flagsOf(Session session) {
         String flags = (session.isSubscribed() ? "P" : "")
                 + (session.queuedCommands() >= 0 ? "x" : "")
                 + (session.isBlocked() ? "b" : "")
                 + (session.isMonitor() ? "O" : "")
                 + (session.reads() != null ? "t" : "");
+        return flags.isEmpty() ? "N" : flags;
+    }
+
+    private static String lineOf(ClientConnection client) {
+        Session session = client.session();
+        ClientProfile profile = client.profile();
+        SubscriptionCounts subscribed = SubscriptionCounts.of(session);
+
         return "id=" + client.id() + " addr=" + client.login().peer() + " laddr=" + client.localAddress()
                 + " name=" + profile.name() + " age=" + client.ageSeconds() + " idle=" + client.idleSeconds()
-                + " flags=" + (flags.isEmpty() ? "N" : flags) + " db=" + session.database()
+                + " flags=" + flagsOf(session) + " db=" + session.database()
                 + " multi=" + session.queuedCommands() + " qbuf=" + session.backlogBytes()
                 + " omem=" + client.unsentBytes() + " cmd=" + profile.lastCommand() + " user="
                 + client.login().user()
                 + " resp=" + session.protocol() + " lib-name=" + profile.library()
-                + " lib-ver=" + profile.libraryVersion() + "\n";
+                + " lib-ver=" + profile.libraryVersion() + " capa=" + profile.capabilities()
+                + " sub=" + subscribed.channels() + " psub=" + subscribed.patterns() + " ssub="
+                + subscribed.shardChannels()
+                + " watch=" + TransactionCommands.watchedKeys(session) + "\n";
     }
 }

@@ -15,13 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * {@code COMMAND}, from the table of commands. It has no {@code DOCS}: {@code redis-cli} then shows its own help and
- * hints.
- */
+/** {@code COMMAND}, from the table of commands and the {@link CommandDocs}. */
 final class CommandCommand implements Handler.Local {
 
     private static final int MAX_NAMES = 1024;
@@ -33,7 +31,9 @@ final class CommandCommand implements Handler.Local {
         this.table = table;
         subcommands.add("COUNT", 0, 0, (_, _) -> Reply.of(table.all().size()));
         subcommands.add("INFO [<name> ...]", 0, MAX_NAMES, (_, names) -> info(names));
-        subcommands.add("LIST [FILTERBY PATTERN <pattern>]", 0, 3, (_, words) -> list(words));
+        subcommands.add("DOCS [<name> ...]", 0, MAX_NAMES, (_, names) -> docs(names));
+        subcommands.add(
+                "LIST [FILTERBY (PATTERN <pattern>|ACLCAT <category>|MODULE <name>)]", 0, 3, (_, words) -> list(words));
         subcommands.add("GETKEYS <command> [<arg> ...]", 1, Integer.MAX_VALUE, (_, words) -> keysOf(words));
     }
 
@@ -49,6 +49,14 @@ final class CommandCommand implements Handler.Local {
                 names.isEmpty()
                         ? table.all().stream().map(CommandCommand::describe).toList()
                         : names.stream().map(name -> describe(table.find(name))).toList());
+    }
+
+    private Reply docs(List<Bytes> names) {
+        return CommandDocs.get()
+                .describe(
+                        names.isEmpty()
+                                ? table.all().stream().map(CommandSpec::name)
+                                : names.stream().map(Argument::option));
     }
 
     private static Reply describe(@Nullable CommandSpec command) {
@@ -68,7 +76,7 @@ final class CommandCommand implements Handler.Local {
                 new Reply.Items(Reply.Shape.SET, flags),
                 Reply.of(keys.first()),
                 Reply.of(keys.last()),
-                Reply.of(keys.step()),
+                Reply.of(keys.first() == 0 ? 0 : keys.step()),
                 none,
                 none,
                 none,
@@ -88,15 +96,29 @@ final class CommandCommand implements Handler.Local {
     }
 
     private Reply list(List<Bytes> words) {
-        boolean isByPattern = words.size() == 3
-                && Argument.option(words.get(0)).equals("filterby")
-                && Argument.option(words.get(1)).equals("pattern");
-        if (!words.isEmpty() && !isByPattern) {
+        if (words.isEmpty()) {
+            return namesOf(table, _ -> true);
+        } else if (words.size() != 3 || !Argument.option(words.getFirst()).equals("filterby")) {
             throw CommandException.syntax();
         }
+        Bytes value = words.getLast();
+        return switch (Argument.option(words.get(1))) {
+            case "pattern" -> namesOf(table, command -> ConfigCommand.matches(value, command.name()));
+            case "aclcat" -> inCategory(table, value);
+            case "module" -> Reply.array(List.of());
+            default -> throw CommandException.syntax();
+        };
+    }
+
+    static Reply inCategory(CommandTable table, Bytes category) {
+        return namesOf(
+                table, command -> CommandDocs.get().categoriesOf(command).anyMatch(Argument.option(category)::equals));
+    }
+
+    private static Reply namesOf(CommandTable table, Predicate<CommandSpec> filter) {
         return Reply.array(table.all().stream()
+                .filter(filter)
                 .map(CommandSpec::name)
-                .filter(name -> !isByPattern || ConfigCommand.matches(words.getLast(), name))
                 .map(Reply::text)
                 .toList());
     }

@@ -1,7 +1,6 @@
 package io.dotkv.redis.connection;
 
 import io.dotkv.commands.CommandException;
-import io.dotkv.commands.Reply;
 import io.dotkv.redis.session.Session;
 import java.util.concurrent.CompletionStage;
 
@@ -18,10 +17,23 @@ public interface ConfigParameter {
         return value();
     }
 
-    /** Carries out {@code CONFIG SET}. */
-    default CompletionStage<Reply> set(Session session, String value) {
-        throw new CommandException(
-                "ERR CONFIG SET failed (possibly related to argument '" + name() + "') - can't set immutable config");
+    /** A new value that has been checked, and is not set yet. */
+    interface Change {
+        /** Sets it for a user who may do so. Only a change of a cache can fail. */
+        CompletionStage<?> apply(Session session);
+    }
+
+    /**
+     * Checks a value of {@code CONFIG SET}, and changes nothing.
+     *
+     * @throws CommandException if the parameter cannot have that value
+     */
+    default Change parse(String value) {
+        throw refusal(name(), "can't set immutable config");
+    }
+
+    static CommandException refusal(String name, String why) {
+        return new CommandException("ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + why);
     }
 
     /** One that cannot be set. */

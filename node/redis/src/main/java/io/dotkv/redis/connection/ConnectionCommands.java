@@ -19,6 +19,7 @@ import io.dotkv.redis.monitor.Monitors;
 import io.dotkv.redis.port.ClientConnection;
 import io.dotkv.redis.port.ClientLogin;
 import io.dotkv.redis.port.RedisPort;
+import io.dotkv.redis.session.Alternatives;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Handler;
@@ -39,7 +40,12 @@ import java.util.stream.Stream;
 public final class ConnectionCommands {
 
     /** By this text, clients recognize a server without hash slots. */
-    private static final Reply NO_CLUSTER = new Reply.Failed("ERR This instance has cluster support disabled");
+    private static final String NO_CLUSTER = "ERR This instance has cluster support disabled";
+
+    /**
+     * The subcommands of {@code CLUSTER} that clients probe with. Some compare the whole error, so it has no advice.
+     */
+    private static final Set<String> PROBES = Set.of("info", "keyslot", "myid", "nodes", "shards", "slots");
 
     private ConnectionCommands() {}
 
@@ -53,6 +59,8 @@ public final class ConnectionCommands {
             counters.reset();
             return Reply.OK;
         });
+        Subcommands modules = new Subcommands("module");
+        modules.add("LIST", 0, 0, (_, _) -> Reply.array(List.of()));
         TimingCommands timing = new TimingCommands(observation.slow, observation.spikes, observation.statistics);
         List.of(
                         CommandSpec.local("client", -2, new ClientCommand(port).subcommands(observation), NO_SCRIPT),
@@ -62,6 +70,10 @@ public final class ConnectionCommands {
                         CommandSpec.local(
                                 "info", -1, new InfoCommand(port, node, counters, observation.tracking, parameters)),
                         CommandSpec.local("slowlog", -2, timing.slowlog()),
+                        CommandSpec.local("commandlog", -2, timing.commandlog()),
+                        CommandSpec.local("acl", -2, new AclCommand(table).subcommands(), NO_SCRIPT),
+                        CommandSpec.local("module", -2, modules, NO_SCRIPT),
+                        immediate("lolwut", -1, (_, _) -> Reply.text("DotKV ver. " + node.version() + "\n")),
                         CommandSpec.local("latency", -2, timing.latency(), NO_SCRIPT),
                         CommandSpec.local(
                                 "monitor",
@@ -71,6 +83,7 @@ public final class ConnectionCommands {
                                 NO_MULTI))
                 .forEach(table::add);
         addSimpleOnes(table);
+        new DiskCommands(node.disk(), node.isServing()).addTo(table);
     }
 
     private static CompletionStage<Reply> monitor(Session session, Monitors monitors) {
@@ -94,7 +107,11 @@ public final class ConnectionCommands {
                                         (_, _) -> time(Instant.now()),
                                         (_, _, keyspace) -> time(keyspace.time(Instant.now())))),
                         immediate("role", 1, (_, _) -> role(), NO_SCRIPT),
-                        immediate("cluster", -2, (_, _) -> NO_CLUSTER, NO_SCRIPT),
+                        immediate("cluster", -2, (_, request) -> noCluster(request), NO_SCRIPT),
+                        immediate("readonly", 1, (_, _) -> Reply.OK),
+                        immediate("readwrite", 1, (_, _) -> Reply.OK),
+                        immediate("replicaof", 3, (_, request) -> replicaOf(request), NO_SCRIPT),
+                        immediate("slaveof", 3, (_, request) -> replicaOf(request), NO_SCRIPT),
                         immediate("auth", -2, ConnectionCommands::auth, NO_AUTH, WHILE_BUSY, NO_SCRIPT, NO_MULTI),
                         immediate("hello", -1, ConnectionCommands::hello, NO_AUTH, WHILE_BUSY, NO_SCRIPT, NO_MULTI),
                         immediate(
@@ -142,6 +159,19 @@ public final class ConnectionCommands {
     /** Every node takes writes, and has no replicas in the sense of Redis. */
     private static Reply role() {
         return Reply.array(List.of(Reply.text("master"), Reply.of(0), Reply.array(List.of())));
+    }
+
+    /** {@code NO ONE} asks for what a node is already. */
+    private static Reply replicaOf(Request request) {
+        return request.after(0).stream().map(Argument::option).toList().equals(List.of("no", "one"))
+                ? Reply.OK
+                : new Reply.Failed(
+                        Alternatives.appendedTo("ERR a node cannot be the replica of a Redis", request.name()));
+    }
+
+    private static Reply noCluster(Request request) {
+        boolean isProbe = PROBES.contains(Argument.option(request.words().get(1)));
+        return new Reply.Failed(isProbe ? NO_CLUSTER : Alternatives.appendedTo(NO_CLUSTER, "cluster"));
     }
 
     private static Reply quit(Session session) {

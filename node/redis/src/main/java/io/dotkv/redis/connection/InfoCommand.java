@@ -7,18 +7,24 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.port.RedisPort;
+import io.dotkv.redis.script.ScriptMemory;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.tracking.TrackingTable;
+import io.dotkv.redis.transaction.TransactionCommands;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.RegionLag;
+import io.dotkv.server.limits.OwnMemory;
 import io.dotkv.storage.api.DatabaseSize;
 import java.math.BigInteger;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -53,9 +59,13 @@ final class InfoCommand implements Handler.Local {
     private final long startedNanos = System.nanoTime();
     private final String runId = String.format(Locale.ROOT, "%040x", new BigInteger(160, new SecureRandom()));
 
+    /** Read once, since the system has to be asked. */
+    private final long systemBytes = OwnMemory.total();
+
     private enum Waiting {
         BLOCKED,
-        SUBSCRIBED
+        SUBSCRIBED,
+        WATCHING
     }
 
     InfoCommand(
@@ -82,6 +92,7 @@ final class InfoCommand implements Handler.Local {
         CompletionStage<List<DatabaseSize>> sizes =
                 isAsked.test("keyspace") ? keyspace.get() : CompletableFuture.completedFuture(List.of());
         return port.survey(client -> waitingOf(client.session()))
+                .thenApply(ofClients -> ofClients.stream().flatMap(Set::stream).toList())
                 .thenCombineAsync(
                         sizes,
                         (waiting, known) -> Reply.text(sections(session, waiting, known).entrySet().stream()
@@ -93,21 +104,31 @@ final class InfoCommand implements Handler.Local {
                         session.scheduler()::execute);
     }
 
-    private static Optional<Waiting> waitingOf(Session session) {
-        return session.isBlocked()
-                ? Optional.of(Waiting.BLOCKED)
-                : session.isSubscribed() ? Optional.of(Waiting.SUBSCRIBED) : Optional.empty();
+    private static Optional<Set<Waiting>> waitingOf(Session session) {
+        Set<Waiting> all = EnumSet.noneOf(Waiting.class);
+        if (session.isBlocked()) {
+            all.add(Waiting.BLOCKED);
+        } else if (session.isSubscribed()) {
+            all.add(Waiting.SUBSCRIBED);
+        }
+        if (TransactionCommands.watchedKeys(session) > 0) {
+            all.add(Waiting.WATCHING);
+        }
+        return all.isEmpty() ? Optional.empty() : Optional.of(all);
     }
 
     private Map<String, Supplier<List<String>>> sections(
             Session session, List<Waiting> waiting, List<DatabaseSize> sizes) {
         Map<String, Supplier<List<String>>> sections = new LinkedHashMap<>();
         sections.put("Server", this::server);
+        sections.put("TLS", this::tls);
         sections.put("Clients", () -> clients(waiting, session.databases().arrivals()));
         sections.put("Memory", () -> memory(session));
-        sections.put("Persistence", () -> List.of("loading:" + (node.isServing().getAsBoolean() ? 0 : 1)));
+        sections.put("Persistence", new DiskCommands(node.disk(), node.isServing())::persistence);
         sections.put("Stats", () -> counters.stats(tracking.size()));
         sections.put("Replication", this::replication);
+        sections.put("CPU", ProcessFigures::cpu);
+        sections.put("Modules", List::of);
         sections.put("Commandstats", counters::commandStats);
         sections.put("Errorstats", counters::errorStats);
         sections.put("Latencystats", counters::latencyStats);
@@ -124,12 +145,34 @@ final class InfoCommand implements Handler.Local {
                 "total_blocking_keys:" + lines.awaitedKeys(false),
                 "total_blocking_keys_on_nokey:" + lines.awaitedKeys(true),
                 "tracking_clients:" + tracking.size().clients(),
-                "pubsub_clients:" + Collections.frequency(waiting, Waiting.SUBSCRIBED));
+                "pubsub_clients:" + Collections.frequency(waiting, Waiting.SUBSCRIBED),
+                "watching_clients:" + Collections.frequency(waiting, Waiting.WATCHING),
+                "paused_reason:none",
+                "paused_actions:none",
+                "paused_timeout_milliseconds:0");
+    }
+
+    private List<String> tls() {
+        Optional<NodeFacts.Certificate> own = node.parts().certificate().get();
+        return List.of(
+                "tls_server_cert_serial:"
+                        + own.map(NodeFacts.Certificate::serial).orElse("none"),
+                "tls_server_cert_expires_in_seconds:"
+                        + own.map(it -> Math.max(
+                                        0,
+                                        Duration.between(Instant.now(), it.expiresAt())
+                                                .toSeconds()))
+                                .orElse(0L));
     }
 
     /** An unknown lag is -1. */
     private List<String> replication() {
-        List<String> lines = new ArrayList<>(List.of("role:master", "connected_slaves:0"));
+        List<String> lines = new ArrayList<>(List.of(
+                "role:master",
+                "connected_slaves:0",
+                "master_failover_state:no-failover",
+                "master_repl_offset:0",
+                "repl_backlog_active:0"));
         List<RegionLag> lags = node.lags().get();
         for (int index = 0; index < lags.size(); index++) {
             RegionLag lag = lags.get(index);
@@ -149,22 +192,39 @@ final class InfoCommand implements Handler.Local {
                 "dotkv_version:" + node.version(),
                 "dotkv_node:" + node.name(),
                 "redis_mode:standalone",
+                "server_mode:standalone",
+                "os:" + ProcessFigures.operatingSystem(),
                 "arch_bits:64",
                 "process_id:" + ProcessHandle.current().pid(),
                 "run_id:" + runId,
                 "tcp_port:" + node.port().getAsInt(),
+                "server_time_usec:" + ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()),
                 "uptime_in_seconds:" + uptime.toSeconds(),
-                "uptime_in_days:" + uptime.toDays());
+                "uptime_in_days:" + uptime.toDays(),
+                "config_file:",
+                "availability_zone:" + node.zone());
     }
 
-    /** That of the heap, and the limit of the selected database. */
+    /** That of the heap, the process and its scripts, and the limit of the selected database. */
     private List<String> memory(Session session) {
         long used = Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+        long peak = peakBytes.accumulateAndGet(used, Math::max);
+        ScriptMemory scripts = node.parts().scripts().get();
         List<String> lines = new ArrayList<>(bytes("used_memory", used));
-        lines.addAll(bytes("used_memory_peak", peakBytes.accumulateAndGet(used, Math::max)));
-        parameters.stream()
-                .filter(each -> each.name().startsWith("maxmemory"))
-                .forEach(each -> lines.add(each.name().replace('-', '_') + ":" + each.value(session)));
+        ProcessFigures.residentBytes().ifPresent(resident -> lines.addAll(bytes("used_memory_rss", resident)));
+        lines.addAll(bytes("used_memory_peak", peak));
+        lines.add(String.format(Locale.ROOT, "used_memory_peak_perc:%.2f%%", 100.0 * used / peak));
+        lines.addAll(bytes("total_system_memory", systemBytes));
+        lines.addAll(bytes("used_memory_lua", scripts.interpreterBytes()));
+        lines.addAll(bytes("used_memory_vm_total", scripts.interpreterBytes()));
+        lines.add("number_of_cached_scripts:" + scripts.cachedScripts());
+        for (ConfigParameter each : parameters) {
+            if (each.name().equals("maxmemory")) {
+                lines.addAll(bytes("maxmemory", Long.parseLong(each.value(session))));
+            } else if (each.name().equals("maxmemory-policy")) {
+                lines.add("maxmemory_policy:" + each.value(session));
+            }
+        }
         return lines;
     }
 

@@ -1,8 +1,12 @@
 package io.dotkv.redis.connection;
 
+import io.dotkv.redis.pubsub.SubscriptionCounts;
+import io.dotkv.redis.script.ScriptMemory;
 import io.dotkv.replication.api.RegionLag;
 import io.dotkv.storage.api.DatabaseSize;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -13,6 +17,7 @@ import java.util.function.Supplier;
  * What {@code INFO} tells of the node.
  *
  * @param version of DotKV
+ * @param zone empty if the node has none
  * @param port on which the Redis port listens
  * @param isServing whether it takes commands on keys
  * @param lags those between regions; none without regions
@@ -20,14 +25,37 @@ import java.util.function.Supplier;
 public record NodeFacts(
         String name,
         String version,
+        String zone,
+        Disk disk,
         IntSupplier port,
         int maxConnections,
         BooleanSupplier isServing,
         Keys keys,
+        Parts parts,
         Supplier<List<RegionLag>> lags) {
 
     /** The version of Redis whose commands and replies are meant. Libraries choose their commands by it. */
     static final String REDIS_VERSION = "7.2.4";
+
+    /** When a write of this node reaches its disk. */
+    public enum Disk {
+        /** Never, since the engine keeps all in memory. */
+        NONE,
+        /** Within a second. */
+        PERIODIC,
+        /** Before it is confirmed. */
+        SYNCED
+    }
+
+    /** What other parts of the node tell of themselves. */
+    public record Parts(
+            Supplier<ScriptMemory> scripts,
+            Supplier<SubscriptionCounts> subscriptions,
+            LongSupplier rejectedConnections,
+            Supplier<Optional<Certificate>> certificate) {}
+
+    /** The one that the node shows to clients. */
+    public record Certificate(String serial, Instant expiresAt) {}
 
     /** What the storage and the eviction of this process know of keys. */
     public record Keys(

@@ -1,11 +1,9 @@
 package io.dotkv.redis.connection;
 
-import io.dotkv.commands.CommandException;
-import io.dotkv.commands.Reply;
+import io.dotkv.commands.Argument;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.redis.session.Session;
-import io.dotkv.replication.api.Access;
-import java.util.concurrent.CompletionStage;
+import io.dotkv.proto.security.v1.Change;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -19,14 +17,15 @@ public record NumberParameter(String name, long least, long most, LongSupplier g
     }
 
     @Override
-    public CompletionStage<Reply> set(Session session, String value) {
-        String failed = "ERR CONFIG SET failed (possibly related to argument '" + name + "') - argument ";
-        long number = Subcommands.integer(Bytes.utf8(value), failed + "couldn't be parsed into an integer");
-        CommandException.unless(
-                number >= least && number <= most, failed + "must be between " + least + " and " + most + " inclusive");
-        return Subcommands.require(session, Access.Role.ADMIN).thenApply(_ -> {
+    public Change parse(String value) {
+        long number = Argument.asInteger(Bytes.utf8(value))
+                .orElseThrow(() -> ConfigParameter.refusal(name, "argument couldn't be parsed into an integer"));
+        if (number < least || number > most) {
+            throw ConfigParameter.refusal(name, "argument must be between " + least + " and " + most + " inclusive");
+        }
+        return _ -> {
             setter.accept(number);
-            return Reply.OK;
-        });
+            return CompletableFuture.completedFuture(null);
+        };
     }
 }

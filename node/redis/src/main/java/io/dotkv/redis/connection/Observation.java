@@ -11,6 +11,7 @@ import io.dotkv.redis.monitor.LatencySpikes;
 import io.dotkv.redis.monitor.Monitors;
 import io.dotkv.redis.monitor.SlowCommands;
 import io.dotkv.redis.session.CommandObserver;
+import io.dotkv.redis.session.CommandObserver.Source;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.Session;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class Observation implements CommandObserver {
 
     /** As in Redis, monitors do not see what administrators do. */
-    private static final Set<String> UNSHOWN = Set.of("monitor", "config", "slowlog", "latency");
+    private static final Set<String> UNSHOWN = Set.of("monitor", "config", "slowlog", "commandlog", "latency");
 
     final CommandStatistics statistics = new CommandStatistics();
     final SlowCommands slow = new SlowCommands();
@@ -76,6 +77,18 @@ public final class Observation implements CommandObserver {
                         "slowlog-log-slower-than", -1, Long.MAX_VALUE, slow::thresholdMicros, slow::setThresholdMicros),
                 new NumberParameter(
                         "slowlog-max-len", 0, SlowCommands.MAX_ENTRIES, slow::maxEntries, slow::setMaxEntries),
+                new NumberParameter(
+                        "commandlog-execution-slower-than",
+                        -1,
+                        Long.MAX_VALUE,
+                        slow::thresholdMicros,
+                        slow::setThresholdMicros),
+                new NumberParameter(
+                        "commandlog-slow-execution-max-len",
+                        0,
+                        SlowCommands.MAX_ENTRIES,
+                        slow::maxEntries,
+                        slow::setMaxEntries),
                 new NumberParameter(
                         "latency-monitor-threshold",
                         0,

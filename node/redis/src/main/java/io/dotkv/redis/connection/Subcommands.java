@@ -8,6 +8,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.port.ClientConnection;
+import io.dotkv.redis.session.Alternatives;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.Session;
 import io.dotkv.replication.api.Access;
@@ -69,8 +70,7 @@ final class Subcommands implements Handler.Local {
         String name = Argument.option(words.get(1));
         Subcommand found = byName.get(name);
         if (found == null) {
-            throw new CommandException("ERR unknown subcommand '" + Argument.shown(words.get(1)) + "'. Try "
-                    + Ascii.toUpperCase(command) + " HELP.");
+            throw Alternatives.unknownSubcommand(command, words.get(1));
         }
         if (words.size() - 2 < found.least || words.size() - 2 > found.most) {
             throw CommandException.arity(command + "|" + name);

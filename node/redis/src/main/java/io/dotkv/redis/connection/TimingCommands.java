@@ -1,6 +1,7 @@
 package io.dotkv.redis.connection;
 
 import io.dotkv.commands.Argument;
+import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.monitor.CommandStatistics;
@@ -14,9 +15,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** {@code SLOWLOG} and {@code LATENCY}. What shows keys or changes something is for administrators. */
+/**
+ * {@code SLOWLOG}, {@code COMMANDLOG} and {@code LATENCY}. What shows keys or changes something is for administrators.
+ */
 record TimingCommands(SlowCommands slow, LatencySpikes spikes, CommandStatistics statistics) {
 
     private static final int MAX_NAMES = 1_024;
@@ -27,17 +31,36 @@ record TimingCommands(SlowCommands slow, LatencySpikes spikes, CommandStatistics
     Subcommands slowlog() {
         Subcommands all = new Subcommands("slowlog");
         all.add("LEN", 0, 0, (_, _) -> Reply.of(slow.size()));
-        all.addForAdmin("GET [<count>]", 0, 1, (_, words) -> {
-            long count = words.isEmpty()
-                    ? 10
-                    : Argument.integer(words.getFirst(), -1, "ERR count should be greater than or equal to -1");
-            return Reply.array(slow.newest(count < 0 ? Long.MAX_VALUE : count));
-        });
-        all.addForAdmin("RESET", 0, 0, (_, _) -> {
-            slow.reset();
-            return Reply.OK;
-        });
+        all.addForAdmin(
+                "GET [<count>]", 0, 1, (_, words) -> newest(words.isEmpty() ? Argument.of(10) : words.getFirst()));
+        all.addForAdmin("RESET", 0, 0, (_, _) -> reset());
         return all;
+    }
+
+    Subcommands commandlog() {
+        Subcommands all = new Subcommands("commandlog");
+        all.add("LEN SLOW", 1, 1, (_, words) -> ofSlowLog(words, () -> Reply.of(slow.size())));
+        all.addForAdmin("GET <count> SLOW", 2, 2, (_, words) -> ofSlowLog(words, () -> newest(words.getFirst())));
+        all.addForAdmin("RESET SLOW", 1, 1, (_, words) -> ofSlowLog(words, this::reset));
+        return all;
+    }
+
+    /** The last word names the log. Those of large requests and replies would have to measure every command. */
+    private static Reply ofSlowLog(List<Bytes> words, Supplier<Reply> answer) {
+        CommandException.unless(
+                Argument.option(words.getLast()).equals("slow"),
+                "ERR only the type slow is logged. Use MONITOR to see large requests, and MEMORY USAGE to find large keys.");
+        return answer.get();
+    }
+
+    private Reply newest(Bytes word) {
+        long count = Argument.integer(word, -1, "ERR count should be greater than or equal to -1");
+        return Reply.array(slow.newest(count < 0 ? Long.MAX_VALUE : count));
+    }
+
+    private Reply reset() {
+        slow.reset();
+        return Reply.OK;
     }
 
     Subcommands latency() {

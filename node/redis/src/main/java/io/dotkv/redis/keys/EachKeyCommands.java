@@ -1,11 +1,13 @@
 package io.dotkv.redis.keys;
 
 import com.google.common.collect.Lists;
+import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.ReplyItems;
 import io.dotkv.commands.Slot;
+import io.dotkv.commands.StringOptions;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
@@ -22,13 +24,16 @@ import io.dotkv.redis.session.Session;
 import io.dotkv.replication.api.Access;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** The commands that do the same to each of their keys. */
 final class EachKeyCommands {
 
     private static final KeyPositions ALL = KeyPositions.range(1, -1, 1);
     private static final KeyPositions PAIRS = KeyPositions.range(1, -1, 2);
+    private static final KeyPositions COUNTED_PAIRS = KeyPositions.countedPairs(1);
 
     private EachKeyCommands() {}
 
@@ -46,6 +51,7 @@ final class EachKeyCommands {
                 "mget", -2, ALL, (_, request, keyspace) -> get(request, keyspace), Flag.READONLY, Flag.SEPARABLE));
         table.add(CommandSpec.program("mset", -3, PAIRS, EachKeyCommands::set, Flag.WRITE, Flag.SEPARABLE));
         table.add(CommandSpec.program("msetnx", -3, PAIRS, EachKeyCommands::setIfAllAbsent, Flag.WRITE));
+        table.add(CommandSpec.program("msetex", -4, COUNTED_PAIRS, EachKeyCommands::setWithOptions, Flag.WRITE));
     }
 
     static List<Command> each(Verb verb, List<Bytes> keys) {
@@ -68,23 +74,57 @@ final class EachKeyCommands {
         });
     }
 
-    private static List<Command> sets(Request request, int maxValueBytes) {
-        if (request.words().size() % 2 == 0) {
-            throw CommandException.arity(request.name());
-        }
-        List<List<Bytes>> pairs = Lists.partition(request.after(0), 2);
+    /** @param options follow the value in each {@code SET} */
+    private static List<Command> sets(List<Bytes> keysAndValues, List<Bytes> options, int maxValueBytes) {
+        List<List<Bytes>> pairs = Lists.partition(keysAndValues, 2);
         CommandException.unless(
                 pairs.stream().allMatch(pair -> pair.getLast().length() <= maxValueBytes),
                 "ERR string exceeds maximum allowed size (proto-max-bulk-len)" + Slot.VALUE_OPTION);
         return pairs.stream()
-                .map(pair -> Command.of(Verbs.SET, KeyNames.checked(pair.getFirst()), pair.getLast()))
+                .map(pair -> new Command(
+                        Verbs.SET,
+                        KeyNames.checked(pair.getFirst()),
+                        Stream.concat(Stream.of(pair.getLast()), options.stream())
+                                .toList()))
                 .toList();
     }
 
     private static CompletionStage<Reply> set(Session session, Request request, Keyspace keyspace) {
-        List<Command> sets = sets(request, session.databases().settings().maxValueBytes());
+        if (request.words().size() % 2 == 0) {
+            throw CommandException.arity(request.name());
+        }
+        return set(session, request.after(0), List.of(), keyspace);
+    }
+
+    private static CompletionStage<Reply> setWithOptions(Session session, Request request, Keyspace keyspace) {
+        String badCount = "ERR invalid numkeys value or out of range";
+        long count = Argument.integer(request.words().get(1), 1, badCount);
+        CommandException.unless(count <= Integer.MAX_VALUE, badCount);
+        List<Bytes> words = request.after(1);
+        if (2 * count > words.size()) {
+            throw CommandException.syntax();
+        }
+        int end = 2 * (int) count;
+        StringOptions options = StringOptions.ofSeveralKeys(
+                words.subList(end, words.size()), session.databases().clock().wallMillis());
+        CompletionStage<Boolean> isMet = options.condition().isEmpty()
+                ? CompletableFuture.completedFuture(true)
+                : sum(Verbs.EXISTS, COUNTED_PAIRS.in(request), keyspace)
+                        .thenApply(present -> present == (options.condition().equals("nx") ? 0 : count));
+        return isMet.thenCompose(met -> met
+                ? set(session, words.subList(0, end), options.expiryWords(), keyspace)
+                        .thenApply(_ -> Reply.of(1))
+                : ReplyParts.done(0));
+    }
+
+    private static CompletionStage<Reply> set(
+            Session session, List<Bytes> keysAndValues, List<Bytes> options, Keyspace keyspace) {
+        List<Command> sets =
+                sets(keysAndValues, options, session.databases().settings().maxValueBytes());
         return session.caller()
-                .require(Access.Role.WRITE, PAIRS.in(request))
+                .require(
+                        Access.Role.WRITE,
+                        Lists.transform(sets, set -> set.key().bytes()))
                 .thenCompose(_ -> keyspace.run(sets))
                 .thenApply(all -> {
                     Optional<Reply> failed = all.stream()

@@ -13,6 +13,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.session.Alternatives;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
@@ -74,9 +75,9 @@ final class ObjectCommands {
     /** Answers {@code HELP}, and refuses any other subcommand. */
     private static CompletionStage<Reply> help(Request request, String... usages) {
         String command = Ascii.toUpperCase(request.name());
-        CommandException.unless(
-                subcommandOf(request).equals("help"),
-                "ERR unknown subcommand '" + Argument.shown(request.words().get(1)) + "'. Try " + command + " HELP.");
+        if (!subcommandOf(request).equals("help")) {
+            throw Alternatives.unknownSubcommand(request.name(), request.words().get(1));
+        }
         requireArity(request, request.words().size() == 2);
         List<String> lines =
                 Lists.asList(command + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:", usages);

@@ -10,6 +10,7 @@ public final class ClientProfile {
     private String library = "";
     private String libraryVersion = "";
     private String lastCommand = "NULL";
+    private boolean takesRedirects;
     private long unwantedReplies;
 
     public String name() {
@@ -34,6 +35,15 @@ public final class ClientProfile {
 
     public void setLibraryVersion(String libraryVersion) {
         this.libraryVersion = libraryVersion;
+    }
+
+    /** The letters of what the client can handle: {@code r} for redirects. */
+    public String capabilities() {
+        return takesRedirects ? "r" : "";
+    }
+
+    public void takeRedirects() {
+        takesRedirects = true;
     }
 
     /** The last one that was answered. */

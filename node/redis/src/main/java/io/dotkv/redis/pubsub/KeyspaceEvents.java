@@ -1,19 +1,13 @@
 package io.dotkv.redis.pubsub;
 
 import io.dotkv.bus.Bus;
-import io.dotkv.commands.CommandException;
 import io.dotkv.commands.KeyEvent;
-import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.connection.ConfigParameter;
 import io.dotkv.redis.database.ChangeListener;
 import io.dotkv.redis.session.CommandTable;
-import io.dotkv.redis.session.Session;
-import io.dotkv.replication.api.Access;
-import java.util.List;
-import java.util.concurrent.CompletionStage;
 
 /**
  * Publishes keyspace notifications, and is the parameter that switches them. Nothing waits for them: when the bus has
@@ -62,17 +56,12 @@ public record KeyspaceEvents(Bus bus) implements ConfigParameter {
     }
 
     @Override
-    public CompletionStage<Reply> set(Session session, String value) {
-        String letters;
+    public ConfigParameter.Change parse(String value) {
         try {
-            letters = EventLetters.canonical(value);
+            String letters = EventLetters.canonical(value);
+            return _ -> bus.setEventLetters(letters);
         } catch (IllegalArgumentException refused) {
-            throw new CommandException(
-                    "ERR CONFIG SET failed (possibly related to argument '" + name() + "') - " + refused.getMessage());
+            throw ConfigParameter.refusal(name(), String.valueOf(refused.getMessage()));
         }
-        return PubSubCommands.allowed(
-                session,
-                List.of(Access.Role.ADMIN.anywhere()),
-                () -> bus.setEventLetters(letters).thenApply(_ -> Reply.OK));
     }
 }

@@ -46,6 +46,10 @@ final class Subscriber {
         return subscriptions.computeIfAbsent(flavor, _ -> new LinkedHashMap<>());
     }
 
+    int count(Flavor flavor) {
+        return of(flavor).size();
+    }
+
     /** To all of the topics, or to none. */
     CompletionStage<Reply> subscribe(Flavor flavor, List<Topic> topics) {
         Map<Bytes, Bus.Listening> own = of(flavor);

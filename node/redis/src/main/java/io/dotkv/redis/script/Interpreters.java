@@ -52,6 +52,11 @@ final class Interpreters {
         return steps.result();
     }
 
+    /** The memory of the running scripts and of the pool. */
+    long heldBytes() {
+        return memory.heldBytes() + pool.heldBytes();
+    }
+
     /** How many runs have found no snapshot of their script. */
     long compilations() {
         return pool.compilations();

@@ -138,6 +138,10 @@ final class SandboxPool {
         return compilations;
     }
 
+    synchronized long heldBytes() {
+        return heldBytes;
+    }
+
     private synchronized boolean isMember(Sandbox sandbox) {
         return bytesOfMembers.containsKey(sandbox);
     }

@@ -44,6 +44,10 @@ final class ScriptCache {
         return script != null ? script : evaluated.getIfPresent(name);
     }
 
+    long size() {
+        return loaded.size() + evaluated.size();
+    }
+
     void flush(String user) {
         loaded.asMap().keySet().removeIf(name -> name.user().equals(user));
         evaluated.asMap().keySet().removeIf(name -> name.user().equals(user));

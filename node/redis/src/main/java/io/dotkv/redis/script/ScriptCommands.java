@@ -8,6 +8,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.session.Alternatives;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** {@code EVAL}, {@code EVALSHA}, their forms that only read, and {@code SCRIPT}. */
 public final class ScriptCommands {
@@ -42,8 +44,10 @@ public final class ScriptCommands {
      * Adds these commands and those of functions.
      *
      * @param isOn false if all that would compile or run a script is refused
+     * @return tells what the scripts hold at present
      */
-    public static void addTo(CommandTable table, ScriptLimits limits, RunningScripts running, boolean isOn) {
+    public static Supplier<ScriptMemory> addTo(
+            CommandTable table, ScriptLimits limits, RunningScripts running, boolean isOn) {
         ScriptRunner runner = new ScriptRunner(limits, running, isOn);
         new FunctionCommands(runner).addTo(table);
         ScriptCommands scripts = new ScriptCommands(runner);
@@ -55,6 +59,7 @@ public final class ScriptCommands {
                 "evalsha_ro", -3, keys, scripts::evalSha, Flag.SCRIPT, Flag.NO_SCRIPT, Flag.READONLY));
         table.add(
                 CommandSpec.local("script", -2, scripts::script, Flag.NO_SCRIPT).servingWhileBusy("kill"));
+        return () -> new ScriptMemory(runner.heldBytes(), scripts.cache.size());
     }
 
     private CompletionStage<Reply> eval(Session session, Request request, Keyspace keyspace) {
@@ -102,10 +107,12 @@ public final class ScriptCommands {
                         rest.size() == 1
                                 ? Reply.of(cached(user, rest.getFirst()).source())
                                 : arity(action);
+                    case "debug" ->
+                        rest.size() == 1 && lowered(rest.getFirst()).equals("no") ? Reply.OK : unknown(action);
                     case "load", "kill" -> arity(action);
                     case "help" ->
                         Reply.array(HELP.stream().<Reply>map(Reply.Status::new).toList());
-                    default -> new Reply.Failed("ERR unknown subcommand '" + action + "'. Try SCRIPT HELP.");
+                    default -> unknown(action);
                 });
     }
 
@@ -135,6 +142,10 @@ public final class ScriptCommands {
         }
         cache.flush(user);
         return Reply.OK;
+    }
+
+    private static Reply unknown(String action) {
+        return Alternatives.unknownSubcommand("script", Bytes.utf8(action)).reply();
     }
 
     private static Reply arity(String action) {

@@ -47,6 +47,10 @@ final class ScriptRunner {
         this.interpreters = new Interpreters(limits, System::nanoTime);
     }
 
+    long heldBytes() {
+        return interpreters.heldBytes();
+    }
+
     void requireOn() {
         CommandException.unless(isOn, "ERR scripts are switched off on this node by --redis-no-scripts");
     }

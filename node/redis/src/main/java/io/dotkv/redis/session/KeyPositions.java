@@ -30,6 +30,11 @@ public record KeyPositions(int first, int last, int step, int countAt) {
         return new KeyPositions(0, 0, 0, countAt);
     }
 
+    /** As of {@code MSETEX}, where a value follows each of the counted keys. */
+    public static KeyPositions countedPairs(int countAt) {
+        return new KeyPositions(0, 0, 2, countAt);
+    }
+
     /** The keys of a request of the right arity. An invalid count names none: the handler refuses it. */
     public List<Bytes> in(Request request) {
         List<Bytes> words = request.words();
@@ -43,8 +48,9 @@ public record KeyPositions(int first, int last, int step, int countAt) {
         }
         if (countAt > 0) {
             long count = Argument.asInteger(words.get(countAt)).orElse(0);
-            if (count > 0 && count < words.size() - countAt) {
-                keys.addAll(words.subList(countAt + 1, countAt + 1 + (int) count));
+            int stride = Math.max(1, step);
+            for (int key = 0; count <= (words.size() - countAt - 1) / stride && key < count; key++) {
+                keys.add(words.get(countAt + 1 + key * stride));
             }
         }
         return keys;

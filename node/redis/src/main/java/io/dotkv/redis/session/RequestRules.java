@@ -1,5 +1,6 @@
 package io.dotkv.redis.session;
 
+import io.dotkv.commands.Argument;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
@@ -34,7 +35,7 @@ final class RequestRules {
     /** Null if a script may run it. */
     static @Nullable Reply inScript(@Nullable CommandSpec command, Request request) {
         if (command == null) {
-            return new Reply.Failed("ERR Unknown command called from script");
+            return withAdvice("ERR Unknown command called from script", request);
         } else if (!command.takes(request.words().size())) {
             return new Reply.Failed("ERR Wrong number of args calling command from script");
         }
@@ -54,8 +55,14 @@ final class RequestRules {
             String word = line(words.get(at), SHOWN_BYTES - shown.length());
             shown.append('\'').append(word).append("' ");
         }
-        return new Reply.Failed("ERR unknown command '" + line(words.getFirst(), SHOWN_BYTES)
-                + "', with args beginning with: " + shown);
+        return withAdvice(
+                "ERR unknown command '" + line(words.getFirst(), SHOWN_BYTES) + "', with args beginning with: " + shown,
+                request);
+    }
+
+    private static Reply.Failed withAdvice(String error, Request request) {
+        return new Reply.Failed(
+                Alternatives.appendedTo(error, Argument.option(request.words().getFirst())));
     }
 
     private static String line(Bytes word, int mostBytes) {

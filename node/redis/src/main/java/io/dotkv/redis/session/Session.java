@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -141,6 +142,11 @@ public final class Session {
             states.put(type, state);
         }
         return type.cast(state);
+    }
+
+    /** The same, if the feature has been used. */
+    public <T> Optional<T> state(Class<T> type) {
+        return Optional.ofNullable(type.cast(states.get(type)));
     }
 
     /** Any thread. */

@@ -18,6 +18,13 @@ public final class TransactionCommands {
 
     private TransactionCommands() {}
 
+    /** How many keys a client watches. On its scheduler. */
+    public static int watchedKeys(Session session) {
+        return session.state(WatchedKeys.class)
+                .map(watched -> watched.keys().size())
+                .orElse(0);
+    }
+
     public static void addTo(CommandTable table) {
         // If its bounds got BUSY, a pipelined transaction would run in part, or unguarded.
         table.add(CommandSpec.local(

@@ -37,7 +37,7 @@ class ObjectCommandsTest {
                 MEMORY USAGE l SAMPLES 0 > 3001
                 MEMORY USAGE l SAMPLES -1 > -ERR syntax error
                 OBJECT ENCODING > -ERR wrong number of arguments for 'object|encoding' command
-                MEMORY PURGE > -ERR unknown subcommand 'PURGE'. Try MEMORY HELP.
+                MEMORY SWEEP > -ERR unknown subcommand 'SWEEP'. Try MEMORY HELP.
                 """.formatted("x".repeat(65), " 123456".repeat(100)));
     }
 

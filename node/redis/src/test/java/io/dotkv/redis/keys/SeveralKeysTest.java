@@ -21,6 +21,13 @@ class SeveralKeysTest {
             RENAMENX $a $b > 0
             COPY $a $b REPLACE > 1
             RENAME $c $d > -ERR no such key
+            MSETEX 2 $a 1 $c 2 NX EX 100 > 0
+            MSETEX 2 $a 1 $c 2 XX > 0
+            MSETEX 2 $a 1 $c 2 EX 0 > -ERR invalid expire time in 'msetex' command
+            MSETEX 2 $a 1 $b 2 XX EX 100 > 1
+            MSETEX 1 $b 3 KEEPTTL > 1
+            MGET $a $b $c > [1, 3, null]
+            PERSIST $b > 1
             DEL $a $b $c > 2
             SADD $s x y z > 3
             SMOVE $s $t y > 1

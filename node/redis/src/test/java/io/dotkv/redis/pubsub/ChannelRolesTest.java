@@ -189,17 +189,6 @@ final class ChannelRolesTest {
     }
 
     @Test
-    void onlyAnAdministratorSwitchesNotifications() {
-        List<String> letters = new ArrayList<>();
-        for (Client client : List.of(writer, new Client(Access.Role.ADMIN, ""))) {
-            var _ = events.set(client.session, "Exg");
-            time.runFor(1);
-            letters.add(events.value());
-        }
-        assertThat(letters).containsExactly("AKE", "gxE");
-    }
-
-    @Test
     void aSubscriberThatFallsBehindIsClosedInsteadOfLosingMessages() {
         reader.call("SUBSCRIBE app/a");
         Topic topic = Flavor.CHANNEL.topic(Bytes.utf8("app/a"));

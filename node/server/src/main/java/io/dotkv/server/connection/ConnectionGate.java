@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /** Accepts or refuses each new connection before the server handles it. The first handler of its channel. */
@@ -17,6 +18,7 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final AnonymousBudget budget = new AnonymousBudget(System::nanoTime);
+    private final LongAdder rejected = new LongAdder();
     private final AnonymousMemory memory;
     private final Optional<Supplier<SslContext>> tls;
     private final Connections connections;
@@ -49,6 +51,11 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
         admit(context, (Channel) accepted, connection -> new FirstBytes(connection, tls, http, turnedAway));
     }
 
+    /** How many connections were over a limit, on all ports. */
+    public long rejected() {
+        return rejected.sum();
+    }
+
     /** The same gate, with the same counts, before a port of another protocol. */
     ChannelHandler before(SidePort.Protocol protocol) {
         SidePort.Protocol secured =
@@ -64,6 +71,7 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
     private void admit(ChannelHandlerContext context, Channel channel, SidePort.Protocol protocol) {
         Optional<OpenConnection> taken = isFlooding(channel) ? Optional.empty() : connections.take(channel);
         if (taken.isEmpty()) {
+            rejected.increment();
             turnedAway.count(TurnedAway.Reason.TOO_MANY, channel.remoteAddress());
             channel.unsafe().closeForcibly();
             return;
