@@ -139,4 +139,17 @@ final class KeyspaceEventsTest {
         writer.call("HSETEX", "ttl-fields", "PX", 200, "FIELDS", 2, "a", 1, "b", 2);
         assertThat(next()).isEqualTo("ttl-fields hexpired");
     }
+
+    @Test
+    void fieldsOfAStrictHashExpireAndTheLastOneTakesTheKey() {
+        choose("Kxg");
+        listener.call("SUBSCRIBE", "__keyspace@1__:ttl-strict");
+        writer.call("SELECT", 1);
+        writer.call("HSET", "ttl-strict", "lasting", 1);
+        writer.call("HSETEX", "ttl-strict", "PX", 200, "FIELDS", 2, "a", 1, "b", 2);
+        assertThat(next()).isEqualTo("ttl-strict hexpired");
+
+        writer.call("HPEXPIRE", "ttl-strict", 200, "FIELDS", 1, "lasting");
+        assertThat(Stream.generate(this::next).limit(2)).containsExactly("ttl-strict hexpired", "ttl-strict del");
+    }
 }

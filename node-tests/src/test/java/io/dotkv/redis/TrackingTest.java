@@ -95,11 +95,12 @@ final class TrackingTest {
         await(prefix + "own");
     }
 
-    @Test
-    void theExpiryOfAFieldInvalidatesItsHash() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void theExpiryOfAFieldInvalidatesItsHash(int database) {
+        track(database, "ON");
         other.call("HSET", "tracked-hash", "a", 1, "b", 2);
-        track(0, "ON");
-        other.call("HPEXPIRE", "tracked-hash", 100, "FIELDS", 1, "a");
+        other.call("HPEXPIRE", "tracked-hash", 300, "FIELDS", 1, "a");
         while (!call("HLEN tracked-hash").equals("1")) {
             await("tracked-hash");
         }

@@ -71,6 +71,34 @@ public final class MemoryValue implements KeyState {
         return ValueFormat.featureOf(stored);
     }
 
+    /** Whether a stored hash with a field that expires may be somewhere within these bytes. */
+    public static boolean mayContainExpiringFields(Bytes bytes) {
+        return com.google.common.primitives.Bytes.indexOf(bytes.array(), ValueFormat.EXPIRING_HASH_MARK.array()) >= 0;
+    }
+
+    /** Whether a stored value is a hash that ends because its last field expires, before the key itself does. */
+    public static boolean endsWithLastField(Bytes stored) {
+        return stored.startsWith(ValueFormat.EXPIRING_HASH_MARK)
+                && ValueFormat.read(stored).expiry().isPresent();
+    }
+
+    /**
+     * The times at which a stored hash loses fields and keeps others. Any other value has none.
+     *
+     * @param expiresMillis its {@link #endMillis}
+     */
+    public static long[] fieldExpiriesBeforeEnd(Bytes stored, long expiresMillis) {
+        if (!stored.startsWith(ValueFormat.EXPIRING_HASH_MARK)) {
+            return new long[0];
+        }
+        MemoryValue hash = decode(stored, expiresMillis, Bytes.EMPTY);
+        long endMillis = hash.endMillis();
+        return hash.byName.sequencedValues().stream()
+                .mapToLong(Element::expiresMillis)
+                .filter(millis -> millis != 0 && (endMillis == 0 || millis < endMillis))
+                .toArray();
+    }
+
     /** What it holds, without the expiry: a string as it is, a collection as one value. Null if it is absent. */
     public @Nullable Bytes encode() {
         return kind == null ? null : ValueFormat.write(kind, this);

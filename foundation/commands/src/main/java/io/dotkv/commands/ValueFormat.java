@@ -36,6 +36,9 @@ final class ValueFormat {
 
     private static final char EXPIRING_HASH = 'H';
 
+    /** What a hash with a field that expires begins with. */
+    static final Bytes EXPIRING_HASH_MARK = MARK.concat(Bytes.wrap(new byte[] {EXPIRING_HASH}));
+
     private ValueFormat() {}
 
     static Bytes write(Kind kind, MemoryValue state) {

@@ -16,15 +16,21 @@ public interface ExpiryListener {
         }
 
         @Override
-        public void expired(Bytes key, boolean isStrict) {}
+        public void expired(Bytes key, boolean isStrict, Expiry what) {}
     };
 
-    /** Whether to look for the ordinary keys of a partition. Asked about once a second. */
+    /** What has expired under a key. */
+    enum Expiry {
+        KEY,
+        /** One or more fields of its hash. */
+        FIELDS,
+        /** The fields that were told just before were the last ones, so the key is gone. */
+        EMPTIED_HASH
+    }
+
+    /** Whether to look for what expires in a partition. Asked about once a second. */
     boolean wants(PartitionId partition);
 
-    /** Each replica that is asked to look tells of an ordinary key. Of a strict key, its proposer tells unasked. */
-    void expired(Bytes key, boolean isStrict);
-
-    /** One or more fields of the hash under an ordinary key have expired. */
-    default void fieldsExpired(Bytes key) {}
+    /** Each replica that is asked to look tells. Only of the end of a strict key its proposer tells, unasked. */
+    void expired(Bytes key, boolean isStrict, Expiry what);
 }

@@ -299,8 +299,7 @@ public final class CommandRunner {
         }
 
         private boolean hasOnlyExpired(Kind kind) {
-            ElementIndex index = ports.indexes().of(new ElementRows(key, kind));
-            return index.isCounted() && index.size() > 0 && index.isEmptyAt(attempt.nowMillis);
+            return ports.indexes().of(new ElementRows(key, kind)).hasOnlyExpired(attempt.nowMillis);
         }
 
         /** The short path of a string that replaces a plain row. Null if the edit is none. */

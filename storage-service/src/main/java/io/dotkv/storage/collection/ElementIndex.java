@@ -114,6 +114,11 @@ final class ElementIndex {
         }
     }
 
+    /** Whether it is known to have elements, all of which have expired at a time. */
+    boolean hasOnlyExpired(long millis) {
+        return isCounted() && size() > 0 && isEmptyAt(millis);
+    }
+
     /** How many records of a stream are entries. */
     long entries() {
         return header.entries;

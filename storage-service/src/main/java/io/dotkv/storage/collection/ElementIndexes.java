@@ -103,6 +103,12 @@ public final class ElementIndexes implements Staging.Listener {
         return index;
     }
 
+    /** Whether a hash has element rows, and all their fields have expired at a time. Nobody may hold an index. */
+    public boolean hasOnlyExpired(ElementRows hash, long millis) {
+        trim();
+        return of(hash).hasOnlyExpired(millis);
+    }
+
     /** The index has changed by itself. */
     void touched(ElementIndex index) {
         changed.add(index);

@@ -14,7 +14,6 @@ import io.dotkv.storage.feed.HistoryWriter;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.ExpiryIndex;
-import io.dotkv.storage.replica.store.ExpiryNotices;
 import io.dotkv.storage.replica.store.KeptAttempts;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.List;
@@ -59,7 +58,7 @@ public final class ExpirySweep {
         this.latches = latches;
         this.collections = new CollectionSweep(ports, latches);
         this.index = new ExpiryIndex(keys, engine);
-        this.notices = new ExpiryNotices(rows::row, engine, keys);
+        this.notices = new ExpiryNotices(ports, index, engine, keys);
         this.reclaim = () -> engine.reclaim(keys.start(), keys.end());
     }
 

@@ -40,6 +40,7 @@ record DurableParts(
         boolean mustSync = retired.isChanged() || log.raisesFloor() || staging.hasGroups();
         staging.strip(log.clock());
         indexes.addTo(batch, expiry.index());
+        expiry.notices().markStrictFields(staging);
         staging.addTo(batch, store.keys(), expiry.index());
         rows.writes().addTo(batch);
         rows.answers().addTo(batch);

@@ -110,6 +110,7 @@ public final class Replica {
         CollectionPorts collections = new CollectionPorts(rows, indexes, history, peers);
         this.commands = new CommandRunner(collections, settings.keyLimits().valueBytes());
         this.expiry = new ExpirySweep(collections, commands.latches(), engine, store.keys());
+        rows.staging().preview(expiry.notices());
         this.proposer = new GroupProposer(rows);
         this.fence = new ReplicaFence(life.name(), proposer.promise());
         HistorySweep excess =

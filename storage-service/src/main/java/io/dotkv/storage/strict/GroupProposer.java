@@ -1,5 +1,6 @@
 package io.dotkv.storage.strict;
 
+import io.dotkv.commands.MemoryValue;
 import com.google.common.hash.Hashing;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
@@ -194,9 +195,20 @@ public final class GroupProposer {
 
     private void tellExpired(Key row, Group then, Group now) {
         if (now.entries().size() < then.entries().size() && row.bytes().startsWith(KeySpace.KEYS.prefix())) {
-            then.entries().keySet().stream()
-                    .filter(key -> !now.entries().containsKey(key))
-                    .forEach(key -> onExpiry.expired(key, true));
+            then.entries().forEach((key, entry) -> {
+                if (!now.entries().containsKey(key)) {
+                    tellExpired(key, entry.value());
+                }
+            });
+        }
+    }
+
+    private void tellExpired(Bytes key, Bytes value) {
+        if (MemoryValue.endsWithLastField(value)) {
+            onExpiry.expired(key, true, ExpiryListener.Expiry.FIELDS);
+            onExpiry.expired(key, true, ExpiryListener.Expiry.EMPTIED_HASH);
+        } else {
+            onExpiry.expired(key, true, ExpiryListener.Expiry.KEY);
         }
     }
 

@@ -15,10 +15,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes {@code expired} and {@code hexpired} for the keys of this node's storage. Of the replicas of an ordinary
- * key, the first that is alive does. Any thread.
+ * Publishes {@code expired}, {@code hexpired}, and {@code del} for a hash that has lost its last field, for the keys of
+ * this node's storage. Of the replicas of a key, the first that is alive looks for them. Any thread.
  */
 public final class ExpiryEvents implements ExpiryListener {
+
+    private static final KeyEvent FIELDS_EXPIRED = new KeyEvent(EventClass.EXPIRED, "hexpired");
 
     private final KeyspaceEvents events;
     private volatile @Nullable ClusterView view;
@@ -36,7 +38,9 @@ public final class ExpiryEvents implements ExpiryListener {
     public boolean wants(PartitionId partition) {
         ClusterView now = view;
         String letters = events.value();
-        if (now == null || !EventLetters.areOn(letters) || !EventLetters.has(letters, EventClass.EXPIRED.letter())) {
+        boolean isChosen = EventLetters.has(letters, EventClass.EXPIRED.letter())
+                || EventLetters.has(letters, EventClass.GENERIC.letter());
+        if (now == null || !EventLetters.areOn(letters) || !isChosen) {
             return false;
         }
         return now.agreement().stream()
@@ -48,13 +52,13 @@ public final class ExpiryEvents implements ExpiryListener {
     }
 
     @Override
-    public void expired(Bytes key, boolean isStrict) {
-        publish(key, isStrict, KeyEvent.EXPIRED);
-    }
-
-    @Override
-    public void fieldsExpired(Bytes key) {
-        publish(key, false, new KeyEvent(EventClass.EXPIRED, "hexpired"));
+    public void expired(Bytes key, boolean isStrict, Expiry what) {
+        KeyEvent event = switch (what) {
+            case KEY -> KeyEvent.EXPIRED;
+            case FIELDS -> FIELDS_EXPIRED;
+            case EMPTIED_HASH -> KeyEvent.DEL;
+        };
+        publish(key, isStrict, event);
     }
 
     private void publish(Bytes key, boolean isStrict, KeyEvent event) {

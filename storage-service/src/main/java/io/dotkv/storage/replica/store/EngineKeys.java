@@ -213,11 +213,11 @@ public final class EngineKeys extends RebuildKeys {
     }
 
     /** Where a row is marked in which something is due at this wall time. */
-    byte[] due(long millis, Bytes key) {
+    public byte[] due(long millis, Bytes key) {
         return place(DUE, 8 + key.length()).putLong(millis).put(key.array()).array();
     }
 
-    static ExpiryIndex.Mark markOf(byte[] engineKey) {
+    public static ExpiryIndex.Mark markOf(byte[] engineKey) {
         return new ExpiryIndex.Mark(
                 ByteBuffer.wrap(engineKey).getLong(HEADER),
                 new Key(Bytes.wrap(Arrays.copyOfRange(engineKey, HEADER + 8, engineKey.length))));

@@ -1,5 +1,9 @@
 package io.dotkv.storage.replica.store;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Collections;
+import java.util.TreeSet;
+import java.util.SortedSet;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -15,7 +19,8 @@ import java.util.List;
 
 /**
  * The rows of a replica in the order in which something in them expires. Each such row has a mark at that time or is
- * overdue with a later one. A row that was overwritten unread leaves a mark behind, which goes when it is due.
+ * overdue with a later one. Its leaves that expire later have marks too, so that each expiry can be told in time. A row
+ * that was overwritten unread leaves a mark behind, which goes when it is due.
  *
  * <p>One thread.
  */
@@ -58,6 +63,36 @@ public final class ExpiryIndex {
     /** When a value with this expiry is due; 0 for never. */
     public static long dueMillis(long expiresMillis) {
         return expiresMillis == 0 ? 0 : expiresMillis + GRACE_MILLIS;
+    }
+
+    /**
+     * Stages the marks of a row that changes.
+     *
+     * @param dueBeforeMillis when the old row was due first; 0 for never, or if that is not known
+     * @param before null if it was not read
+     */
+    public void move(Key key, long dueBeforeMillis, @Nullable Row before, Row after) {
+        long dueMillis = dueMillis(key, after);
+        SortedSet<Long> had = laterMillis(key, before, dueBeforeMillis);
+        SortedSet<Long> has = laterMillis(key, after, dueMillis);
+        // A folder of format 5 has only the first mark of a row. So that one is put even if it was a later one before.
+        had.forEach(millis -> move(key, has.contains(millis) ? 0 : millis, 0));
+        move(key, dueBeforeMillis, dueMillis);
+        has.forEach(millis -> move(key, 0, had.contains(millis) ? 0 : millis));
+    }
+
+    /** When leaves of an ordinary row are due after the first ones. */
+    private static SortedSet<Long> laterMillis(Key key, @Nullable Row row, long firstMillis) {
+        if (row == null || firstMillis == 0 || row.leaves().size() < 2 || KeySpace.isGroup(key)) {
+            return Collections.emptySortedSet();
+        }
+        SortedSet<Long> later = new TreeSet<>();
+        for (Leaf leaf : row.leaves()) {
+            if (dueMillis(leaf.expiresMillis()) > firstMillis) {
+                later.add(dueMillis(leaf.expiresMillis()));
+            }
+        }
+        return later;
     }
 
     /** Stages that the mark of a row moves; 0 stands for no mark. */

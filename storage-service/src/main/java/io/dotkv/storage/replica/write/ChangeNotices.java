@@ -11,7 +11,6 @@ import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.Proposal;
 import io.dotkv.storage.replica.store.DamagedRowException;
-import io.dotkv.storage.replica.store.ExpiryNotices;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,8 +23,15 @@ public final class ChangeNotices {
 
     private ChangeNotices() {}
 
+    /** Reads the stored row of a key. */
+    @FunctionalInterface
+    public interface RowSource {
+
+        Row row(Key key) throws DamagedRowException;
+    }
+
     /** @param stored reads the rows as they are before the batch */
-    public static List<Notice> of(Staging staging, ExpiryNotices.RowSource stored) {
+    public static List<Notice> of(Staging staging, RowSource stored) {
         List<Notice> notices = new ArrayList<>();
         Map<Key, List<Long>> writes = new LinkedHashMap<>();
         staging.changes().forEach((row, change) -> {

@@ -1,5 +1,9 @@
 package io.dotkv.storage.replica.write;
 
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
+import io.dotkv.kernel.Bytes;
+import java.util.List;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
@@ -29,6 +33,15 @@ public record RowSummary(@Nullable Dot dot, long expiresMillis, int valueBytes) 
                 ? new RowSummary(
                         leaf.dot(), leaf.expiresMillis(), leaf.payload().length())
                 : null;
+    }
+
+    /** A row with the same dot and expiry, but without the value and its time. */
+    public Row outline() {
+        return dot == null
+                ? Row.EMPTY
+                : new Row(
+                        List.of(new Leaf(dot, Bytes.EMPTY, HybridTime.ofMillis(0), Bytes.EMPTY, expiresMillis)),
+                        DotSet.EMPTY);
     }
 
     /** Whether a reader is shown a value at this wall time. */

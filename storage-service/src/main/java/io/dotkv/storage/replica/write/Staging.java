@@ -42,12 +42,23 @@ public final class Staging {
     private @Nullable DotSet residualDots;
 
     private Listener listener = (_, _, _) -> {};
+    private Preview preview = (_, _, _, _) -> {};
 
     /** Sees each change of a row when it is staged. */
     public interface Listener {
 
         /** @param before null if it was not read */
         void changed(Key key, @Nullable Row before, Row after);
+    }
+
+    /** Sees each change of a readable row just before it is staged. */
+    public interface Preview {
+
+        /**
+         * @param before null if it was not read
+         * @param summary of a row that was not read, if it is known
+         */
+        void changing(Key key, @Nullable Row before, @Nullable RowSummary summary, Row after);
     }
 
     /** An event, the key it was for, and the name by which it was asked for. */
@@ -64,6 +75,10 @@ public final class Staging {
 
     public void listen(Listener other) {
         listener = other;
+    }
+
+    public void preview(Preview other) {
+        preview = other;
     }
 
     public boolean isEmpty() {
@@ -128,6 +143,7 @@ public final class Staging {
     public void change(Key key, Row present, Row after) {
         RowChange earlier = changes.get(key);
         if (earlier != null || !after.equals(present)) {
+            preview.changing(key, present, null, after);
             boolean hadResidual = !present.context().isEmpty();
             put(
                     key,
@@ -145,6 +161,7 @@ public final class Staging {
      */
     void overwrite(Key key, @Nullable RowSummary old, Row after) {
         Row before = old != null && old.dot() == null ? Row.EMPTY : null;
+        preview.changing(key, before, old, after);
         put(key, new RowChange(before, old, false, after), false, 0);
         listener.changed(key, before, after);
     }
@@ -250,7 +267,7 @@ public final class Staging {
             RowChange change = entry.getValue();
             changedKeys.add(key);
             addRow(batch, keys, key, change);
-            expiries.move(key, change.dueBeforeMillis(key), ExpiryIndex.dueMillis(key, change.after()));
+            expiries.move(key, change.dueBeforeMillis(key), change.before(), change.after());
             summaries.written(key, change.after());
         }
         for (Key key : restated) {
