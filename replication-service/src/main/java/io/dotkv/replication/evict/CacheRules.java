@@ -13,9 +13,8 @@ import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.CacheRule;
 import io.dotkv.storage.api.CacheRule.Ranking;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** What the agreed settings and the layout mean for the storage of one node. */
@@ -55,23 +54,20 @@ final class CacheRules {
     }
 
     /**
-     * The partitions whose commands the own replica runs, and in which a majority can agree to an eviction. Each region
+     * The replicas that run the commands of the partitions in which a majority can agree to an eviction. Each region
      * evicts by itself.
      */
-    static SortedSet<PartitionId> served(Topology topology) {
-        return IntStream.range(0, topology.partitioning().partitions())
-                .mapToObj(PartitionId::new)
-                .filter(partition ->
-                        isPreferred(topology, partition) && topology.hasEnough(partition, Consistency.DEFAULT, false))
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    private static boolean isPreferred(Topology topology, PartitionId partition) {
-        for (ReplicaClient replica : topology.ranked(partition, Consistency.DEFAULT)) {
-            if (replica.isReachable()) {
-                return replica.isOwn();
+    static SortedMap<PartitionId, ReplicaClient> choosers(Topology topology) {
+        SortedMap<PartitionId, ReplicaClient> choosers = new TreeMap<>();
+        for (int number = 0; number < topology.partitioning().partitions(); number++) {
+            PartitionId partition = new PartitionId(number);
+            if (topology.hasEnough(partition, Consistency.DEFAULT, false)) {
+                topology.ranked(partition, Consistency.DEFAULT).stream()
+                        .filter(ReplicaClient::isReachable)
+                        .findFirst()
+                        .ifPresent(preferred -> choosers.put(partition, preferred));
             }
         }
-        return false;
+        return choosers;
     }
 }

@@ -3,25 +3,19 @@ package io.dotkv.replication.evict;
 import com.google.common.base.Suppliers;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Scheduler;
-import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Evictions;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.command.CommandRequests;
 import io.dotkv.replication.coordinate.RequestAdmission;
 import io.dotkv.replication.coordinate.RequestPorts;
-import io.dotkv.replication.route.GatheredAnswers;
-import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.CacheRule;
 import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Victims;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +34,6 @@ public final class Evictor implements Evictions {
     private static final Logger LOG = LoggerFactory.getLogger(Evictor.class);
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long SURVEY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int MAX_REQUESTS = 8_192;
     private static final long MAX_REQUEST_BYTES = 16 << 20;
 
@@ -48,11 +41,10 @@ public final class Evictor implements Evictions {
     private final Scheduler scheduler;
     private final VictimDeletion deletion;
     private final Touches touches;
+    private final CacheSurvey survey;
     private final LongAdder evicted = new LongAdder();
     private volatile Consumer<Key> listener = _ -> {};
     private volatile SortedMap<Integer, Long> sizes = Collections.emptySortedMap();
-    private volatile int fullness;
-    private long surveyedNanos;
     private long pauseNanos;
     private boolean isRunning;
 
@@ -65,7 +57,7 @@ public final class Evictor implements Evictions {
             listener.accept(key);
         });
         this.touches = new Touches(port, sender);
-        this.surveyedNanos = port.clock().monotonicNanos();
+        this.survey = new CacheSurvey(scheduler, port.clock().monotonicNanos());
     }
 
     /** The topology may have changed. Called on the scheduler. */
@@ -81,22 +73,25 @@ public final class Evictor implements Evictions {
             isRunning = !rules.isEmpty() || !sizes.isEmpty();
             if (isRunning) {
                 step(topology, rules);
+            } else {
+                survey.forget();
             }
         }
     }
 
     private void step(Topology topology, List<CacheRule> rules) {
-        SortedSet<PartitionId> served = CacheRules.served(topology);
-        survey(topology, served);
         var _ = topology.all()
                 .getFirst()
                 .storage()
-                .call(new Requests.ChooseVictims(rules, served, fullness))
+                .call(survey.request(topology, rules, port.clock().monotonicNanos()))
                 .thenCompose(outcome -> {
                     if (!(outcome instanceof Outcome.Done<Victims>(Victims victims))) {
                         return CompletableFuture.completedFuture(false);
                     }
                     sizes = victims.sizes();
+                    if (victims.isBusy()) {
+                        survey.busy();
+                    }
                     return deletion.delete(victims.keys(), topology).thenApply(_ -> victims.isBusy());
                 })
                 .exceptionally(thrown -> {
@@ -115,26 +110,6 @@ public final class Evictor implements Evictions {
     private void next() {
         isRunning = false;
         viewed();
-    }
-
-    /** If each node minded only its own room, the fullest would evict all of its share, and the others nothing. */
-    private void survey(Topology topology, SortedSet<PartitionId> served) {
-        long nowNanos = port.clock().monotonicNanos();
-        if (nowNanos - surveyedNanos >= SURVEY_NANOS) {
-            surveyedNanos = nowNanos;
-            List<ReplicaClient> holders = served.stream()
-                    .flatMap(partition -> topology.ranked(partition, Consistency.DEFAULT).stream())
-                    .distinct()
-                    .filter(ReplicaClient::isReachable)
-                    .toList();
-            GatheredAnswers.askWithin(
-                    SURVEY_NANOS,
-                    holders,
-                    scheduler,
-                    GatheredAnswers.calling(new Requests.Fullness()),
-                    answers -> fullness =
-                            GatheredAnswers.done(answers).values().stream().reduce(0, Math::max));
-        }
     }
 
     /** A client reads a key without a command. Any thread. */

@@ -194,7 +194,7 @@ class EvictionTest {
     @EnumSource(names = {"NOEVICTION", "VOLATILE_LRU"})
     void withoutVictimsAdditionsAreRefusedUntilKeysAreDeleted(EvictionPolicy policy) {
         fill(CACHE, "k", 1, "");
-        limit(CACHE, policy, 1_000);
+        limit(CACHE, policy, 900);
 
         assertThat(run(CACHE, "append k0 x").toString()).contains("OOM command not allowed");
         assertThat(run(CACHE, "del k0")).isEqualTo(Reply.of(1));

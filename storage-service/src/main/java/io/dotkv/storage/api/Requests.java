@@ -350,16 +350,19 @@ public final class Requests {
     /** Asks for the keys whose rows are known to be damaged and wait to be replaced, a thousand at most. */
     public record Damaged() implements StorageCall<List<Key>> {}
 
-    /** Asks how many percent of its memory or disk the storage uses, whichever is more. */
-    public record Fullness() implements StorageCall<Integer> {}
+    /** Asks how full the storage and its caches are. */
+    public record Fullness() implements StorageCall<StorageFullness> {}
 
     /**
      * Replaces the limits of all databases, and asks for the next keys to evict.
      *
-     * @param partitions those in which this storage chooses. They get their share of each limit
+     * @param partitions those in which this storage chooses
      * @param fullness the highest {@link Fullness} among the storages that hold them
+     * @param sharing how many partitions, with those, use their shares of each limit in common; 0 for those alone
+     * @param others what the other partitions among them hold: one size for each storage and database
      */
-    public record ChooseVictims(List<CacheRule> limits, SortedSet<PartitionId> partitions, int fullness)
+    public record ChooseVictims(
+            List<CacheRule> limits, SortedSet<PartitionId> partitions, int fullness, int sharing, List<CacheSize> others)
             implements StorageCall<Victims> {}
 
     /** Asks how much space the storage uses and has. */

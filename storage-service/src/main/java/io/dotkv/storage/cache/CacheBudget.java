@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a storage measures its share of a cache, how much of it must go, and whether writers wait.
+ * Decides when a storage measures its part of a cache, how much of it must go, and whether writers wait.
  *
  * <p>Puts replace rows unread, so the bytes written since a measurement are only an upper bound of the growth. They
  * start the next measurement, and hold writers back. Only a measured size ever evicts a key or refuses a write.
@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread at a time measures. Any thread counts bytes and asks about writes.
  */
 final class CacheBudget {
-    static final long UNLIMITED = Long.MAX_VALUE / 4;
-
     private static final long MIN_SLACK_BYTES = 1 << 20;
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -29,9 +27,10 @@ final class CacheBudget {
     /** Writers may be ahead of the eviction by this part of the limit. */
     private static final int SLACK_PART = 8;
 
-    private final long maxBytes;
     private final AtomicLong written = new AtomicLong();
+    private volatile CacheRoom room;
     private volatile @Nullable Measured last;
+    private volatile boolean hasDeleted;
     private volatile long walkedBytes;
     private long writtenAtBegin;
     private long beganNanos;
@@ -39,10 +38,21 @@ final class CacheBudget {
     private int fullnessAtBegin;
     private boolean shrinks;
 
-    private record Measured(long bytes, long evictableBytes, long writtenBefore, AtomicLong freed) {}
+    /** @param keptBytes those that are within the room */
+    private record Measured(long bytes, long evictableBytes, long keptBytes, long writtenBefore, AtomicLong freed) {}
 
-    CacheBudget(long maxBytes) {
-        this.maxBytes = maxBytes;
+    CacheBudget(CacheRoom room) {
+        this.room = room;
+    }
+
+    /** The other storages have reported new sizes. */
+    void follow(CacheRoom newest) {
+        room = newest;
+    }
+
+    /** A client has deleted a key. The other storages should soon know of the room. */
+    void deleted() {
+        hasDeleted = true;
     }
 
     void wrote(long bytes) {
@@ -63,10 +73,10 @@ final class CacheBudget {
         return known == null ? 0 : Math.max(0, known.bytes - known.freed.get());
     }
 
-    /** Whether the keys that cannot be evicted exceed the limit by themselves. */
+    /** Whether the keys of the database that cannot be evicted exceed the limit by themselves. */
     boolean isExhausted() {
         Measured known = last;
-        return known != null && known.bytes - known.evictableBytes > maxBytes;
+        return room.isExhausted(known == null ? 0 : known.bytes - known.evictableBytes);
     }
 
     boolean mayHaveVictims() {
@@ -81,8 +91,13 @@ final class CacheBudget {
             return false;
         }
         long freed = known.freed.get();
-        long room = Math.max(freed / 2, maxBytes - known.bytes + freed) + walkedBytes / WRITTEN_PART;
-        return written.get() - known.writtenBefore > room + Math.max(MIN_SLACK_BYTES, maxBytes / SLACK_PART);
+        long ahead = Math.max(freed / 2, room.freeBytes(known.bytes - freed)) + walkedBytes / WRITTEN_PART;
+        return written.get() - known.writtenBefore > ahead + Math.max(MIN_SLACK_BYTES, scaleBytes(known) / SLACK_PART);
+    }
+
+    /** A storage that has more than its share of the keys measures and waits in larger steps. */
+    private long scaleBytes(Measured known) {
+        return Math.max(room.shareBytes(), known.keptBytes);
     }
 
     /** Begins a measurement if one is due, and says so. */
@@ -93,15 +108,19 @@ final class CacheBudget {
             long restedNanos = nowNanos - endedNanos;
             long tookNanos = endedNanos - beganNanos;
             shrinks = mayHaveVictims() && mustShrink(fullness, grown > known.bytes / WRITTEN_PART, restedNanos);
-            boolean mayExceed = sizeBytes() + grown > maxBytes
-                    && (grown > maxBytes / WRITTEN_PART || restedNanos > Math.max(SECOND_NANOS / 4, 10 * tookNanos));
-            // Deletes, expiry and pulls are not counted.
-            boolean isOutdated = restedNanos > Math.max(10 * SECOND_NANOS, 200 * tookNanos);
+            boolean mayExceed = (grown > room.freeBytes(sizeBytes())
+                            || sizeBytes() > room.allowedBytes(known.bytes - known.evictableBytes))
+                    && (grown > scaleBytes(known) / WRITTEN_PART
+                            || restedNanos > Math.max(SECOND_NANOS / 4, 10 * tookNanos));
+            // The bytes of deletes, expiry and pulls are not counted.
+            boolean isOutdated = restedNanos > Math.max(10 * SECOND_NANOS, 200 * tookNanos)
+                    || (hasDeleted && restedNanos > Math.max(SECOND_NANOS, 50 * tookNanos));
             if (!shrinks && !mayExceed && !isOutdated) {
                 return false;
             }
         }
         writtenAtBegin = written.get();
+        hasDeleted = false;
         beganNanos = nowNanos;
         fullnessAtBegin = fullness;
         return true;
@@ -115,7 +134,8 @@ final class CacheBudget {
 
     /** Ends a measurement, and returns how many bytes are to be evicted. */
     long measured(long bytes, long evictableBytes, long nowNanos) {
-        last = new Measured(bytes, evictableBytes, writtenAtBegin, new AtomicLong());
+        long maxBytes = room.allowedBytes(bytes - evictableBytes);
+        last = new Measured(bytes, evictableBytes, Math.min(bytes, maxBytes), writtenAtBegin, new AtomicLong());
         walkedBytes = 0;
         endedNanos = nowNanos;
         if (bytes <= maxBytes && !shrinks) {

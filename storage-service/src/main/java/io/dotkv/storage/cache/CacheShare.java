@@ -1,5 +1,9 @@
 package io.dotkv.storage.cache;
 
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.CacheSize;
+import java.util.TreeMap;
+import java.util.SortedMap;
 import io.dotkv.commands.ObjectVerbs;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -36,16 +40,54 @@ final class CacheShare {
     private final CacheBudget budget;
     private @Nullable Round round;
 
-    CacheShare(
-            CacheRule limit, SortedSet<PartitionId> partitions, Partitioning partitioning, View view, UseTable uses) {
+    /** By partition, at the last measurement and less what was evicted since. */
+    private final SortedMap<PartitionId, CacheSize> sizes = new TreeMap<>();
+
+    CacheShare(CacheRule limit, Requests.ChooseVictims request, Partitioning partitioning, View view, UseTable uses) {
         this.limit = limit;
-        this.partitions = partitions;
+        this.partitions = request.partitions();
         this.partitioning = partitioning;
         this.view = view;
         this.uses = uses;
-        long shareBytes = (long) ((double) limit.maxBytes() * partitions.size() / partitioning.partitions());
-        this.budget = new CacheBudget(
-                limit.maxBytes() == 0 ? CacheBudget.UNLIMITED : Math.min(shareBytes, CacheBudget.UNLIMITED));
+        this.budget = new CacheBudget(roomIn(request));
+    }
+
+    /** Takes the sizes at the other storages. */
+    void follow(Requests.ChooseVictims request) {
+        budget.follow(roomIn(request));
+    }
+
+    private CacheRoom roomIn(Requests.ChooseVictims request) {
+        int sharing = Math.max(request.sharing(), partitions.size());
+        long limitBytes = (long) ((double) limit.maxBytes() * sharing / partitioning.partitions());
+        return new CacheRoom(
+                limit.maxBytes() == 0 ? CacheRoom.UNLIMITED : Math.min(limitBytes, CacheRoom.UNLIMITED),
+                partitions.size(),
+                sharing,
+                request.others().stream()
+                        .filter(other -> other.rule().equals(limit))
+                        .toList());
+    }
+
+    /** Any thread. */
+    synchronized SortedMap<PartitionId, CacheSize> sizes() {
+        return new TreeMap<>(sizes);
+    }
+
+    /** A key that it has picked is gone. Any thread. */
+    synchronized void evicted(PartitionId partition, long bytes) {
+        budget.freed(bytes);
+        sizes.computeIfPresent(
+                partition, (_, size) -> size.plus(sizeOf(0, -Math.min(bytes, size.evictableBytes()))));
+    }
+
+    private synchronized void measured(SortedMap<PartitionId, CacheSize> newest) {
+        sizes.putAll(newest);
+    }
+
+    /** To be added to the size of a partition. */
+    private CacheSize sizeOf(long pinnedBytes, long evictableBytes) {
+        return new CacheSize(limit, 0, pinnedBytes, evictableBytes);
     }
 
     boolean isFor(CacheRule wanted, SortedSet<PartitionId> served) {
@@ -99,6 +141,7 @@ final class CacheShare {
     private final class Round {
         private final long seed;
         private final RankHistogram ranks = new RankHistogram();
+        private final SortedMap<PartitionId, CacheSize> seen = new TreeMap<>();
         private CacheWalk walk;
         private RankHistogram.@Nullable Cutoff cutoff;
         private long bytes;
@@ -107,6 +150,7 @@ final class CacheShare {
         Round(long seed) {
             this.seed = seed;
             this.walk = newWalk();
+            partitions.forEach(partition -> seen.put(partition, new CacheSize(limit, 1, 0, 0)));
         }
 
         /** Of keys with equal ranks the first are picked, so each round begins at another partition. */
@@ -122,6 +166,7 @@ final class CacheShare {
                 return pick(cutoff, nowMillis, gaps);
             } else if (walk.step(nowMillis, gaps, found -> measure(found, nowMillis))) {
                 long excess = budget.measured(bytes, ranks.totalBytes(), clock.monotonicNanos());
+                measured(seen);
                 cutoff = ranks.lowest(excess);
                 walk = newWalk();
                 round = excess > 0 ? this : null;
@@ -133,9 +178,11 @@ final class CacheShare {
 
         private boolean measure(CachedKey found, long nowMillis) {
             bytes += found.bytes();
-            if (isEvictable(found)) {
+            boolean mayGo = isEvictable(found);
+            if (mayGo) {
                 ranks.add(rankOf(found, nowMillis), found.bytes());
             }
+            seen.merge(found.partition(), mayGo ? sizeOf(0, found.bytes()) : sizeOf(found.bytes(), 0), CacheSize::plus);
             return true;
         }
 

@@ -45,7 +45,7 @@ final class CacheWalk {
      * @param bytes about what the key takes, with its element rows
      * @param followsAGap see {@link FarGaps}
      */
-    record CachedKey(Key key, List<Leaf> leaves, long bytes, boolean followsAGap) {}
+    record CachedKey(PartitionId partition, Key key, List<Leaf> leaves, long bytes, boolean followsAGap) {}
 
     CacheWalk(View view, int database, List<PartitionId> partitions) {
         this.view = view;
@@ -98,7 +98,7 @@ final class CacheWalk {
                     bytes += CollectionBytes.estimate(view, new PartitionStore(partition), new ElementRows(key, kind));
                 }
             }
-            return leaves.isEmpty() ? null : new CachedKey(key, leaves, bytes, isAfterGap);
+            return leaves.isEmpty() ? null : new CachedKey(partition, key, leaves, bytes, isAfterGap);
         } catch (MalformedException e) {
             return null;
         }

@@ -1,5 +1,7 @@
 package io.dotkv.storage.cache;
 
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.api.CacheSize;
 import com.google.common.base.Suppliers;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
@@ -59,7 +61,7 @@ public final class Caches {
 
     private int turn;
 
-    private record Picked(CacheBudget budget, long bytes) {}
+    private record Picked(CacheShare share, PartitionId partition, long bytes) {}
 
     /** @param tableBytes the memory for the last uses of keys, eight bytes each */
     public Caches(View view, Clock clock, long tableBytes) {
@@ -78,7 +80,9 @@ public final class Caches {
         for (CacheRule limit : request.limits()) {
             CacheShare share = shares.get(limit.database());
             if (share == null || !share.isFor(limit, request.partitions())) {
-                share = new CacheShare(limit, request.partitions(), partitioning, view, uses.get());
+                share = new CacheShare(limit, request, partitioning, view, uses.get());
+            } else {
+                share.follow(request);
             }
             wanted.put(limit.database(), share);
             sizes.put(limit.database(), share.budget().sizeBytes());
@@ -96,11 +100,22 @@ public final class Caches {
     private List<Victims.Victim> step(CacheShare share, FarGaps gaps) {
         List<CachedKey> keys = share.step(clock, gaps);
         Map<Key, Picked> picked = new LinkedHashMap<>();
-        keys.forEach(each -> picked.put(each.key(), new Picked(share.budget(), each.bytes())));
+        keys.forEach(each -> picked.put(each.key(), new Picked(share, each.partition(), each.bytes())));
         victims = picked;
         return keys.stream()
                 .map(each -> new Victims.Victim(each.key(), Victims.versionOf(each.leaves())))
                 .toList();
+    }
+
+    /** The measured sizes of the databases, in the partitions in which this storage chooses. */
+    public SortedMap<PartitionId, List<CacheSize>> sizes() {
+        SortedMap<PartitionId, List<CacheSize>> all = new TreeMap<>();
+        for (CacheShare share : shares.values()) {
+            share.sizes()
+                    .forEach((partition, size) -> all.computeIfAbsent(partition, _ -> new ArrayList<>())
+                            .add(size));
+        }
+        return all;
     }
 
     /** Whether the last choice has this key. No other key may be evicted. */
@@ -119,7 +134,7 @@ public final class Caches {
         return share == null || !(share.isExhausted() || share.budget().isOutrun()) || isAbandoned();
     }
 
-    /** Whether commands that add to the share of a database get {@code OOM} now. */
+    /** Whether commands that add to a database get {@code OOM} now. */
     public boolean isExhausted(int database) {
         CacheShare share = shares.get(database);
         return share != null && share.isExhausted() && !isAbandoned();
@@ -169,7 +184,9 @@ public final class Caches {
             uses.get().forget(key);
             Picked picked = victims.get(key);
             if (picked != null && command.verb().equals(ObjectVerbs.EVICT)) {
-                picked.budget.freed(picked.bytes);
+                picked.share.evicted(picked.partition, picked.bytes);
+            } else if (share != null) {
+                share.budget().deleted();
             }
         } else if (command.verb().isUse()
                 && (counts || command.readsOldValue())

@@ -6,7 +6,6 @@ import io.dotkv.proto.storage.v1.DescribeRequest;
 import io.dotkv.proto.storage.v1.FenceHintsResponse;
 import io.dotkv.proto.storage.v1.GetDamagedRequest;
 import io.dotkv.proto.storage.v1.GetFullnessRequest;
-import io.dotkv.proto.storage.v1.GetFullnessResponse;
 import io.dotkv.proto.storage.v1.GetUsageRequest;
 import io.dotkv.proto.storage.v1.KeepHintResponse;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
@@ -160,7 +159,7 @@ public final class RemoteStorage implements Storage {
                         it,
                         StorageServiceStub::getFullness,
                         GetFullnessRequest.getDefaultInstance(),
-                        GetFullnessResponse::getPercent);
+                        CacheCodec::decode);
             case Requests.ChooseVictims it ->
                 changing(it, StorageServiceStub::chooseVictims, CacheCodec.encode(it), CacheCodec::decode);
             case Requests.Usage it ->

@@ -10,7 +10,6 @@ import io.dotkv.proto.storage.v1.DigestResponse;
 import io.dotkv.proto.storage.v1.ExchangeRequest;
 import io.dotkv.proto.storage.v1.ExchangeResponse;
 import io.dotkv.proto.storage.v1.FenceHintsResponse;
-import io.dotkv.proto.storage.v1.GetFullnessResponse;
 import io.dotkv.proto.storage.v1.KeepHintResponse;
 import io.dotkv.proto.storage.v1.MendResponse;
 import io.dotkv.proto.storage.v1.MutateRequest;
@@ -165,9 +164,7 @@ public final class StorageGrpcService implements BindableService {
                 .addMethod(rpc(
                         StorageServiceGrpc.getGetFullnessMethod(),
                         _ -> new Requests.Fullness(),
-                        percent -> GetFullnessResponse.newBuilder()
-                                .setPercent(percent)
-                                .build()))
+                        CacheCodec::encode))
                 .addMethod(rpc(StorageServiceGrpc.getChooseVictimsMethod(), CacheCodec::decode, CacheCodec::encode))
                 .addMethod(rpc(StorageServiceGrpc.getGetUsageMethod(), _ -> new Requests.Usage(), UsageCodec::encode))
                 .addMethod(rpc(StorageServiceGrpc.getDescribeMethod(), _ -> new Requests.Describe(), this::described))

@@ -1,5 +1,6 @@
 package io.dotkv.storage.local;
 
+import io.dotkv.storage.api.StorageFullness;
 import com.google.common.collect.Maps;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.NodeIdentity;
@@ -173,7 +174,7 @@ public final class LocalStorage implements Storage {
             case Requests.NextHints it -> it.answeredBy(byReader(state -> hintCalls.next(state, it)));
             case Requests.NoteIsolation it -> it.answeredBy(answer(state -> done(state.note(it.isolation()))));
             case Requests.FenceHints it -> it.answeredBy(byReader(_ -> Outcome.done(hints.fence(it.first()))));
-            case Requests.Fullness it -> it.answeredBy(byReader(_ -> Outcome.done(room.fullness())));
+            case Requests.Fullness it -> it.answeredBy(byReader(_ -> Outcome.done(new StorageFullness(room.fullness(), caches.sizes()))));
             case Requests.ChooseVictims it ->
                 it.answeredBy(byReader(state -> Outcome.done(
                         caches.choose(it, new Partitioning(state.assignment().partitions()), state::followsFarGap))));

@@ -2,6 +2,10 @@ package io.dotkv.storage.grpc;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.dotkv.storage.api.CacheRule;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.api.StorageFullness;
+import io.dotkv.storage.api.CacheSize;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
@@ -38,6 +42,9 @@ import java.util.function.Function;
 class ScriptedStorage implements Storage {
     static final Victims VICTIMS = new Victims(
             List.of(new Victims.Victim(Key.of("old"), Bytes.utf8("v"))), true, new TreeMap<>(Map.of(2, 7L)));
+
+    static final StorageFullness FULLNESS = new StorageFullness(
+            81, new TreeMap<>(Map.of(new PartitionId(6), List.of(new CacheSize(new CacheRule(2, CacheRule.Ranking.TTL, true, 9), 1, 30, 40)))));
 
     /** A call that came in, with its answer to be given. */
     record Waiting<R, T>(R request, CompletableFuture<Outcome<T>> answer) {}
@@ -90,7 +97,7 @@ class ScriptedStorage implements Storage {
             case Requests.NoteIsolation it -> it.answeredBy(noted(it, Outcome.done(true)));
             case Requests.FenceHints it -> it.answeredBy(noted(it, Outcome.done(2L)));
             case Requests.NextHints it -> it.answeredBy(noted(it, hints));
-            case Requests.Fullness it -> it.answeredBy(noted(it, Outcome.done(81)));
+            case Requests.Fullness it -> it.answeredBy(noted(it, Outcome.done(FULLNESS)));
             case Requests.ChooseVictims it -> it.answeredBy(noted(it, Outcome.done(VICTIMS)));
             case Requests.Usage it -> it.answeredBy(completedFuture(usage));
             case Requests.Describe it -> it.answeredBy(completedFuture(description));

@@ -6,6 +6,7 @@ import static io.dotkv.storage.grpc.InProcess.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.dotkv.storage.api.CacheSize;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
@@ -197,10 +198,12 @@ class UnaryTest {
         Requests.ChooseVictims choice = new Requests.ChooseVictims(
                 List.of(new CacheRule(2, CacheRule.Ranking.TTL, true, 9)),
                 new TreeSet<>(List.of(new PartitionId(6))),
-                81);
+                81,
+                5,
+                List.of(new CacheSize(new CacheRule(2, CacheRule.Ranking.TTL, true, 9), 4, 30, 40)));
         assertThat(both.remote.call(choice)).isCompletedWithValue(Outcome.done(ScriptedStorage.VICTIMS));
         assertThat(both.storage.others.remove()).isEqualTo(choice);
-        assertThat(both.remote.call(new Requests.Fullness())).isCompletedWithValue(Outcome.done(81));
+        assertThat(both.remote.call(new Requests.Fullness())).isCompletedWithValue(Outcome.done(ScriptedStorage.FULLNESS));
 
         for (long free : new long[] {Long.MAX_VALUE, 0, 1_000_000}) {
             both.storage.usage = Outcome.done(new StorageUse(

@@ -1,5 +1,9 @@
 package io.dotkv.storage.grpc.codec;
 
+import io.dotkv.proto.storage.v1.GetFullnessResponse;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.api.StorageFullness;
+import io.dotkv.storage.api.CacheSize;
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
@@ -18,22 +22,27 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Converts the limits of caches and their victims to messages and back. */
+/** Converts the limits and sizes of caches, and their victims, to messages and back. */
 public final class CacheCodec {
     private static final String PREFIX = "EVICTION_ORDER_";
 
     private CacheCodec() {}
 
     public static ChooseVictimsRequest encode(Requests.ChooseVictims call) {
-        ChooseVictimsRequest.Builder request = ChooseVictimsRequest.newBuilder().setFullnessPercent(call.fullness());
+        ChooseVictimsRequest.Builder request = ChooseVictimsRequest.newBuilder().setFullnessPercent(call.fullness()).setSharingPartitions(call.sharing());
+        call.others().forEach(size -> request.addOthers(encode(size)));
         call.partitions().forEach(partition -> request.addPartitions(partition.number()));
-        call.limits()
-                .forEach(limit -> request.addLimitsBuilder()
-                        .setDatabase(limit.database())
-                        .setOrder(EvictionOrder.valueOf(PREFIX + limit.ranking().name()))
-                        .setNeedsExpiry(limit.needsExpiry())
-                        .setMaxBytes(limit.maxBytes()));
+        call.limits().forEach(limit -> request.addLimits(encode(limit)));
         return request.build();
+    }
+
+    private static DatabaseLimit encode(CacheRule limit) {
+        return DatabaseLimit.newBuilder()
+                .setDatabase(limit.database())
+                .setOrder(EvictionOrder.valueOf(PREFIX + limit.ranking().name()))
+                .setNeedsExpiry(limit.needsExpiry())
+                .setMaxBytes(limit.maxBytes())
+                .build();
     }
 
     public static Requests.ChooseVictims decode(ChooseVictimsRequest request) throws MalformedException {
@@ -44,7 +53,53 @@ public final class CacheCodec {
         return new Requests.ChooseVictims(
                 List.copyOf(limits.values()),
                 new TreeSet<>(StorageRequestCodec.partitions(request.getPartitionsList())),
-                request.getFullnessPercent());
+                request.getFullnessPercent(),
+                request.getSharingPartitions(),
+                decode(request.getOthersList()));
+    }
+
+    public static GetFullnessResponse encode(StorageFullness fullness) {
+        GetFullnessResponse.Builder response = GetFullnessResponse.newBuilder().setPercent(fullness.percent());
+        if (fullness.caches() != null) {
+            response.setReportsCaches(true);
+            fullness.caches()
+                    .forEach((partition, sizes) -> response.addCachesBuilder()
+                            .setPartition(partition.number())
+                            .addAllSizes(sizes.stream().map(CacheCodec::encode).toList()));
+        }
+        return response.build();
+    }
+
+    public static StorageFullness decode(GetFullnessResponse response) throws MalformedException {
+        SortedMap<PartitionId, List<CacheSize>> caches = new TreeMap<>();
+        for (var each : response.getCachesList()) {
+            for (PartitionId partition : StorageRequestCodec.partitions(List.of(each.getPartition()))) {
+                caches.put(partition, decode(each.getSizesList()));
+            }
+        }
+        return new StorageFullness(response.getPercent(), response.getReportsCaches() ? caches : null);
+    }
+
+    private static io.dotkv.proto.storage.v1.CacheSize encode(CacheSize size) {
+        return io.dotkv.proto.storage.v1.CacheSize.newBuilder()
+                .setLimit(encode(size.rule()))
+                .setPartitions(size.partitions())
+                .setPinnedBytes(size.pinnedBytes())
+                .setEvictableBytes(size.evictableBytes())
+                .build();
+    }
+
+    private static List<CacheSize> decode(List<io.dotkv.proto.storage.v1.CacheSize> messages)
+            throws MalformedException {
+        List<CacheSize> sizes = new ArrayList<>();
+        for (var size : messages) {
+            if (size.getPartitions() < 1 || size.getPinnedBytes() < 0 || size.getEvictableBytes() < 0) {
+                throw new MalformedException("the size of a cache needs a partition, and bytes below 2^63");
+            }
+            sizes.add(new CacheSize(
+                    decode(size.getLimit()), size.getPartitions(), size.getPinnedBytes(), size.getEvictableBytes()));
+        }
+        return sizes;
     }
 
     private static CacheRule decode(DatabaseLimit limit) throws MalformedException {

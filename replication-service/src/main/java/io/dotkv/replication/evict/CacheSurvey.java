@@ -1,0 +1,128 @@
+package io.dotkv.replication.evict;
+
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.route.GatheredAnswers;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.CacheRule;
+import io.dotkv.storage.api.CacheSize;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.StorageFullness;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Asks the other storages how full they are, and how large the caches are in the partitions in which they choose
+ * victims. Called on the scheduler; answers come on any thread.
+ */
+final class CacheSurvey {
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** While the own storage measures or evicts, the sizes at the others are likely to change too. */
+    private static final long BUSY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final Scheduler scheduler;
+    private volatile SortedMap<NodeId, StorageFullness> answers = Collections.emptySortedMap();
+    private volatile int fullness;
+    private volatile boolean isAsking;
+    private volatile boolean wasBusy;
+    private long askedNanos;
+
+    CacheSurvey(Scheduler scheduler, long nowNanos) {
+        this.scheduler = scheduler;
+        this.askedNanos = nowNanos;
+    }
+
+    /** The own storage has had work. Any thread. */
+    void busy() {
+        wasBusy = true;
+    }
+
+    /** There are no limits any more, so the sizes will not be kept up to date. */
+    void forget() {
+        answers = Collections.emptySortedMap();
+    }
+
+    /** Asks again if that is due, and makes the request for the own storage from the last answers. */
+    Requests.ChooseVictims request(Topology topology, List<CacheRule> rules, long nowNanos) {
+        SortedMap<PartitionId, ReplicaClient> choosers = CacheRules.choosers(topology);
+        SortedSet<PartitionId> own = new TreeSet<>(choosers.keySet());
+        own.removeIf(partition -> !choosers.get(partition).isOwn());
+        if (!rules.isEmpty() && !isAsking && nowNanos - askedNanos >= (wasBusy ? BUSY_PAUSE_NANOS : PAUSE_NANOS)) {
+            askedNanos = nowNanos;
+            ask(topology, own, choosers);
+        }
+        SortedMap<NodeId, StorageFullness> known = answers;
+        long apart = choosers.values().stream()
+                .filter(chooser -> !chooser.isOwn() && known.containsKey(chooser.node()))
+                .filter(chooser -> known.get(chooser.node()).caches() == null)
+                .count();
+        return new Requests.ChooseVictims(
+                rules, own, fullness, topology.partitioning().partitions() - (int) apart, sizesBeside(own, known));
+    }
+
+    /** If each node minded only its own room, the fullest would evict all of its keys, and the others nothing. */
+    private void ask(Topology topology, Set<PartitionId> own, Map<PartitionId, ReplicaClient> choosers) {
+        List<ReplicaClient> holders = own.stream()
+                .flatMap(partition -> topology.ranked(partition, Consistency.DEFAULT).stream())
+                .distinct()
+                .filter(ReplicaClient::isReachable)
+                .toList();
+        Set<ReplicaClient> asked = new LinkedHashSet<>(holders);
+        asked.addAll(choosers.values());
+        isAsking = true;
+        wasBusy = false;
+        GatheredAnswers.askWithin(
+                PAUSE_NANOS, List.copyOf(asked), scheduler, GatheredAnswers.calling(new Requests.Fullness()), all -> {
+                    SortedMap<NodeId, StorageFullness> fresh = GatheredAnswers.done(all);
+                    fullness = holders.stream()
+                            .filter(holder -> fresh.containsKey(holder.node()))
+                            .mapToInt(holder -> fresh.get(holder.node()).percent())
+                            .reduce(0, Math::max);
+                    answers = newest(asked, fresh);
+                    isAsking = false;
+                });
+    }
+
+    /** A storage that has not answered in time still has its keys. */
+    private SortedMap<NodeId, StorageFullness> newest(Set<ReplicaClient> asked, Map<NodeId, StorageFullness> fresh) {
+        SortedMap<NodeId, StorageFullness> newest = new TreeMap<>(answers);
+        newest.putAll(fresh);
+        newest.keySet()
+                .retainAll(asked.stream()
+                        .filter(replica -> !replica.isOwn())
+                        .map(ReplicaClient::node)
+                        .toList());
+        return newest;
+    }
+
+    /** One size for each storage and database. While a partition changes hands, two storages can report it. */
+    private static List<CacheSize> sizesBeside(Set<PartitionId> own, Map<NodeId, StorageFullness> known) {
+        Set<PartitionId> counted = new TreeSet<>(own);
+        List<CacheSize> sizes = new ArrayList<>();
+        for (StorageFullness answer : known.values()) {
+            SortedMap<Integer, CacheSize> byDatabase = new TreeMap<>();
+            if (answer.caches() != null) {
+                answer.caches().forEach((partition, ofPartition) -> {
+                    if (counted.add(partition)) {
+                        ofPartition.forEach(size -> byDatabase.merge(size.rule().database(), size, CacheSize::plus));
+                    }
+                });
+            }
+            sizes.addAll(byDatabase.values());
+        }
+        return sizes;
+    }
+}
