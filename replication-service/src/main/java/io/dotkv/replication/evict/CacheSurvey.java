@@ -1,5 +1,6 @@
 package io.dotkv.replication.evict;
 
+import com.google.common.collect.Maps;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Scheduler;
@@ -58,16 +59,16 @@ final class CacheSurvey {
     /** Asks again if that is due, and makes the request for the own storage from the last answers. */
     Requests.ChooseVictims request(Topology topology, List<CacheRule> rules, long nowNanos) {
         SortedMap<PartitionId, ReplicaClient> choosers = CacheRules.choosers(topology);
-        SortedSet<PartitionId> own = new TreeSet<>(choosers.keySet());
-        own.removeIf(partition -> !choosers.get(partition).isOwn());
+        SortedSet<PartitionId> own =
+                new TreeSet<>(Maps.filterValues(choosers, ReplicaClient::isOwn).keySet());
         if (!rules.isEmpty() && !isAsking && nowNanos - askedNanos >= (wasBusy ? BUSY_PAUSE_NANOS : PAUSE_NANOS)) {
             askedNanos = nowNanos;
             ask(topology, own, choosers);
         }
         SortedMap<NodeId, StorageFullness> known = answers;
         long apart = choosers.values().stream()
-                .filter(chooser -> !chooser.isOwn() && known.containsKey(chooser.node()))
-                .filter(chooser -> known.get(chooser.node()).caches() == null)
+                .map(chooser -> known.get(chooser.node()))
+                .filter(answer -> answer != null && answer.caches() == null)
                 .count();
         return new Requests.ChooseVictims(
                 rules, own, fullness, topology.partitioning().partitions() - (int) apart, sizesBeside(own, known));
@@ -88,8 +89,8 @@ final class CacheSurvey {
                 PAUSE_NANOS, List.copyOf(asked), scheduler, GatheredAnswers.calling(new Requests.Fullness()), all -> {
                     SortedMap<NodeId, StorageFullness> fresh = GatheredAnswers.done(all);
                     fullness = holders.stream()
-                            .filter(holder -> fresh.containsKey(holder.node()))
-                            .mapToInt(holder -> fresh.get(holder.node()).percent())
+                            .map(holder -> fresh.get(holder.node()))
+                            .mapToInt(answer -> answer == null ? 0 : answer.percent())
                             .reduce(0, Math::max);
                     answers = newest(asked, fresh);
                     isAsking = false;

@@ -4,10 +4,6 @@ import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.simulation.TamperedStorage;
-import io.dotkv.simulation.SimulatedCluster;
-import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.cluster.api.state.EvictionPolicy;
 import io.dotkv.cluster.api.state.KeyspaceSettings.CacheLimit;
 import io.dotkv.commands.Command;
@@ -20,6 +16,10 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Evictions;
 import io.dotkv.replication.api.RunCommands;
+import io.dotkv.simulation.ScriptedNode;
+import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.TamperedStorage;
+import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
@@ -142,7 +142,11 @@ class CacheLimitTest {
 
     private Reply set(SimulatedCluster c, String name, int bytes, String... options) {
         String value = "v".repeat(Math.max(1, bytes - 30));
-        return run(c, "set", name, Stream.concat(Stream.of(value), Stream.of(options)).toArray(String[]::new));
+        return run(
+                c,
+                "set",
+                name,
+                Stream.concat(Stream.of(value), Stream.of(options)).toArray(String[]::new));
     }
 
     private Reply run(SimulatedCluster c, String verb, String name, String... words) {

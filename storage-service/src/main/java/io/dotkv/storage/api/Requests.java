@@ -362,7 +362,11 @@ public final class Requests {
      * @param others what the other partitions among them hold: one size for each storage and database
      */
     public record ChooseVictims(
-            List<CacheRule> limits, SortedSet<PartitionId> partitions, int fullness, int sharing, List<CacheSize> others)
+            List<CacheRule> limits,
+            SortedSet<PartitionId> partitions,
+            int fullness,
+            int sharing,
+            List<CacheSize> others)
             implements StorageCall<Victims> {}
 
     /** Asks how much space the storage uses and has. */

@@ -34,7 +34,8 @@ final class CacheRoom {
         this.smallestFirst = others.stream()
                 .sorted(Comparator.comparingDouble(other -> (double) other.evictableBytes() / other.partitions()))
                 .toList();
-        this.othersPinnedBytes = others.stream().mapToLong(CacheSize::pinnedBytes).sum();
+        this.othersPinnedBytes =
+                others.stream().mapToLong(CacheSize::pinnedBytes).sum();
         this.othersBytes = others.stream().mapToLong(CacheSize::bytes).sum();
     }
 

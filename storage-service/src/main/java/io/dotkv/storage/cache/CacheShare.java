@@ -1,9 +1,5 @@
 package io.dotkv.storage.cache;
 
-import io.dotkv.storage.api.Requests;
-import io.dotkv.storage.api.CacheSize;
-import java.util.TreeMap;
-import java.util.SortedMap;
 import io.dotkv.commands.ObjectVerbs;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -13,14 +9,18 @@ import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.storage.api.CacheRule;
+import io.dotkv.storage.api.CacheSize;
 import io.dotkv.storage.api.Partitioning;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.engine.View;
 import io.dotkv.storage.cache.CacheWalk.CachedKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,8 +77,7 @@ final class CacheShare {
     /** A key that it has picked is gone. Any thread. */
     synchronized void evicted(PartitionId partition, long bytes) {
         budget.freed(bytes);
-        sizes.computeIfPresent(
-                partition, (_, size) -> size.plus(sizeOf(0, -Math.min(bytes, size.evictableBytes()))));
+        sizes.computeIfPresent(partition, (_, size) -> size.plus(sizeOf(0, -Math.min(bytes, size.evictableBytes()))));
     }
 
     private synchronized void measured(SortedMap<PartitionId, CacheSize> newest) {

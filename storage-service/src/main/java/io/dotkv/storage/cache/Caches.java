@@ -1,7 +1,5 @@
 package io.dotkv.storage.cache;
 
-import io.dotkv.kernel.PartitionId;
-import io.dotkv.storage.api.CacheSize;
 import com.google.common.base.Suppliers;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
@@ -14,9 +12,11 @@ import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.api.CacheRule;
+import io.dotkv.storage.api.CacheSize;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.Refusal;

@@ -154,7 +154,7 @@ public final class ExpiryNotices implements Staging.Preview {
 
     /** Whether somebody listens, and this is the row of a client's key or of a field. */
     private boolean isWanted(Key row) {
-        if (listener == ExpiryListener.NONE) {
+        if (listener.equals(ExpiryListener.NONE)) {
             return false;
         }
         ElementRows collection = ElementRows.of(row);

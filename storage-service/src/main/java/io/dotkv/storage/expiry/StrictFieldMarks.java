@@ -1,6 +1,5 @@
 package io.dotkv.storage.expiry;
 
-import java.util.Arrays;
 import io.dotkv.commands.MemoryValue;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -13,6 +12,7 @@ import io.dotkv.storage.replica.store.ExpiryIndex;
 import io.dotkv.storage.replica.store.ExpiryIndex.Mark;
 import io.dotkv.storage.replica.write.RowChange;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +31,9 @@ final class StrictFieldMarks {
     /** The strict key that a mark names; null for any other mark. */
     static @Nullable Bytes hashOf(Mark mark) {
         Bytes name = mark.key().bytes();
-        return name.startsWith(PREFIX) ? Bytes.wrap(Arrays.copyOfRange(name.array(), PREFIX.length(), name.length())) : null;
+        return name.startsWith(PREFIX)
+                ? Bytes.wrap(Arrays.copyOfRange(name.array(), PREFIX.length(), name.length()))
+                : null;
     }
 
     /** Stages what the change of a row does to the marks, and returns the new ones. */

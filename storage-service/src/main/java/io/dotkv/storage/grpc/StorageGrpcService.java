@@ -162,9 +162,7 @@ public final class StorageGrpcService implements BindableService {
                         IsolationCodec::decode,
                         _ -> NoteIsolationResponse.getDefaultInstance()))
                 .addMethod(rpc(
-                        StorageServiceGrpc.getGetFullnessMethod(),
-                        _ -> new Requests.Fullness(),
-                        CacheCodec::encode))
+                        StorageServiceGrpc.getGetFullnessMethod(), _ -> new Requests.Fullness(), CacheCodec::encode))
                 .addMethod(rpc(StorageServiceGrpc.getChooseVictimsMethod(), CacheCodec::decode, CacheCodec::encode))
                 .addMethod(rpc(StorageServiceGrpc.getGetUsageMethod(), _ -> new Requests.Usage(), UsageCodec::encode))
                 .addMethod(rpc(StorageServiceGrpc.getDescribeMethod(), _ -> new Requests.Describe(), this::described))

@@ -1,6 +1,5 @@
 package io.dotkv.storage.local;
 
-import io.dotkv.storage.api.StorageFullness;
 import com.google.common.collect.Maps;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.NodeIdentity;
@@ -20,6 +19,7 @@ import io.dotkv.storage.api.RowListener;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.StorageDescription;
+import io.dotkv.storage.api.StorageFullness;
 import io.dotkv.storage.api.StorageOverview;
 import io.dotkv.storage.api.StorageStatistics;
 import io.dotkv.storage.api.Vote;
@@ -174,7 +174,8 @@ public final class LocalStorage implements Storage {
             case Requests.NextHints it -> it.answeredBy(byReader(state -> hintCalls.next(state, it)));
             case Requests.NoteIsolation it -> it.answeredBy(answer(state -> done(state.note(it.isolation()))));
             case Requests.FenceHints it -> it.answeredBy(byReader(_ -> Outcome.done(hints.fence(it.first()))));
-            case Requests.Fullness it -> it.answeredBy(byReader(_ -> Outcome.done(new StorageFullness(room.fullness(), caches.sizes()))));
+            case Requests.Fullness it ->
+                it.answeredBy(byReader(_ -> Outcome.done(new StorageFullness(room.fullness(), caches.sizes()))));
             case Requests.ChooseVictims it ->
                 it.answeredBy(byReader(state -> Outcome.done(
                         caches.choose(it, new Partitioning(state.assignment().partitions()), state::followsFarGap))));

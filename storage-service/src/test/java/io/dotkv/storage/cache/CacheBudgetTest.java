@@ -3,12 +3,12 @@ package io.dotkv.storage.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.storage.api.CacheRule;
-import org.junit.jupiter.params.provider.CsvSource;
 import io.dotkv.storage.api.CacheSize;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CacheBudgetTest {
@@ -38,13 +38,23 @@ class CacheBudgetTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0,0,0,0,90", "0,10,20,0,60", "0,80,80,0,30", "0,10,80,0,40", "60,80,80,0,10", "0,80,80,60,70", "60,5,5,40,30"
+    @CsvSource({
+        "0,0,0,0,90",
+        "0,10,20,0,60",
+        "0,80,80,0,30",
+        "0,10,80,0,40",
+        "60,80,80,0,10",
+        "0,80,80,60,70",
+        "60,5,5,40,30"
     })
     void aStorageMayHoldWhatTheOthersDoNotNeedAndAtLeastItsShareOfWhatIsNotPinned(
             long pinnedAtB, long evictableAtB, long evictableAtC, long ownPinned, long allowed) {
         CacheRule rule = new CacheRule(0, CacheRule.Ranking.LRU, true, 90);
         CacheRoom room = new CacheRoom(
-                90, 2, 6, List.of(new CacheSize(rule, 2, pinnedAtB, evictableAtB), new CacheSize(rule, 2, 0, evictableAtC)));
+                90,
+                2,
+                6,
+                List.of(new CacheSize(rule, 2, pinnedAtB, evictableAtB), new CacheSize(rule, 2, 0, evictableAtC)));
 
         assertThat(room.allowedBytes(ownPinned)).isEqualTo(allowed);
         assertThat(room.isExhausted(ownPinned)).isEqualTo(pinnedAtB + ownPinned > 90);

@@ -2,14 +2,13 @@ package io.dotkv.storage.grpc;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.dotkv.storage.api.CacheRule;
-import io.dotkv.kernel.PartitionId;
-import io.dotkv.storage.api.StorageFullness;
-import io.dotkv.storage.api.CacheSize;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.AssignmentAck;
+import io.dotkv.storage.api.CacheRule;
+import io.dotkv.storage.api.CacheSize;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Digests;
 import io.dotkv.storage.api.HintPage;
@@ -23,6 +22,7 @@ import io.dotkv.storage.api.RowRepair;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.StorageDescription;
+import io.dotkv.storage.api.StorageFullness;
 import io.dotkv.storage.api.StorageUse;
 import io.dotkv.storage.api.Victims;
 import java.util.ArrayList;
@@ -44,7 +44,10 @@ class ScriptedStorage implements Storage {
             List.of(new Victims.Victim(Key.of("old"), Bytes.utf8("v"))), true, new TreeMap<>(Map.of(2, 7L)));
 
     static final StorageFullness FULLNESS = new StorageFullness(
-            81, new TreeMap<>(Map.of(new PartitionId(6), List.of(new CacheSize(new CacheRule(2, CacheRule.Ranking.TTL, true, 9), 1, 30, 40)))));
+            81,
+            new TreeMap<>(Map.of(
+                    new PartitionId(6),
+                    List.of(new CacheSize(new CacheRule(2, CacheRule.Ranking.TTL, true, 9), 1, 30, 40)))));
 
     /** A call that came in, with its answer to be given. */
     record Waiting<R, T>(R request, CompletableFuture<Outcome<T>> answer) {}

@@ -6,7 +6,6 @@ import static io.dotkv.storage.grpc.InProcess.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.dotkv.storage.api.CacheSize;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
@@ -29,6 +28,7 @@ import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
 import io.dotkv.storage.api.CacheRule;
+import io.dotkv.storage.api.CacheSize;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Digests;
 import io.dotkv.storage.api.HintPage;
@@ -203,7 +203,8 @@ class UnaryTest {
                 List.of(new CacheSize(new CacheRule(2, CacheRule.Ranking.TTL, true, 9), 4, 30, 40)));
         assertThat(both.remote.call(choice)).isCompletedWithValue(Outcome.done(ScriptedStorage.VICTIMS));
         assertThat(both.storage.others.remove()).isEqualTo(choice);
-        assertThat(both.remote.call(new Requests.Fullness())).isCompletedWithValue(Outcome.done(ScriptedStorage.FULLNESS));
+        assertThat(both.remote.call(new Requests.Fullness()))
+                .isCompletedWithValue(Outcome.done(ScriptedStorage.FULLNESS));
 
         for (long free : new long[] {Long.MAX_VALUE, 0, 1_000_000}) {
             both.storage.usage = Outcome.done(new StorageUse(

@@ -82,7 +82,8 @@ class ExpiryNoticesTest {
 
         heard.forEach(each -> assertThat(each.expiries).isEqualTo(expected));
         replicas.rest();
-        assertThat(replicas.hosts).allMatch(host -> host.peer.replica.expiry().index().isEmpty());
+        assertThat(replicas.hosts)
+                .allMatch(host -> host.peer.replica.expiry().index().isEmpty());
     }
 
     @ParameterizedTest

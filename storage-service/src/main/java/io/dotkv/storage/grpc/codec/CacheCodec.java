@@ -1,19 +1,19 @@
 package io.dotkv.storage.grpc.codec;
 
-import io.dotkv.proto.storage.v1.GetFullnessResponse;
-import io.dotkv.kernel.PartitionId;
-import io.dotkv.storage.api.StorageFullness;
-import io.dotkv.storage.api.CacheSize;
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.ChooseVictimsRequest;
 import io.dotkv.proto.storage.v1.ChooseVictimsResponse;
 import io.dotkv.proto.storage.v1.DatabaseLimit;
 import io.dotkv.proto.storage.v1.EvictionOrder;
+import io.dotkv.proto.storage.v1.GetFullnessResponse;
 import io.dotkv.storage.api.CacheRule;
+import io.dotkv.storage.api.CacheSize;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.StorageFullness;
 import io.dotkv.storage.api.Victims;
 import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
@@ -29,7 +29,9 @@ public final class CacheCodec {
     private CacheCodec() {}
 
     public static ChooseVictimsRequest encode(Requests.ChooseVictims call) {
-        ChooseVictimsRequest.Builder request = ChooseVictimsRequest.newBuilder().setFullnessPercent(call.fullness()).setSharingPartitions(call.sharing());
+        ChooseVictimsRequest.Builder request = ChooseVictimsRequest.newBuilder()
+                .setFullnessPercent(call.fullness())
+                .setSharingPartitions(call.sharing());
         call.others().forEach(size -> request.addOthers(encode(size)));
         call.partitions().forEach(partition -> request.addPartitions(partition.number()));
         call.limits().forEach(limit -> request.addLimits(encode(limit)));

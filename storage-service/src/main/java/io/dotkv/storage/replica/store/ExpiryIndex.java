@@ -1,9 +1,5 @@
 package io.dotkv.storage.replica.store;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Collections;
-import java.util.TreeSet;
-import java.util.SortedSet;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -15,7 +11,11 @@ import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.Proposal;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of a replica in the order in which something in them expires. Each such row has a mark at that time or is

@@ -1,12 +1,12 @@
 package io.dotkv.storage.replica.write;
 
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
-import io.dotkv.kernel.Bytes;
-import java.util.List;
-import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
