@@ -3,6 +3,7 @@ package io.dotkv.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.proto.node.v1.GetActivityRequest;
+import io.dotkv.proto.node.v1.GetHealthRequest;
 import io.dotkv.proto.node.v1.NodeActivity;
 import io.dotkv.proto.node.v1.NodeServiceGrpc;
 import io.dotkv.proto.replication.v1.Consistency;
@@ -57,7 +58,9 @@ final class SplitDeploymentTest {
                         && nodes.getLast().getRequests().getWrites() > 0;
             });
 
+            awaitVerdict(coordinator, "the only copy of the data is on this one node");
             storage.kill();
+            awaitVerdict(coordinator, "n1 is down: no partition can serve QUORUM");
             storage.start();
             Calls.answered(
                     "a write after the storage's restart", () -> Calls.put(coordinator, "key", "after the restart"));
@@ -69,5 +72,14 @@ final class SplitDeploymentTest {
             assertThat(Calls.values(Calls.get(member, "key", Consistency.QUORUM)))
                     .containsExactly("after the restart");
         }
+    }
+
+    private static void awaitVerdict(RunningNode node, String words) {
+        Calls.await(
+                "the verdict says: " + words,
+                () -> NodeServiceGrpc.newBlockingStub(node.channel())
+                        .getHealth(GetHealthRequest.getDefaultInstance())
+                        .getVerdict()
+                        .contains(words));
     }
 }

@@ -49,12 +49,17 @@ export function PartitionMap({ cluster, layout, health }) {
         span({ class: "hint right" }, count(held)),
       ]),
     ),
-    p({ class: "hint" }, describe(layout.partitions[pointed]) ?? (health ? totalsOf(health) : "\u00a0")),
+    p({ class: "hint" }, describe(layout.partitions[pointed]) ?? (health ? totalsOf(health, cluster) : "\u00a0")),
   );
 }
 
-/** @param {Health} health */
-function totalsOf({ partitions = 0, partitionsWhole: whole = 0, partitionsWithoutQuorum: failing = 0 }) {
+/**
+ * A partition whose replicas all vote can still have too few of them, which only the cluster's own count shows.
+ * @param {Health} health
+ * @param {Cluster} cluster
+ */
+function totalsOf({ partitions = 0, partitionsWhole = 0, partitionsWithoutQuorum: failing = 0 }, cluster) {
+  const whole = Math.min(partitionsWhole, cluster.partitionsWhole ?? 0);
   return `${count(whole)} whole · ${count(partitions - whole - failing)} degraded · ${count(failing)} without a quorum`;
 }
 
