@@ -28,9 +28,15 @@ def files(pattern: str) -> list[Path]:
     return [Path(name) for name in names if (ROOT / name).is_file()]
 
 
+def visible(path: str) -> str:
+    """The site leaves out hidden files and folders, so their names lose the dot: .ci becomes ci."""
+    return re.sub(r"(^|/)\.(?=\w)", r"\1", path)
+
+
 def staged(path: Path) -> Path:
-    (SOURCE / path).parent.mkdir(parents=True, exist_ok=True)
-    return SOURCE / path
+    copy = SOURCE / visible(path.as_posix())
+    copy.parent.mkdir(parents=True, exist_ok=True)
+    return copy
 
 
 def stage_file(path: Path) -> None:
@@ -45,7 +51,7 @@ def stage_folder(folder: Path) -> None:
     lines = [f"# {folder}", ""]
     for path in files(str(folder)):
         stage_file(path)
-        lines.append(f"- [{path.relative_to(folder)}]({path.relative_to(folder)})")
+        lines.append(f"- [{path.relative_to(folder)}]({visible(path.relative_to(folder).as_posix())})")
     staged(folder / "README.md").write_text("\n".join(lines) + "\n", "utf-8")
 
 
@@ -59,10 +65,10 @@ def stage_page(page: Path) -> list[str]:
             missing.append(f"{page}: {link[1]} does not exist")
         elif target.is_dir():
             stage_folder(target.relative_to(ROOT))
-            return f"]({link[1].rstrip('/')}/README.md)"
+            return f"]({visible(link[1]).rstrip('/')}/README.md)"
         else:
             stage_file(target.relative_to(ROOT))
-        return link[0]
+        return f"]({visible(link[1])}{link[2] or ''})"
 
     # Every second part is a block of code.
     parts = re.split(r"(?s)(```.*?```)", (ROOT / page).read_text("utf-8"))
