@@ -131,6 +131,8 @@ class ScriptCommandsTest {
         String script = "return {redis.call('exists', KEYS[1], KEYS[2]), redis.call('del', KEYS[1]),"
                 + " redis.pcall('set', KEYS[1], 1).err}";
 
+        assertThat(client.text("EVAL", script, 3, "", "n".repeat(4_096), "declared"))
+                .contains("a key has 1 to 4000 bytes, not 4096");
         assertThat(client.text("EVAL", script, 3, "", "n".repeat(5_000), "declared"))
                 .isEqualTo("[0, 0, ERR a key has 1 to 4000 bytes, not 0]");
     }

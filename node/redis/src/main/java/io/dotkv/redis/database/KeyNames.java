@@ -18,10 +18,17 @@ public final class KeyNames {
 
     private KeyNames() {}
 
-    /** The key with this name, or a placeholder if no key can have it. */
+    /**
+     * The key with this name, or a placeholder if no key can have it.
+     *
+     * @throws CommandException if the name is too long for a command, but a client of gRPC may have written the key
+     */
     public static Key keyOf(Bytes name) {
         if (isValid(name)) {
             return new Key(name);
+        }
+        if (name.length() > Key.MAX_STRICT_BYTES && name.length() <= Key.MAX_BYTES) {
+            throw refusal(name.length());
         }
         int kept = Math.min(name.length(), KEPT_BYTES);
         return new Key(Bytes.wrap(ByteBuffer.allocate(NAME_AT + kept)
