@@ -2,6 +2,7 @@ package io.dotkv.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.Feature;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -28,6 +29,15 @@ final class VersionTest {
                             !row.getFirst().equals(version) && !row.get(2).matches("`" + version + "[ `].*"));
         }
         assertThat(rows.getFirst().get(2)).startsWith("`" + version);
+    }
+
+    @Test
+    void theFormatOfThisBuildHasAllFeaturesAndIsThatOfTheUpgradeNotes() {
+        assertThat(Feature.values()).allMatch(feature -> feature.isIn(Feature.CURRENT_FORMAT));
+        assertThat(Repository.rows("../operate/upgrade.md", "release")
+                        .getFirst()
+                        .get(3))
+                .isEqualTo(String.valueOf(Feature.CURRENT_FORMAT));
     }
 
     @Test

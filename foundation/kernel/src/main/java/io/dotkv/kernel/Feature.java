@@ -1,7 +1,5 @@
 package io.dotkv.kernel;
 
-import java.util.stream.Stream;
-
 /**
  * What a node may use only if its peers understand it, each with the first format that has it. A format is one number
  * for everything that the nodes of a release send to each other.
@@ -36,9 +34,8 @@ public enum Feature {
     /** Members have regions, which the agreed state holds. */
     REGIONS(5);
 
-    /** The format of this build, which is that of its newest feature. */
-    public static final int CURRENT_FORMAT =
-            Stream.of(values()).mapToInt(Feature::firstFormat).max().orElseThrow();
+    /** The format of this build. No feature and no data folder has a later one. */
+    public static final int CURRENT_FORMAT = 6;
 
     /** The newest format whose nodes do not announce it. Flags in their pulls and streams tell it from format 2. */
     public static final int UNANNOUNCED_FORMAT = 4;

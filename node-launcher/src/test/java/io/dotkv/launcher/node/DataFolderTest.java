@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.LoggerContext;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.system.DurableFile;
 import io.dotkv.kernel.testkit.Until;
@@ -162,6 +163,7 @@ class DataFolderTest {
         new Started(settings()).work().close();
         DurableFile format = new DurableFile(data.resolve(layer).resolve("format"), 1);
         assertThat(format.read().orElseThrow()).containsExactly(FolderFormat.CURRENT);
+        assertThat(FolderFormat.CURRENT).isLessThanOrEqualTo(Feature.CURRENT_FORMAT);
         format.write(new byte[] {FolderFormat.CURRENT + 1});
         Map<Path, Long> before = files();
         assertRefusedAsNewer();
