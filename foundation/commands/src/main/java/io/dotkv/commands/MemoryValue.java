@@ -8,6 +8,7 @@ import io.dotkv.kernel.collections.KeyState;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -73,7 +74,14 @@ public final class MemoryValue implements KeyState {
 
     /** Whether a stored hash with a field that expires may be somewhere within these bytes. */
     public static boolean mayContainExpiringFields(Bytes bytes) {
-        return com.google.common.primitives.Bytes.indexOf(bytes.array(), ValueFormat.EXPIRING_HASH_MARK.array()) >= 0;
+        byte[] all = bytes.array();
+        byte[] mark = ValueFormat.EXPIRING_HASH_MARK.array();
+        for (int at = 0; at + mark.length <= all.length; at++) {
+            if (all[at] == mark[0] && Arrays.equals(all, at, at + mark.length, mark, 0, mark.length)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether a stored value is a hash that ends because its last field expires, before the key itself does. */
