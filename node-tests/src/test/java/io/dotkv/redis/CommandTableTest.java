@@ -26,10 +26,10 @@ final class CommandTableTest {
     private static final String OPTIONS = "\\b(with|the options?) [^;]*";
 
     @Test
-    void theGuideListsExactlyTheCommandsOfThePort() throws IOException {
+    void theReferenceListsExactlyTheCommandsOfThePort() throws IOException {
         Set<String> listed = new TreeSet<>();
         boolean isInTable = false;
-        for (String line : Files.readAllLines(Path.of("../docs/guide/redis.md"))) {
+        for (String line : Files.readAllLines(Path.of("../docs/reference/redis-commands.md"))) {
             isInTable = line.startsWith("| commands |") || (isInTable && line.startsWith("|"));
             if (isInTable) {
                 Pattern.compile("`([A-Z_]+)[^`]*`")

@@ -160,7 +160,7 @@ final class ValkeySurfaceTest {
 
     @Test
     void eachFieldOfInfoIsGivenOrTheGuideSaysWhatToUseInstead(@TempDir Path directory) throws IOException {
-        String guide = Files.readString(Path.of("../docs/guide/redis-monitoring.md"));
+        String guide = Files.readString(Path.of("../docs/reference/redis-monitoring.md"));
         List<String> leftOut = guide.substring(guide.indexOf("| left out |"))
                 .lines()
                 .takeWhile(line -> line.startsWith("|"))

@@ -46,7 +46,7 @@ class VerbsTest {
 
     @Test
     void theTableOfTheManualHasEveryVerb() throws IOException {
-        String firstCells = Files.readAllLines(Path.of("../../docs/guide/redis.md")).stream()
+        String firstCells = Files.readAllLines(Path.of("../../docs/reference/redis-commands.md")).stream()
                 .dropWhile(line -> !line.startsWith("| commands |"))
                 .takeWhile(line -> line.startsWith("|"))
                 .map(line -> line.substring(0, line.indexOf('|', 1)).toLowerCase(Locale.ROOT))
