@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The tables of commands in the guide against what a node offers. */
+/** The tables of commands in the reference against what a node offers. */
 @ExtendWith(SharedNode.class)
 @Tag("integration")
 final class CommandTableTest {

@@ -159,9 +159,9 @@ final class ValkeySurfaceTest {
     }
 
     @Test
-    void eachFieldOfInfoIsGivenOrTheGuideSaysWhatToUseInstead(@TempDir Path directory) throws IOException {
-        String guide = Files.readString(Path.of("../docs/reference/redis-monitoring.md"));
-        List<String> leftOut = guide.substring(guide.indexOf("| left out |"))
+    void eachFieldOfInfoIsGivenOrTheReferenceSaysWhatToUseInstead(@TempDir Path directory) throws IOException {
+        String page = Files.readString(Path.of("../docs/reference/redis-monitoring.md"));
+        List<String> leftOut = page.substring(page.indexOf("| left out |"))
                 .lines()
                 .takeWhile(line -> line.startsWith("|"))
                 .flatMap(row -> Pattern.compile("`(.*?)`")
