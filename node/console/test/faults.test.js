@@ -93,7 +93,8 @@ test("a planned node joins, a rebalance fills it, and its leave asks first and c
   await press(page, "Plan");
   await see(page, "192 partitions would move.");
   await press(page, "Add a node");
-  await page.getByRole("row", { name: /^n4 Up/ }).waitFor();
+  // A node is up before it is a member. Only a member has a capacity, and is part of a plan.
+  await page.getByRole("row", { name: /^n4 Up – \S+ 1 0 / }).waitFor();
   await plan(page, "Rebalance");
   await see(page, "192 partitions would move.");
   await press(page, "Apply");
