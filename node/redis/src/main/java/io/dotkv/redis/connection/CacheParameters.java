@@ -10,6 +10,7 @@ import io.dotkv.cluster.api.state.KeyspaceSettings.CacheLimit;
 import io.dotkv.proto.security.v1.Change;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.SettingsRegister;
+import io.dotkv.redis.session.ConfigParameter;
 import io.dotkv.redis.session.Session;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -7,6 +7,7 @@ import io.dotkv.commands.Glob;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.connection.CacheParameters.LimitChange;
+import io.dotkv.redis.session.ConfigParameter;
 import io.dotkv.redis.session.Session;
 import io.dotkv.replication.api.Access;
 import java.util.LinkedHashMap;

@@ -22,6 +22,7 @@ import io.dotkv.redis.port.RedisPort;
 import io.dotkv.redis.session.Alternatives;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandTable;
+import io.dotkv.redis.session.ConfigParameter;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;

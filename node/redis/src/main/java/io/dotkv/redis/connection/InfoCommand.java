@@ -8,6 +8,7 @@ import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.port.RedisPort;
 import io.dotkv.redis.script.ScriptMemory;
+import io.dotkv.redis.session.ConfigParameter;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.tracking.TrackingTable;

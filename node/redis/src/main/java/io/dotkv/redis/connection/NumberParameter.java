@@ -3,6 +3,7 @@ package io.dotkv.redis.connection;
 import io.dotkv.commands.Argument;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.proto.security.v1.Change;
+import io.dotkv.redis.session.ConfigParameter;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;

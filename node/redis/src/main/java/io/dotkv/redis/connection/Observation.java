@@ -14,6 +14,7 @@ import io.dotkv.redis.session.CommandObserver;
 import io.dotkv.redis.session.CommandObserver.Source;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
+import io.dotkv.redis.session.ConfigParameter;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.tracking.Invalidations;
 import io.dotkv.redis.tracking.TrackingTable;

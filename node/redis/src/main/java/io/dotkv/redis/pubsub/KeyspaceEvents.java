@@ -5,9 +5,9 @@ import io.dotkv.commands.KeyEvent;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
-import io.dotkv.redis.connection.ConfigParameter;
 import io.dotkv.redis.database.ChangeListener;
 import io.dotkv.redis.session.CommandTable;
+import io.dotkv.redis.session.ConfigParameter;
 
 /**
  * Publishes keyspace notifications, and is the parameter that switches them. Nothing waits for them: when the bus has

@@ -1,7 +1,6 @@
-package io.dotkv.redis.connection;
+package io.dotkv.redis.session;
 
 import io.dotkv.commands.CommandException;
-import io.dotkv.redis.session.Session;
 import java.util.concurrent.CompletionStage;
 
 /** Something that {@code CONFIG GET} tells. Any thread. */
