@@ -206,9 +206,7 @@ class Cluster:
 
     def command(self, *words: str) -> None:
         command = [str(self._dotkv), *words, f"--endpoint={HOME}:{self.eu[0].port}"]
-        ended = subprocess.run(
-            command, cwd=self._folder, capture_output=True, text=True, timeout=2 * PATIENCE_SECONDS
-        )
+        ended = subprocess.run(command, cwd=self._folder, capture_output=True, text=True, timeout=2 * PATIENCE_SECONDS)
         if ended.returncode:
             raise Failure(f"dotkv {' '.join(words)} has failed: {ended.stdout}{ended.stderr}")
 

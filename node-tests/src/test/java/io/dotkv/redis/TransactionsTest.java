@@ -139,7 +139,7 @@ class TransactionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 0", "0, 4001", "1, 0", "1, 70000", "5, 4097"})
+    @CsvSource({"0, 0", "0, 4097", "1, 0", "1, 70000", "5, 4097"})
     void aNameThatNoKeyCanHaveStandsBesideRealKeysAndCannotBeWritten(int database, int length) {
         String name = "n".repeat(length);
         String list = "beside" + length;

@@ -83,7 +83,7 @@ class ValkeyComparisonTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 0", "1, 0", "9, 4001"})
+    @CsvSource({"0, 0", "1, 0", "9, 4097"})
     void aNameThatNoKeyCanHaveIsAbsentAsInValkey(int database, int length, @TempDir Path directory) throws IOException {
         List<String> forms = Stream.of(CommandForms.ONE_KEY, CommandForms.SEVERAL_KEYS, StreamForms.ALL)
                 .flatMap(List::stream)
