@@ -224,6 +224,7 @@ class LoadAndDumpTest extends RealNodeTest {
         cluster.node(1).failWith(Fault.SILENT);
         String words = words(300);
         load(0, words, "--timeout=300ms");
+        cluster.node(1).failWith(Fault.NONE);
         assertDumped(words);
     }
 

@@ -1,6 +1,6 @@
 package io.dotkv.redis.connection;
 
-import static io.dotkv.redis.connection.ConfigParameter.refusal;
+import static io.dotkv.redis.session.ConfigParameter.refusal;
 
 import com.google.common.base.Ascii;
 import com.google.common.math.LongMath;
