@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.testkit.Samples;
 import io.dotkv.kernel.testkit.Seeds;
+import io.dotkv.kernel.testkit.WithoutGrpcLog;
 import io.dotkv.proto.replication.v1.DeleteRequest;
 import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.GetResponse;
@@ -40,10 +41,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Whatever comes in, the answer is a clear status, and what was stored before is there afterwards. */
 @Tag("integration")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(WithoutGrpcLog.class)
 class BadInputTest {
     private static final Set<Status.Code> CLEAR = Set.of(
             Status.Code.INVALID_ARGUMENT,

@@ -7,6 +7,7 @@ import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.testkit.Samples;
 import io.dotkv.kernel.testkit.Seeds;
 import io.dotkv.kernel.testkit.Soak;
+import io.dotkv.kernel.testkit.WithoutGrpcLog;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.MutationListener;
@@ -24,9 +25,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Bytes that are no request, to every rpc: each gets a status, and nobody else notices. */
 @Tag("integration")
+@ExtendWith(WithoutGrpcLog.class)
 class BadInputTest {
     /** A request as bytes, an answer as nothing. */
     private static final MethodDescriptor.Marshaller<byte[]> RAW = new MethodDescriptor.Marshaller<>() {
