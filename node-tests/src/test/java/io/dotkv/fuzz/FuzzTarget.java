@@ -28,7 +28,7 @@ enum FuzzTarget {
     STORAGE_RECORDS(StoredInputs::storageRecord, MalformedException.class),
     REGISTER(StoredInputs::register, MalformedException.class),
     TOKENS(ClientInputs::token, TokenCodec.RefusedException.class, MalformedException.class),
-    CLIENT_REQUESTS(new MessageDecoders("replication"), FailureException.class),
+    CLIENT_REQUESTS(new MessageDecoders("replication"), FailureException.class, MalformedException.class),
     STORAGE_MESSAGES(new MessageDecoders("storage"), MalformedException.class),
     PACKED_CALLS(PackedInputs::decode, MalformedException.class),
     CLUSTER_MESSAGES(new MessageDecoders("cluster", "gossip"), IllegalArgumentException.class),

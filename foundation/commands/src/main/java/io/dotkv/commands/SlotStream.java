@@ -85,7 +85,9 @@ final class SlotStream {
 
     /** How many entries were ever added. A concurrent deletion of the key can take the count of an entry with it. */
     long entriesAdded() {
-        return Math.max(length(), meta().addedOffset() + written());
+        // XSETID can set the largest count there is. It then stays at that.
+        long written = written();
+        return Math.max(length(), Math.min(meta().addedOffset(), Long.MAX_VALUE - written) + written);
     }
 
     /** The sum of the writers' counts. */

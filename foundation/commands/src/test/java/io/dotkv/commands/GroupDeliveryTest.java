@@ -94,6 +94,15 @@ class GroupDeliveryTest {
         assertThat(here.run(".xinfo-stream")).contains("entries-added 8");
     }
 
+    @Test
+    void theCountOfAddedEntriesStopsAtTheLargestNumber() {
+        here.run("xadd 1 f v");
+        here.run("xsetid 1 entriesadded " + Long.MAX_VALUE);
+        here.run("xadd 2 f v");
+
+        assertThat(here.run(".xinfo-stream")).contains("entries-added " + Long.MAX_VALUE);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"1-1", "5000-16777217", "5000-9007199254740991", "5000-18446744073709551615"})
     void twoWritersThatContinueFromOneIdChooseDifferentIds(String last) {

@@ -86,7 +86,10 @@ public final class RandomCommands {
         } else if (at == words.size() && !words.getLast().startsWith(prefix)) {
             words.add(oneOf(BAD_WORDS));
         } else if (at < words.size() && !words.get(at).startsWith(prefix)) {
-            words.set(at, oneOf(BAD_WORDS));
+            String bad = oneOf(BAD_WORDS);
+            // Valkey would let this count overflow to a negative number at the next entry.
+            boolean overflows = words.get(at - 1).equals("entriesadded") && bad.equals(Long.toString(Long.MAX_VALUE));
+            words.set(at, overflows ? "-1" : bad);
         }
     }
 
