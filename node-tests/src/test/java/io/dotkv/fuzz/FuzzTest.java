@@ -103,6 +103,9 @@ class FuzzTest {
         System.out.print(line);
         Files.writeString(folder.resolve("runs"), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         assertThat(report.isClean()).as(report.output()).isTrue();
+        assertThat(report.edges())
+                .as("edges of " + target + "; none means that the time ended before the fuzzing began")
+                .isPositive();
         if (Boolean.getBoolean("dotkv.fuzz.save")) {
             Fuzzer.Report merge = Fuzzer.run(
                     target.toString(),
