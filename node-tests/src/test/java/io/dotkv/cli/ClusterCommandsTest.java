@@ -149,6 +149,15 @@ class ClusterCommandsTest extends FakeClusterTest {
     }
 
     @Test
+    void theVerdictIsThatOfTheMajorityIfTheOnlyEndpointIsCutOff() {
+        cluster.membership.believe("n1", Health.DEAD);
+        cluster.membership.cutOff = "n1";
+        assertThat(expect(0, "cluster status").out())
+                .contains("n1 answers this command, but n2 does not reach it.\n")
+                .endsWith("n1 is down: all data is readable and writable at QUORUM; ALL fails.\n");
+    }
+
+    @Test
     void theCommandTakesTheVotesOfAStorageThatDoesNotAnswerItFromTheNode() {
         cluster.node(3).describedAs(_ -> {
             throw Status.UNAVAILABLE.asRuntimeException();

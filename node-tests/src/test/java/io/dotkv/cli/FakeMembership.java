@@ -54,6 +54,9 @@ final class FakeMembership {
     volatile String clusterId = "00112233445566778899aabbccddeeff";
     volatile Phase phase = Phase.FORMED;
 
+    /** This node takes all others for dead. */
+    volatile String cutOff = "";
+
     /** What nodes say of the layout is altered so. */
     volatile UnaryOperator<GetLayoutResponse.Builder> layoutChange = told -> told;
 
@@ -121,7 +124,7 @@ final class FakeMembership {
             cluster.addMembers(Member.newBuilder()
                     .setNode(member)
                     .setNumber(++number)
-                    .setHealth(health.get(member))
+                    .setHealth(node.equals(cutOff) && !node.equals(member) ? Health.DEAD : health.get(member))
                     .setSinceMillis(65_000)
                     .setIncarnation(7)
                     .setNoticedBy("n1")

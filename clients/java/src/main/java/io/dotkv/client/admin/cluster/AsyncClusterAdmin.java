@@ -120,7 +120,10 @@ public final class AsyncClusterAdmin {
             CompletableFuture<HealthInquiry> inquiry = HealthInquiry.of(ofOneCluster(endpoints));
             return Stages.then(
                     endpoints.withMembers(),
-                    survey -> MoveSurvey.status(survey).thenCombine(inquiry, new SurveyFindings(survey)::health));
+                    survey -> MoveSurvey.status(survey)
+                            .thenCombine(
+                                    inquiry.thenCompose(first -> first.orOfBetterMember(survey)),
+                                    new SurveyFindings(survey)::health));
         });
     }
 

@@ -1,6 +1,7 @@
 package io.dotkv.client.admin.cluster;
 
 import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.Call;
 import io.dotkv.client.internal.Caller;
 import io.dotkv.client.internal.ClusterSurvey;
@@ -45,9 +46,31 @@ record HealthInquiry(GetClusterResponse view, GetHealthResponse told, GetRegionL
             GetHealthRequest.newBuilder().setWithMembers(true).build());
     private static final Call<GetRegionLagRequest, GetRegionLagResponse> LINKS =
             Call.read(ReplicationServiceGrpc.getGetRegionLagMethod(), GetRegionLagRequest.getDefaultInstance());
+    private static final Comparator<ClusterSurvey.View> BY_REACH =
+            Comparator.comparingLong(each -> reach(each.cluster()));
 
     static CompletableFuture<HealthInquiry> of(ClusterSurvey survey) {
-        ClusterSurvey.View chosen = choose(survey.views());
+        return at(survey, choose(survey.views()));
+    }
+
+    /**
+     * Asks a member instead if it reaches more members than the endpoint does. So a client that knows only a node that
+     * is cut off still learns what the cluster can serve.
+     *
+     * @param survey one that has looked at the members
+     */
+    CompletableFuture<HealthInquiry> orOfBetterMember(ClusterSurvey survey) {
+        return survey.members().stream()
+                .flatMap(member -> member.own().stream()
+                        .filter(own -> own.getPhase() == Phase.FORMED && reach(own) > reach(view))
+                        .map(own -> new ClusterSurvey.View(Endpoint.parse(member.at()), own)))
+                .max(BY_REACH)
+                .filter(better -> view.getPhase() == Phase.FORMED)
+                .map(better -> at(survey, better))
+                .orElseGet(() -> CompletableFuture.completedFuture(this));
+    }
+
+    private static CompletableFuture<HealthInquiry> at(ClusterSurvey survey, ClusterSurvey.View chosen) {
         GetClusterResponse view = chosen.cluster();
         Caller node = survey.at(chosen);
         GetRegionLagResponse noLinks = GetRegionLagResponse.getDefaultInstance();
@@ -66,12 +89,15 @@ record HealthInquiry(GetClusterResponse view, GetHealthResponse told, GetRegionL
     private static ClusterSurvey.View choose(List<ClusterSurvey.View> views) {
         return views.stream()
                 .filter(each -> each.cluster().getPhase() == Phase.FORMED)
-                .max(Comparator.comparingLong(each -> each.cluster().getRegionsCount() > 0
-                        ? 0
-                        : each.cluster().getMembersList().stream()
-                                .filter(HealthInquiry::isLive)
-                                .count()))
+                .max(BY_REACH)
                 .orElse(views.get(0));
+    }
+
+    /** How many members a node reaches. With regions it is 0, because each region has a verdict of its own. */
+    private static long reach(GetClusterResponse view) {
+        return view.getRegionsCount() > 0
+                ? 0
+                : view.getMembersList().stream().filter(HealthInquiry::isLive).count();
     }
 
     private static boolean isLive(Member member) {
