@@ -40,7 +40,6 @@ import io.dotkv.storage.simulated.ScheduledWorkers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -146,18 +145,6 @@ class UnreadableRecordsTest {
         assertThat(row().context().contains(put.events().getFirst())).isTrue();
         assertThat(row().leaves()).isEqualTo(put.leaves());
         done(applied);
-    }
-
-    @Test
-    void aCounterIsDeleted() {
-        changeCounter(new TypeChange.Increase(5), "");
-        isUnreadable = true;
-
-        StorageRig.Told told = new StorageRig.Told();
-        storage.mutate(new Requests.Mutate(1, KEY, Optional.empty(), Optional.empty(), "", soon()), told);
-
-        done(told.ended);
-        assertThat(row().leaves()).isEmpty();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.dotkv.kernel;
 
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A change of one row, as it travels between replicas: what a mutation did, a row that repairs a stale replica, or a
@@ -14,9 +15,16 @@ import java.util.Optional;
  * @param events the events whose whole effect is in this delta: the receiver's clock takes exactly these and no other
  * @param history the row that records this write in the history of its key, which is applied with it
  * @param parts what the same write does to the other rows of a large collection. They are applied with it, and first
+ * @param attempt the facts of the attempt that has made the events, if the delta is that of a named write
  */
 public record Delta(
-        Key key, List<Leaf> leaves, DotSet context, List<Dot> events, Optional<Delta> history, List<Delta> parts) {
+        Key key,
+        List<Leaf> leaves,
+        DotSet context,
+        List<Dot> events,
+        Optional<Delta> history,
+        List<Delta> parts,
+        @Nullable AttemptFacts attempt) {
     /** About what the context and the events of a part take. */
     private static final int PART_BYTES = 256;
 
@@ -42,7 +50,7 @@ public record Delta(
 
     /** A delta of one row. */
     public Delta(Key key, List<Leaf> leaves, DotSet context, List<Dot> events, Optional<Delta> history) {
-        this(key, leaves, context, events, history, List.of());
+        this(key, leaves, context, events, history, List.of(), null);
     }
 
     /** A delta without a record in the history. */
@@ -51,11 +59,17 @@ public record Delta(
     }
 
     public Delta withHistory(Delta record) {
-        return new Delta(key, leaves, context, events, Optional.of(record), parts);
+        return new Delta(key, leaves, context, events, Optional.of(record), parts, attempt);
+    }
+
+    public Delta withAttempt(@Nullable AttemptFacts facts) {
+        return facts == null && attempt == null ? this : new Delta(key, leaves, context, events, history, parts, facts);
     }
 
     public Delta withParts(List<Delta> others) {
-        return others.isEmpty() && parts.isEmpty() ? this : new Delta(key, leaves, context, events, history, others);
+        return others.isEmpty() && parts.isEmpty()
+                ? this
+                : new Delta(key, leaves, context, events, history, others, attempt);
     }
 
     /** The same with leaves that expire at this time, unless it is 0. */
@@ -66,7 +80,7 @@ public record Delta(
         List<Leaf> expiring = leaves.stream()
                 .map(leaf -> new Leaf(leaf.dot(), leaf.path(), leaf.time(), leaf.payload(), millis))
                 .toList();
-        return new Delta(key, expiring, context, events, history, parts);
+        return new Delta(key, expiring, context, events, history, parts, attempt);
     }
 
     /** About how much memory it holds. */
@@ -79,6 +93,7 @@ public record Delta(
                 + Leaf.OVERHEAD_BYTES
                 + key.bytes().length()
                 + Leaf.weightBytes(leaves)
+                + (attempt == null ? 0 : attempt.sizeBytes())
                 + (history.isPresent() ? history.get().weightBytes() : 0);
     }
 }

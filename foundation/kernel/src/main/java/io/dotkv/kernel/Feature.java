@@ -32,7 +32,11 @@ public enum Feature {
     REDIS_FAMILIES(5),
 
     /** Members have regions, which the agreed state holds. */
-    REGIONS(5);
+    REGIONS(5),
+    /**
+     * A replica can be asked for the name of a write, contexts tell a time, and counters have spans and cancels.
+     */
+    RANKED_ATTEMPTS(6);
 
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 6;

@@ -2,7 +2,8 @@ package io.dotkv.kernel;
 
 /**
  * A time stamp that respects causality and stays close to the wall clock: milliseconds since 1970 in the upper 48 bits,
- * a logical counter in the lower 16. It orders siblings for people; causality never depends on it.
+ * a logical counter in the lower 16. It orders siblings for people, and ranks the attempts of a retried write. Which
+ * values a write replaces never depends on it.
  *
  * <p>Source: Kulkarni, Demirbas, Madappa, Avva, Leone, <i>Logical Physical Clocks</i>, OPODIS 2014.
  *
@@ -27,6 +28,21 @@ public record HybridTime(long packed) implements Comparable<HybridTime> {
     /** The next time stamp after this one. */
     public HybridTime next() {
         return new HybridTime(packed + 1);
+    }
+
+    /** The time stamp before this one, which must not be {@link #ZERO}. */
+    public HybridTime previous() {
+        return new HybridTime(packed - 1);
+    }
+
+    /** The later of the two. */
+    public HybridTime max(HybridTime other) {
+        return compareTo(other) >= 0 ? this : other;
+    }
+
+    /** This time if it is later than the other; else the next one after the other. */
+    public HybridTime above(HybridTime other) {
+        return max(other.next());
     }
 
     @Override

@@ -78,6 +78,20 @@ public record Leaf(
         return expiresMillis != 0 && expiresMillis <= wallMillis;
     }
 
+    /** The newest time among some leaves; {@link HybridTime#ZERO} for none. */
+    public static HybridTime newestTime(List<Leaf> leaves) {
+        HybridTime newest = HybridTime.ZERO;
+        for (int index = 0; index < leaves.size(); index++) {
+            newest = newest.max(leaves.get(index).time);
+        }
+        return newest;
+    }
+
+    /** The same with another payload. */
+    public Leaf holding(Bytes other) {
+        return new Leaf(dot, path, time, other, expiresMillis, renewal);
+    }
+
     /** The length of path and payload. */
     public long sizeBytes() {
         return (long) path.length() + payload.length();

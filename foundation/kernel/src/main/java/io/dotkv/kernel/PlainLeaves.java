@@ -44,7 +44,7 @@ public final class PlainLeaves {
 
     /** Whether the share of any counter has the mark of an increment. */
     public static boolean isMarked(Bytes share) {
-        return share.length() > 1 && share.array()[share.length() - 1] == 0;
+        return share.length() > 1 && share.array()[share.length() - 1] == 0 && share.array()[share.length() - 2] < 0;
     }
 
     /** Marks the varint of a share by a needless zero byte at its end. */

@@ -54,15 +54,14 @@ public record Row(List<Leaf> leaves, DotSet context) {
         return Optional.empty();
     }
 
-    /** Without the leaves that have expired. They stay covered, like deleted ones. */
+    /** Without the leaves that have expired, and without lone cancels. They stay covered, like deleted ones. */
     public Row liveAt(long wallMillis) {
         for (Leaf leaf : leaves) {
-            if (leaf.isExpiredAt(wallMillis)) {
-                return new Row(
-                        leaves.stream()
-                                .filter(each -> !each.isExpiredAt(wallMillis))
-                                .toList(),
-                        context);
+            if (leaf.isExpiredAt(wallMillis) || CancelLeaves.isCancel(leaf)) {
+                List<Leaf> live = leaves.stream()
+                        .filter(each -> !each.isExpiredAt(wallMillis))
+                        .toList();
+                return new Row(CancelLeaves.withoutLone(live), context);
             }
         }
         return this;

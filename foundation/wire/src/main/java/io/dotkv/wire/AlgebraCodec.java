@@ -15,6 +15,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Renewal;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.encoding.AttemptEncoding;
 import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.ActorDots;
@@ -167,6 +168,7 @@ public final class AlgebraCodec {
     private static io.dotkv.proto.storage.v1.Delta encode(Delta delta, DotSet context, List<Dot> events) {
         var message = io.dotkv.proto.storage.v1.Delta.newBuilder()
                 .setKey(encode(delta.key().bytes()));
+        message.setAttempt(encode(AttemptEncoding.encode(delta.attempt())));
         if (!context.isEmpty()) {
             message.setContext(encode(context));
         }
@@ -214,7 +216,8 @@ public final class AlgebraCodec {
         }
         whole.forEach(leaf -> events.add(leaf.dot()));
         try {
-            return new Delta(decodeKey(delta.getKey()), leaves, context, events);
+            return new Delta(decodeKey(delta.getKey()), leaves, context, events)
+                    .withAttempt(AttemptEncoding.decode(decode(delta.getAttempt())));
         } catch (IllegalArgumentException e) {
             throw malformed(e);
         }

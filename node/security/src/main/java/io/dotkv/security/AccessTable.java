@@ -154,6 +154,7 @@ final class AccessTable {
                 StorageServiceGrpc.getAssumeMethod(),
                 StorageServiceGrpc.getMutateMethod(),
                 StorageServiceGrpc.getApplyMethod(),
+                StorageServiceGrpc.getFindWriteMethod(),
                 StorageServiceGrpc.getPullMethod(),
                 StorageServiceGrpc.getAbsorbMethod(),
                 StorageServiceGrpc.getDigestMethod(),

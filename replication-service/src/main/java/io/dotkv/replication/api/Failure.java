@@ -34,7 +34,7 @@ public record Failure(Reason reason, String message, Detail detail) {
 
     public Code code() {
         return switch (reason) {
-            case INVALID_REQUEST, MALFORMED_TOKEN, MISPLACED_TOKEN -> Code.INVALID_ARGUMENT;
+            case INVALID_REQUEST, MALFORMED_TOKEN, MISPLACED_TOKEN, REQUEST_ID_REUSED -> Code.INVALID_ARGUMENT;
             case FOREIGN_TOKEN,
                     CONTEXT_FROM_NOWHERE,
                     TOO_MANY_SIBLINGS,
@@ -126,6 +126,8 @@ public record Failure(Reason reason, String message, Detail detail) {
         FOREIGN_TOKEN,
         /** A context of a key in another partition, or a page token of another scan. */
         MISPLACED_TOKEN,
+        /** Another write of the key has the same request id. */
+        REQUEST_ID_REUSED,
         /** The context names writes that their node never made: it lost data, or the context is forged. */
         CONTEXT_FROM_NOWHERE,
         /** The key has as many concurrent values as it may have. */

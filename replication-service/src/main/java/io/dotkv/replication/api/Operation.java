@@ -87,8 +87,20 @@ public sealed interface Operation<R>
             Consistency level,
             String requestId,
             long deadlineNanos,
-            boolean isSloppy)
+            boolean isSloppy,
+            boolean isRetry)
             implements Operation<AppliedWrite>, Coordinated {
+        /** An attempt that the client has not marked as a retry. */
+        public Write(
+                Key key,
+                Mutation<ContextToken> mutation,
+                Consistency level,
+                String requestId,
+                long deadlineNanos,
+                boolean isSloppy) {
+            this(key, mutation, level, requestId, deadlineNanos, isSloppy, false);
+        }
+
         /** A write that only replicas take. */
         public Write(
                 Key key, Mutation<ContextToken> mutation, Consistency level, String requestId, long deadlineNanos) {
@@ -108,7 +120,14 @@ public sealed interface Operation<R>
 
         /** The same, which other members may keep for replicas that cannot be reached, or may not. */
         public Write sloppy(boolean sloppy) {
-            return new Write(key, mutation, level, requestId, deadlineNanos, sloppy);
+            return new Write(key, mutation, level, requestId, deadlineNanos, sloppy, isRetry);
+        }
+
+        /**
+         * The same, which the client has marked as a retry, or has not. A marked write asks for its earlier attempts.
+         */
+        public Write retry(boolean marked) {
+            return new Write(key, mutation, level, requestId, deadlineNanos, isSloppy, marked);
         }
 
         /** Whether it is applied only if the values of the key are as it expects. */

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param staged null if the results wait until the changes have reached the level. Otherwise a result may come as soon
  *     as its command has run. The change is then added here, and counts only after {@link CommitCommands}
  * @param mayBeRetry whether the client chose the id, and may have sent it before
+ * @param isRetry whether the client has said that it has sent it before
  */
 public record RunCommands(
         List<Command> commands,
@@ -36,6 +37,7 @@ public record RunCommands(
         long instantMillis,
         @Nullable StagedWrites staged,
         boolean mayBeRetry,
+        boolean isRetry,
         long deadlineNanos)
         implements Operation<List<Result<Executed>>> {
 
@@ -43,6 +45,19 @@ public record RunCommands(
 
     /** The most commands of one operation. */
     public static final int MAX_COMMANDS = 256;
+
+    /** Commands that are not marked as a retry. */
+    public RunCommands(
+            List<Command> commands,
+            Consistency level,
+            CommandId id,
+            long holder,
+            long instantMillis,
+            @Nullable StagedWrites staged,
+            boolean mayBeRetry,
+            long deadlineNanos) {
+        this(commands, level, id, holder, instantMillis, staged, mayBeRetry, false, deadlineNanos);
+    }
 
     /** Commands that take place when they run. */
     public RunCommands(
@@ -57,7 +72,13 @@ public record RunCommands(
 
     /** Other commands on the same terms. */
     public RunCommands with(List<Command> others, CommandId firstId, long otherHolder) {
-        return new RunCommands(others, level, firstId, otherHolder, instantMillis, staged, mayBeRetry, deadlineNanos);
+        return new RunCommands(
+                others, level, firstId, otherHolder, instantMillis, staged, mayBeRetry, isRetry, deadlineNanos);
+    }
+
+    /** The same, which the client has marked as a retry, or has not. */
+    public RunCommands retry(boolean marked) {
+        return new RunCommands(commands, level, id, holder, instantMillis, staged, mayBeRetry, marked, deadlineNanos);
     }
 
     @Override

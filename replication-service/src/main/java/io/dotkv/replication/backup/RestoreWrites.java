@@ -4,6 +4,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.types.Cancels;
 import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
@@ -61,7 +62,7 @@ record RestoreWrites(RequestPorts port, StrictKeys names, long deadlineNanos) {
     }
 
     private static List<List<Object>> withoutDots(List<Leaf> leaves) {
-        return leaves.stream()
+        return Cancels.applied(leaves).stream()
                 .map(leaf -> List.<Object>of(leaf.path(), leaf.time(), leaf.payload(), leaf.expiresMillis()))
                 .toList();
     }
@@ -86,7 +87,8 @@ record RestoreWrites(RequestPorts port, StrictKeys names, long deadlineNanos) {
     /** Replaces a row that was read by some leaves, at least one. */
     CompletionStage<Result<RestoreResult>> write(Key key, Row read, List<Leaf> leaves) {
         Topology topology = Objects.requireNonNull(port.topology().get());
-        Update update = new Update(List.of(new Step(Place.PLAIN, new TypeChange.Restore(leaves, read.context()))));
+        Update update = new Update(
+                List.of(new Step(Place.PLAIN, new TypeChange.Restore(Cancels.applied(leaves), read.context()))));
         Operation.Write write =
                 new Operation.Write(key, new Mutation.Typed<>(update), Consistency.ALL, names.newName(), deadlineNanos);
         if (isMoving(topology, key)) {

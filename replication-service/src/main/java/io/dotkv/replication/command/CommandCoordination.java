@@ -9,6 +9,8 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.StagedWrites;
+import io.dotkv.replication.coordinate.EarlierAttempt;
+import io.dotkv.replication.coordinate.EarlierAttempt.NotFound;
 import io.dotkv.replication.coordinate.HeldRequest;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.KeyText;
@@ -89,8 +91,26 @@ final class CommandCoordination {
     }
 
     /** The key of the next command was brought up to date at this replica, as far as that was possible. */
-    List<CommandEffect> caughtUp(NodeId node) {
-        return beginsNoMore ? List.of() : List.of(execute(node, 1));
+    List<CommandEffect> caughtUp(NodeId node, EarlierAttempt earlier) {
+        if (beginsNoMore) {
+            return List.of();
+        }
+        Command next = commands.get(results.size());
+        if (earlier instanceof EarlierAttempt.At(NodeId knowing)) {
+            return List.of(
+                    targets.preferred(
+                                            targets.partitionOf(next.key()),
+                                            each -> each.equals(knowing) && route.mayRunAt(each, () -> true))
+                                    == null
+                            ? pause()
+                            : execute(knowing, 1, false));
+        }
+        // An attempt whose answer this node has lost was never sent to a quorum. One of the client may have been.
+        if (earlier == NotFound.UNANSWERED && sequence.operation().isRetry()) {
+            trouble = "too few replicas have answered whether they have an earlier attempt";
+            return List.of(pause());
+        }
+        return List.of(execute(node, 1, earlier == NotFound.BY_QUORUM && isRetryAt(node, next)));
     }
 
     /** A call has ended. Changes that come after the answer are still sent to the other replicas. */
@@ -180,8 +200,8 @@ final class CommandCoordination {
             fail(tooFew, 0);
         } else if (node != null) {
             return needsCatchUp(partition, node, command)
-                    ? new CommandEffect.CatchUp(node, command.key())
-                    : execute(node, runLength(node));
+                    ? new CommandEffect.CatchUp(node, command.key(), idToAskFor(command))
+                    : execute(node, runLength(node), false);
         } else if (route.exhausted() == CommandRoute.Next.AFTER_PAUSE) {
             NodeId origin = originOf(command);
             if (origin == null) {
@@ -216,7 +236,24 @@ final class CommandCoordination {
     }
 
     private boolean needsCatchUp(PartitionId partition, NodeId node, Command command) {
-        return !command.isLatchOperation() && targets.mayLag(partition, node) && originOf(command) == null;
+        return !command.isLatchOperation()
+                && (targets.mayLag(partition, node) || isRetryAt(node, command))
+                && originOf(command) == null;
+    }
+
+    /** Whether a writing command is known to have been sent before, and perhaps to another replica than this one. */
+    private boolean isRetryAt(NodeId node, Command command) {
+        return (sequence.operation().isRetry() || route.mayHaveRunBeside(node))
+                && command.verb().writes()
+                && !targets.isSingleNode();
+    }
+
+    /** Empty if the next command can have no earlier attempt. */
+    private String idToAskFor(Command command) {
+        boolean mayHaveRun = sequence.operation().mayBeRetry() || route.doubtful() > 0;
+        return mayHaveRun && command.verb().writes()
+                ? sequence.operation().id().plus(results.size()).toString()
+                : "";
     }
 
     /** How many of the next commands go to this replica, as the first does. */
@@ -243,9 +280,10 @@ final class CommandCoordination {
                 && !needsCatchUp(partition, node, command);
     }
 
-    private CommandEffect execute(NodeId node, int count) {
+    private CommandEffect execute(NodeId node, int count, boolean hasAsked) {
         sent = count;
-        return new CommandEffect.Execute(node, results.size(), count, route.doubtful() > 0, route.acceptsLag());
+        return new CommandEffect.Execute(
+                node, results.size(), count, route.doubtful() > 0, route.acceptsLag(), hasAsked);
     }
 
     private CommandEffect pause() {

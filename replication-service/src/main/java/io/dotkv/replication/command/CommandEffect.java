@@ -12,12 +12,20 @@ import java.util.List;
 /** An effect of a {@link CommandCoordination}. Commands are named by their index in its operation. */
 sealed interface CommandEffect {
 
-    /** Have a replica run consecutive commands. */
-    record Execute(NodeId node, int from, int count, boolean mayHaveRun, boolean acceptsLag)
+    /**
+     * Have a replica run consecutive commands.
+     *
+     * @param hasAsked whether it is one retry, of which a quorum knows no earlier attempt
+     */
+    record Execute(NodeId node, int from, int count, boolean mayHaveRun, boolean acceptsLag, boolean hasAsked)
             implements CommandEffect, RunningCoordination.Call {}
 
-    /** Read the key at a quorum, and send what is found to the replica. */
-    record CatchUp(NodeId node, Key key) implements CommandEffect, RunningCoordination.Call {}
+    /**
+     * Read the key at a quorum, and send what is found to the replica.
+     *
+     * @param requestId of a command whose earlier attempts are to be looked for; else empty
+     */
+    record CatchUp(NodeId node, Key key, String requestId) implements CommandEffect, RunningCoordination.Call {}
 
     /** Resume after a time, under the newest layout. */
     record Pause(long nanos) implements CommandEffect, RunningCoordination.Call {}

@@ -87,6 +87,7 @@ public final class CommandRequests {
                 asked.instantMillis(),
                 isShared ? asked.staged() : null,
                 asked.mayBeRetry(),
+                asked.isRetry(),
                 asked.deadlineNanos());
         if (topology == null || !isShared || commands.size() == 1) {
             return runner.run(new CommandSequence(operation, 1));

@@ -44,6 +44,11 @@ final class CommandRoute {
         return doubtful;
     }
 
+    /** Whether the next command may have run at another replica than this one. */
+    boolean mayHaveRunBeside(NodeId node) {
+        return doubtful > 0 && !node.equals(doubted);
+    }
+
     /** So many commands have run. */
     void ran(int commands) {
         doubtful = Math.max(0, doubtful - commands);

@@ -4,7 +4,6 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
-import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Failure;
@@ -92,7 +91,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             case CommandEffect.Execute _
             when result.isCancelled() -> ended(() -> coordination.notSent(FailureMessages::expired));
             case CommandEffect.Execute call -> execute(call);
-            case CommandEffect.CatchUp(NodeId node, Key key) -> catchUp(node, key);
+            case CommandEffect.CatchUp call -> catchUp(call);
             case CommandEffect.Pause(long nanos) -> pause(nanos);
             case CommandEffect.Spread spread -> spread(spread);
             case CommandEffect.Stage(StagedWrites.Write write) ->
@@ -129,7 +128,8 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                         retriesOf(call, replica),
                         call.acceptsLag(),
                         sequence.isDeferred(),
-                        topology.isLocal(operation.level())),
+                        topology.isLocal(operation.level()),
+                        call.hasAsked()),
                 operation.deadlineNanos());
         if (operation.holder() != 0 && !targets.isSingleNode()) {
             releaseStrays(request, call.node());
@@ -179,10 +179,10 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         }
     }
 
-    private void catchUp(NodeId node, Key key) {
+    private void catchUp(CommandEffect.CatchUp call) {
         Topology topology = targets.topology();
-        var _ = KeyCatchUp.of(key, operation, topology.replica(node), topology, port)
-                .whenComplete((_, _) -> ended(() -> coordination.caughtUp(node)));
+        var _ = KeyCatchUp.of(call.key(), call.requestId(), operation, topology.replica(call.node()), topology, port)
+                .thenAccept(earlier -> ended(() -> coordination.caughtUp(call.node(), earlier)));
     }
 
     private void pause(long nanos) {

@@ -176,7 +176,8 @@ final class DeltaSpread {
                 .map(Leaf::dot)
                 .filter(dot -> !delta.events().contains(dot))
                 .toList();
-        return new Delta(delta.key(), own, delta.context().sparing(DotSet.of(others)), delta.events(), delta.history());
+        return new Delta(delta.key(), own, delta.context().sparing(DotSet.of(others)), delta.events(), delta.history())
+                .withAttempt(delta.attempt());
     }
 
     private List<SpreadEffect> settled(int replica, Outcome<?> outcome) {

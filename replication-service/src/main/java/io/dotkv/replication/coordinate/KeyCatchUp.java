@@ -1,74 +1,142 @@
 package io.dotkv.replication.coordinate;
 
-import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Row;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
+import io.dotkv.replication.coordinate.EarlierAttempt.NotFound;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Updates one key of a replica before it coordinates a write without a context. It reads the key at {@code QUORUM}, or
- * in the own region for a local write, which returns every write that was acknowledged at this level, and sends the
- * result to the replica. The write then replaces what the client has written before, though the replica was away.
+ * Prepares a write that is a retry, or whose replica may lag. It reads the key at {@code QUORUM}, or in the own region
+ * for a local write, which returns every write that was acknowledged at this level, and sends the result to the
+ * replica. The write then replaces what the client has written before, though the replica was away. It also asks the
+ * replicas that have answered for an {@link EarlierAttempt} of the write.
  *
- * <p>The write goes on in any case. At once when no quorum can be reached; and with what the replica has after half of
- * its time, at a level below {@code QUORUM}. At {@code QUORUM} and above it waits as long as it has: those whose
- * answers are missing would be missing for its acknowledgement, too, and so it ends as surely not applied.
+ * <p>It ends at once when no quorum can be reached. For a write that needs no quorum it ends after half of the write's
+ * time at the latest. For any other it waits as long as the write has, because the replicas whose answers are missing
+ * would be missing for the acknowledgement too.
  *
  * <p>Answers come on any thread.
  */
 public final class KeyCatchUp {
-    private KeyCatchUp() {}
+    private final Key key;
+    private final String requestId;
+    private final Topology topology;
+    private final RequestPorts port;
+    private final CompletableFuture<EarlierAttempt> end = new CompletableFuture<>();
+
+    /** @param requestId empty if no earlier attempt is looked for */
+    private KeyCatchUp(Key key, String requestId, Topology topology, RequestPorts port) {
+        this.key = key;
+        this.requestId = topology.supports(Feature.RANKED_ATTEMPTS) ? requestId : "";
+        this.topology = topology;
+        this.port = port;
+    }
 
     /** Begins one for a write that the replica is to coordinate. */
-    public static CompletionStage<Void> of(
+    public static CompletionStage<EarlierAttempt> of(
             Operation.Write write, ReplicaClient replica, Topology topology, RequestPorts port) {
-        return of(write.key(), write.level(), write.deadlineNanos(), replica, topology, port);
+        return new KeyCatchUp(write.key(), write.requestId(), topology, port)
+                .start(replica, write.level(), write.isSloppy(), write.deadlineNanos());
     }
 
-    /** Begins one for a command that the replica is to run. */
-    public static CompletionStage<Void> of(
-            Key key, RunCommands commands, ReplicaClient replica, Topology topology, RequestPorts port) {
-        return of(key, commands.level(), commands.deadlineNanos(), replica, topology, port);
+    /**
+     * Begins one for a command that the replica is to run.
+     *
+     * @param requestId that of the command; empty if it can have no earlier attempt
+     */
+    public static CompletionStage<EarlierAttempt> of(
+            Key key,
+            String requestId,
+            RunCommands commands,
+            ReplicaClient replica,
+            Topology topology,
+            RequestPorts port) {
+        return new KeyCatchUp(key, requestId, topology, port)
+                .start(replica, commands.level(), false, commands.deadlineNanos());
     }
 
-    private static CompletionStage<Void> of(
-            Key key, Consistency level, long endNanos, ReplicaClient replica, Topology topology, RequestPorts port) {
-        int replicas = topology.layout().replicas();
+    private CompletionStage<EarlierAttempt> start(
+            ReplicaClient replica, Consistency level, boolean isSloppy, long endNanos) {
+        boolean needsQuorum = !isSloppy && needsQuorum(level);
         long nowNanos = port.clock().monotonicNanos();
-        Consistency asked = level.in(topology.hasRegions());
-        boolean needsQuorum = asked == Consistency.LOCAL_QUORUM
-                ? topology.hasRegions()
-                : asked.required(replicas) >= Consistency.QUORUM.required(replicas);
         long deadlineNanos = needsQuorum ? endNanos : nowNanos + (endNanos - nowNanos) / 2;
-        CompletableFuture<Void> end = new CompletableFuture<>();
+        EarlierAttempt unanswered = needsQuorum && !requestId.isEmpty() ? NotFound.UNANSWERED : NotFound.UNCHECKED;
         if (!port.admission().enter(0)) {
-            end.complete(null);
-            return end;
+            return CompletableFuture.completedFuture(unanswered);
         }
         Operation.Read read = new Operation.Read(
                 key, topology.isLocal(level) ? Consistency.LOCAL_QUORUM : Consistency.QUORUM, deadlineNanos);
         var _ = new PendingRead(read, DotSet.EMPTY, topology, port)
                 .start(Function.identity())
                 .thenAccept(result -> {
-                    if (result instanceof Result.Done<JoinedRow>(JoinedRow(Row row, var _))) {
-                        Delta missed = ReadCoordination.repair(key, row);
+                    if (result instanceof Result.Done<JoinedRow>(JoinedRow(Row row, List<NodeId> quorum))) {
+                        CompletionStage<EarlierAttempt> found = ask(quorum, replica.node(), deadlineNanos)
+                                .thenApply(earlier -> earlier == NotFound.UNANSWERED ? unanswered : earlier);
                         replica.apply(
-                                new Requests.Apply(topology.placement(), missed, "", deadlineNanos),
-                                outcome -> end.complete(null));
+                                new Requests.Apply(
+                                        topology.placement(), ReadCoordination.repair(key, row), "", deadlineNanos),
+                                _ -> {
+                                    var _ = found.thenAccept(end::complete);
+                                });
                     } else {
-                        end.complete(null);
+                        end.complete(unanswered);
                     }
                 });
         return end;
+    }
+
+    private boolean needsQuorum(Consistency level) {
+        int replicas = topology.layout().replicas();
+        Consistency asked = level.in(topology.hasRegions());
+        return asked == Consistency.LOCAL_QUORUM
+                ? topology.hasRegions()
+                : asked.required(replicas) >= Consistency.QUORUM.required(replicas);
+    }
+
+    /** @param preferred the node that is named if several have an attempt */
+    private CompletionStage<EarlierAttempt> ask(List<NodeId> quorum, NodeId preferred, long deadlineNanos) {
+        if (requestId.isEmpty()) {
+            return CompletableFuture.completedFuture(NotFound.UNCHECKED);
+        }
+        CompletionStage<EarlierAttempt> all = CompletableFuture.completedFuture(NotFound.BY_QUORUM);
+        for (NodeId node : quorum) {
+            all = all.thenCombine(ask(node, deadlineNanos), (others, one) -> switch (one) {
+                case EarlierAttempt.At _ ->
+                    others instanceof EarlierAttempt.At && !node.equals(preferred) ? others : one;
+                case NotFound _ -> others == NotFound.BY_QUORUM ? one : others;
+            });
+        }
+        return all;
+    }
+
+    /** The read may have begun again under a newer layout, with nodes that this one lacks. */
+    private CompletionStage<EarlierAttempt> ask(NodeId node, long deadlineNanos) {
+        CompletableFuture<EarlierAttempt> answer = new CompletableFuture<>();
+        Topology newest = Objects.requireNonNullElse(port.topology().get(), topology);
+        newest.find(node)
+                .ifPresentOrElse(
+                        replica -> replica.findWrite(
+                                new Requests.FindWrite(newest.placement(), key, requestId, deadlineNanos),
+                                outcome -> answer.complete(
+                                        outcome instanceof Outcome.Done<Boolean>(Boolean isKnown)
+                                                ? isKnown ? new EarlierAttempt.At(node) : NotFound.BY_QUORUM
+                                                : NotFound.UNANSWERED)),
+                        () -> answer.complete(NotFound.UNANSWERED));
+        return answer;
     }
 }

@@ -217,7 +217,11 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
                 withContent ? List.of() : plain.values(),
                 plain.types(),
                 large,
-                topology.tokens().context(topology.partitionOf(keyed.key()), plain.context()),
+                topology.tokens()
+                        .context(
+                                topology.partitionOf(keyed.key()),
+                                plain.context(),
+                                Leaf.newestTime(keyed.row().leaves())),
                 withContent ? List.of() : plain.dotsLeftOut(),
                 withContent ? Optional.of(Content.of(keyed.row().leaves())) : Optional.empty());
     }

@@ -7,6 +7,7 @@ import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
+import io.dotkv.replication.coordinate.EarlierAttempt.NotFound;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
@@ -14,6 +15,7 @@ import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import java.util.List;
@@ -34,15 +36,22 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     private final WriteCoordination coordination;
     private final CompletableFuture<Result<AppliedWrite>> result = new CompletableFuture<>();
     private volatile @Nullable PendingSpread spread;
+    private volatile Ranking ranking;
     private volatile int coordinator;
     private volatile boolean givenUp;
     private volatile @Nullable NodeId onlyCoordinator;
 
     /** @param mutation that of the write, with the dots of its context */
     public PendingWrite(Operation.Write write, Mutation<DotSet> mutation, Topology topology, RequestPorts port) {
+        this(write, mutation, Ranking.BY_REPLACED, topology, port);
+    }
+
+    public PendingWrite(
+            Operation.Write write, Mutation<DotSet> mutation, Ranking ranking, Topology topology, RequestPorts port) {
         super("coordinate write", port);
         this.write = write;
         this.mutation = mutation;
+        this.ranking = ranking;
         this.topology = topology;
         this.targets = WriteTargets.of(topology, write.key(), write.level(), write.isSloppy());
         this.replicas = targets.replicas();
@@ -52,7 +61,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
 
     /** The stage may be cancelled, by a caller that has given the write up: what is not begun then never will be. */
     public CompletionStage<Result<AppliedWrite>> start() {
-        return start(coordination::start);
+        return mutation.dependsOnState() ? startAfterRead() : start(coordination::start);
     }
 
     private CompletionStage<Result<AppliedWrite>> start(Supplier<List<WriteEffect>> first) {
@@ -134,15 +143,16 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
                                 mutation,
                                 write.requestId(),
                                 write.deadlineNanos(),
-                                topology.isLocal(write.level())),
+                                topology.isLocal(write.level()),
+                                ranking),
                         this);
     }
 
     /** Begins a write that has no dot again, under a newer layout. */
     private CompletionStage<Result<AppliedWrite>> beginAgain(Topology newer) {
-        PendingWrite again = new PendingWrite(write, mutation, newer, port);
+        PendingWrite again = new PendingWrite(write, mutation, ranking, newer, port);
         NodeId only = onlyCoordinator;
-        return only != null ? again.startAt(only) : mutation.dependsOnState() ? again.startAfterRead() : again.start();
+        return only != null ? again.startAt(only) : again.start();
     }
 
     /** Begins a write that only the replica of this node may coordinate. */
@@ -165,17 +175,37 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
         return replicas.get(0);
     }
 
-    /** Begins when something else has ended, however it ends. */
-    public CompletionStage<Result<AppliedWrite>> startAfter(CompletionStage<Void> first) {
-        var _ = first.whenComplete((done, failure) -> start());
+    /** Begins after a {@link KeyCatchUp} of the replica that is asked to coordinate. */
+    public CompletionStage<Result<AppliedWrite>> startAfterCatchUp() {
+        var _ = KeyCatchUp.of(write, coordinator(), topology, port).thenAccept(this::caughtUp);
         return result;
+    }
+
+    private void caughtUp(EarlierAttempt earlier) {
+        if (earlier instanceof EarlierAttempt.At(NodeId node)) {
+            var _ = startAt(node);
+        } else if (write.isRetry() && earlier == NotFound.UNANSWERED) {
+            var _ = start(
+                    () -> coordination.fail(
+                            new Failure(
+                                    Failure.Reason.TOO_FEW_REPLICAS,
+                                    FailureMessages.subject(write)
+                                            + " was not done again: too few replicas have answered whether they have an earlier attempt. Retry.")));
+        } else {
+            if (write.isRetry()
+                    && earlier == NotFound.BY_QUORUM
+                    && mutation.context().isEmpty()) {
+                ranking = Ranking.ASKED;
+            }
+            var _ = start();
+        }
     }
 
     /**
      * Begins a write that depends on the state of its key. It reads the key at the level of the write, and sends the
      * result to a replica that has answered. Only that one may coordinate.
      */
-    public CompletionStage<Result<AppliedWrite>> startAfterRead() {
+    private CompletionStage<Result<AppliedWrite>> startAfterRead() {
         if (!port.admission().enter(0)) {
             return start(() ->
                     coordination.fail(FailureMessages.overloaded(FailureMessages.subject(write), "too many requests")));

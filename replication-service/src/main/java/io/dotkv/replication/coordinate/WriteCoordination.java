@@ -100,7 +100,12 @@ final class WriteCoordination {
         StampedWrite made = Objects.requireNonNull(assignment);
         boolean isUpdate = write.mutation() instanceof Mutation.Typed;
         return answer(result.map(copies -> new AppliedWrite(
-                isUpdate ? ContextToken.NONE : tokens.context(partition, shownTo(made)),
+                isUpdate
+                        ? ContextToken.NONE
+                        : tokens.context(
+                                partition,
+                                shownTo(made),
+                                Leaf.newestTime(made.delta().leaves())),
                 made.replaced(),
                 copies.replicas(),
                 Optional.of(made.delta().events().getFirst()),

@@ -33,7 +33,6 @@ import io.dotkv.replication.backup.Backups;
 import io.dotkv.replication.command.CommandRequests;
 import io.dotkv.replication.coordinate.ContentRead;
 import io.dotkv.replication.coordinate.JoinedRow;
-import io.dotkv.replication.coordinate.KeyCatchUp;
 import io.dotkv.replication.coordinate.PendingRead;
 import io.dotkv.replication.coordinate.PendingScan;
 import io.dotkv.replication.coordinate.PendingWrite;
@@ -46,11 +45,12 @@ import io.dotkv.replication.link.RegionLinks;
 import io.dotkv.replication.move.FallbackProposer;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.TokenCodec;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.route.TopologyTracker;
 import io.dotkv.replication.strict.GroupSweeper;
 import io.dotkv.replication.strict.StrictKeys;
-import io.dotkv.storage.api.Mutation;
+import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.api.Storage;
 import java.util.List;
 import java.util.Optional;
@@ -216,17 +216,13 @@ public final class LocalReplication implements Replication, AutoCloseable {
     public CompletionStage<Result<AppliedWrite>> write(Operation.Write write) {
         return intake.serve(write, requests, current -> {
             PartitionId partition = current.partitionOf(write.key());
-            Mutation<DotSet> mutation = current.tokens().decode(write.mutation(), partition);
+            TokenCodec.Decoded decoded = current.tokens().decode(write.mutation(), partition);
+            Ranking ranking =
+                    decoded.readTime().isEmpty() ? Ranking.BY_REPLACED : new Ranking(decoded.readTime(), false);
             return newest -> {
-                PendingWrite pending = new PendingWrite(write, mutation, newest, requests);
-                if (mutation.dependsOnState()) {
-                    return pending.startAfterRead();
-                }
-                return mutation.context().isPresent()
-                                || own == null
-                                || !own.mayLag(newest, partition, pending.coordinator(), write.level())
-                        ? pending.start()
-                        : pending.startAfter(KeyCatchUp.of(write, pending.coordinator(), newest, requests));
+                PendingWrite pending = new PendingWrite(write, decoded.mutation(), ranking, newest, requests);
+                boolean mayLag = own != null && own.mayLag(newest, partition, pending.coordinator(), write.level());
+                return write.isRetry() || mayLag ? pending.startAfterCatchUp() : pending.start();
             };
         });
     }

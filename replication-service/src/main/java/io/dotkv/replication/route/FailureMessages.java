@@ -193,7 +193,10 @@ public final class FailureMessages {
                                 + "log.");
             case TOO_MANY_SIBLINGS -> new Failure(Reason.TOO_MANY_SIBLINGS, told.strip());
             case CONDITION_FAILED -> new Failure(Reason.CONDITION_FAILED, told.strip());
-            case CHANGE_IMPOSSIBLE -> new Failure(Reason.CHANGE_IMPOSSIBLE, told.strip());
+            case CHANGE_IMPOSSIBLE ->
+                refusal.cause() == Refusal.Cause.REQUEST_ID_REUSED
+                        ? new Failure(Reason.REQUEST_ID_REUSED, told + "Use a new id for each write.")
+                        : new Failure(Reason.CHANGE_IMPOSSIBLE, told.strip());
             case EXPIRED -> new Failure(Reason.DEADLINE, told + "Its deadline passed. Retry with a longer deadline.");
             case OVERLOADED -> new Failure(Reason.OVERLOADED, told + "Retry later.");
             case RETIRED,

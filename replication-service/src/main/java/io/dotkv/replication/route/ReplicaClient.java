@@ -229,6 +229,10 @@ public final class ReplicaClient {
         }
     }
 
+    public void findWrite(Requests.FindWrite request, Consumer<Outcome<Boolean>> taker) {
+        send("find write", request, 0, taker);
+    }
+
     public void paxos(PaxosCall call, Consumer<Outcome<PaxosReply>> taker) {
         send(TracedCalls.nameOf(call), new Requests.Paxos(call), call.sizeBytes(), taker);
     }

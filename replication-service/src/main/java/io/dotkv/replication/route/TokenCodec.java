@@ -3,6 +3,7 @@ package io.dotkv.replication.route;
 import com.google.common.hash.Hashing;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.ByteReader;
@@ -36,6 +37,8 @@ import javax.crypto.spec.SecretKeySpec;
  * token    URL-safe base64 without padding of: byte kind, 8 bytes of the cluster's id, body, 16 bytes of HMAC-SHA256 of all before
  * context  kind 0x11, body: varint partition, dot set
  *          kind 0x14 if that would be long, body: varint partition, {@link BootRanges}
+ *          kinds 0x15 and 0x16, from format 6 on: the same two, with varint the newest time that the client has
+ *          read behind the partition
  * page     kind 0x12, body: 8 bytes hash of the scan's prefix, bounds and direction, bytes the last key seen
  * feed     kind 0x13, body: 8 bytes hash of the filter, bytes the positions; of a member of a group, its generation
  * </pre>
@@ -54,6 +57,8 @@ public final class TokenCodec {
     private static final int PAGE = 0x12;
     private static final int FEED = 0x13;
     private static final int RANGED_CONTEXT = 0x14;
+    private static final int TIMED_CONTEXT = 0x15;
+    private static final int TIMED_RANGED_CONTEXT = 0x16;
 
     /** Up to here a context has the form that every release reads. It leaves room for a key in a line of HTTP. */
     private static final int MAX_LISTED_CHARACTERS = 12 * 1024;
@@ -66,11 +71,24 @@ public final class TokenCodec {
 
     private final byte[] cluster;
     private final ThreadLocal<Mac> macs;
+    private final boolean writesTimes;
 
     public TokenCodec(String clusterId, Bytes clusterKey) {
         cluster = Arrays.copyOf(HexFormat.of().parseHex(clusterId), CLUSTER_BYTES);
         SecretKeySpec key = new SecretKeySpec(clusterKey.array(), "HmacSHA256");
         macs = ThreadLocal.withInitial(() -> newMac(key));
+        writesTimes = false;
+    }
+
+    private TokenCodec(TokenCodec other, boolean writesTimes) {
+        this.cluster = other.cluster;
+        this.macs = other.macs;
+        this.writesTimes = writesTimes;
+    }
+
+    /** The same codec, whose contexts tell a time or do not. It reads both sorts. */
+    TokenCodec writingTimes(boolean writes) {
+        return writes == writesTimes ? this : new TokenCodec(this, writes);
     }
 
     /** A token that is not taken, with the reason. */
@@ -87,42 +105,68 @@ public final class TokenCodec {
         }
     }
 
-    public ContextToken context(PartitionId partition, DotSet context) {
-        ByteWriter writer = begin(CONTEXT, 48);
-        writer.writeVarint(partition.number());
+    /** @param newest the newest time among the values that the client is shown */
+    public ContextToken context(PartitionId partition, DotSet context, HybridTime newest) {
+        ByteWriter writer = begin(writesTimes ? TIMED_CONTEXT : CONTEXT, 56);
+        writeHead(writer, partition, newest);
         Encoding.writeDotSet(writer, context);
         String listed = finish(writer);
         if (listed.length() <= MAX_LISTED_CHARACTERS) {
             return new ContextToken(listed);
         }
-        ByteWriter ranged = begin(RANGED_CONTEXT, 256);
-        ranged.writeVarint(partition.number());
+        ByteWriter ranged = begin(writesTimes ? TIMED_RANGED_CONTEXT : RANGED_CONTEXT, 256);
+        writeHead(ranged, partition, newest);
         BootRanges.write(ranged, context);
         return new ContextToken(finish(ranged));
     }
 
-    /** A mutation of this partition as replicas take it, with the dots of its context. */
-    public Mutation<DotSet> decode(Mutation<ContextToken> mutation, PartitionId partition) throws RefusedException {
+    private void writeHead(ByteWriter writer, PartitionId partition, HybridTime newest) {
+        writer.writeVarint(partition.number());
+        if (writesTimes) {
+            writer.writeVarint(newest.packed());
+        }
+    }
+
+    /**
+     * A mutation as replicas take it, with the dots of its context.
+     *
+     * @param readTime the time that its context tells, if it has one that does
+     */
+    public record Decoded(Mutation<DotSet> mutation, Optional<HybridTime> readTime) {}
+
+    private record Context(DotSet dots, Optional<HybridTime> time) {}
+
+    /** Decodes the context of a mutation of this partition. */
+    public Decoded decode(Mutation<ContextToken> mutation, PartitionId partition) throws RefusedException {
         return switch (mutation) {
-            case Mutation.Typed<ContextToken>(Update update) -> new Mutation.Typed<>(update);
-            case Mutation.Replace<ContextToken>(
-                    Optional<Bytes> payload,
-                    Optional<ContextToken> context,
-                    long expiresMillis,
-                    Mutation.Expected expected) ->
-                new Mutation.Replace<>(
-                        payload,
-                        context.isPresent() ? Optional.of(context(context.get(), partition)) : Optional.empty(),
-                        expiresMillis,
-                        expected);
+            case Mutation.Typed<ContextToken>(Update update) ->
+                new Decoded(new Mutation.Typed<>(update), Optional.empty());
+            case Mutation.Replace<ContextToken> replace -> {
+                Optional<Context> context = replace.context().isPresent()
+                        ? Optional.of(open(replace.context().get(), partition))
+                        : Optional.empty();
+                yield new Decoded(
+                        new Mutation.Replace<>(
+                                replace.payload(),
+                                context.map(Context::dots),
+                                replace.expiresMillis(),
+                                replace.expected()),
+                        context.flatMap(Context::time));
+            }
         };
     }
 
     /** The dots of a context made for this partition of this cluster. */
     public DotSet context(ContextToken token, PartitionId partition) throws RefusedException {
+        return open(token, partition).dots;
+    }
+
+    private Context open(ContextToken token, PartitionId partition) throws RefusedException {
         byte[] bytes = bytesOf(token.text(), "context", MAX_CHARACTERS);
-        boolean isRanged = bytes.length > 0 && bytes[0] == RANGED_CONTEXT;
-        ByteReader reader = open(bytes, isRanged ? RANGED_CONTEXT : CONTEXT, "context");
+        int kind = bytes.length == 0 ? 0 : bytes[0];
+        boolean isRanged = kind == RANGED_CONTEXT || kind == TIMED_RANGED_CONTEXT;
+        boolean isTimed = kind == TIMED_CONTEXT || kind == TIMED_RANGED_CONTEXT;
+        ByteReader reader = open(bytes, isRanged || isTimed ? kind : CONTEXT, "context");
         try {
             if (reader.readVarint() != partition.number()) {
                 throw new RefusedException(
@@ -130,9 +174,10 @@ public final class TokenCodec {
                         "the context belongs to another key. Use a context from an earlier response for "
                                 + "this key.");
             }
-            DotSet context = isRanged ? BootRanges.read(reader) : Encoding.readDotSet(reader);
+            Optional<HybridTime> time = isTimed ? Optional.of(new HybridTime(reader.readVarint())) : Optional.empty();
+            DotSet dots = isRanged ? BootRanges.read(reader) : Encoding.readDotSet(reader);
             reader.expectEnd();
-            return context;
+            return new Context(dots, time);
         } catch (MalformedException e) {
             throw malformed("context");
         }

@@ -68,7 +68,7 @@ public final class Topology {
         this.hasRegions = agreement.state().regions().isOn();
         this.agreement = agreement;
         this.partitioning = new Partitioning(agreement.layout().partitions());
-        this.tokens = tokens;
+        this.tokens = tokens.writingTimes(Feature.RANKED_ATTEMPTS.isIn(format));
         this.all = ownFirst(agreement.nodes(), replicas);
         this.byNode = new LinkedHashMap<>(replicas);
         this.sets = new ReplicaSet[partitioning.partitions()];

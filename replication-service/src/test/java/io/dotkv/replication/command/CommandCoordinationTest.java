@@ -28,6 +28,8 @@ import io.dotkv.replication.command.CommandEffect.Execute;
 import io.dotkv.replication.command.CommandEffect.Pause;
 import io.dotkv.replication.command.CommandEffect.Spread;
 import io.dotkv.replication.command.CommandEffect.Stage;
+import io.dotkv.replication.coordinate.EarlierAttempt;
+import io.dotkv.replication.coordinate.EarlierAttempt.NotFound;
 import io.dotkv.replication.coordinate.HeldRequest;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Outcome;
@@ -114,8 +116,27 @@ class CommandCoordinationTest {
     }
 
     @Test
-    void anIncrementWithoutAnAnswerIsRetriedAtTheNextReplica() {
-        assertThat(lostAtA("incr a").proceed(targets, 0)).containsExactly(new Execute(B, 0, 1, true, false));
+    void anIncrementWithoutAnAnswerIsRetriedAtTheNextReplicaAfterAQuorumWasAsked() {
+        CommandCoordination run = lostAtA("incr a");
+
+        assertThat(run.proceed(targets, 0)).containsExactly(new CatchUp(B, Key.of("a"), ID.toString()));
+        assertThat(run.caughtUp(B, NotFound.BY_QUORUM)).containsExactly(new Execute(B, 0, 1, true, false, true));
+    }
+
+    @Test
+    void aRetryThatNoQuorumHasAnsweredForRunsWithoutTheHigherRank() {
+        CommandCoordination run = lostAtA("incr a");
+        run.proceed(targets, 0);
+
+        assertThat(run.caughtUp(B, NotFound.UNANSWERED)).containsExactly(new Execute(B, 0, 1, true, false, false));
+    }
+
+    @Test
+    void aRetryGoesToTheReplicaThatHasAnEarlierAttempt() {
+        CommandCoordination run = lostAtA("incr a");
+        run.proceed(targets, 0);
+
+        assertThat(run.caughtUp(B, new EarlierAttempt.At(C))).containsExactly(new Execute(C, 0, 1, true, false, false));
     }
 
     @Test
@@ -150,8 +171,8 @@ class CommandCoordinationTest {
         lagging.add(A);
         CommandCoordination run = of(1, null, "get a1", "get a2");
 
-        assertThat(run.proceed(targets, 0)).containsExactly(new CatchUp(A, Key.of("a1")));
-        assertThat(run.caughtUp(A)).containsExactly(call(A, 0, 1));
+        assertThat(run.proceed(targets, 0)).containsExactly(new CatchUp(A, Key.of("a1"), ""));
+        assertThat(run.caughtUp(A, NotFound.UNCHECKED)).containsExactly(call(A, 0, 1));
     }
 
     @Test
@@ -249,7 +270,7 @@ class CommandCoordinationTest {
     }
 
     private static Execute call(NodeId node, int from, int count) {
-        return new Execute(node, from, count, false, false);
+        return new Execute(node, from, count, false, false, false);
     }
 
     private static Outcome<List<Execution>> done(Execution... executions) {

@@ -199,7 +199,7 @@ class WriteCoordinationTest {
         assertThat(write.kept(1, Outcome.done(1L))).isEmpty();
         assertThat(only(write.ended(DONE)))
                 .isEqualTo(new Result.Done<>(new AppliedWrite(
-                        TOKENS.context(PARTITION, DELTA.context()),
+                        TOKENS.context(PARTITION, DELTA.context(), HybridTime.ZERO),
                         2,
                         List.of(A),
                         Optional.of(DOT),
@@ -401,7 +401,11 @@ class WriteCoordinationTest {
 
     private static Result<AppliedWrite> applied(NodeId... by) {
         return new Result.Done<>(new AppliedWrite(
-                TOKENS.context(PARTITION, DELTA.context()), 2, List.of(by), Optional.of(DOT), List.of()));
+                TOKENS.context(PARTITION, DELTA.context(), HybridTime.ZERO),
+                2,
+                List.of(by),
+                Optional.of(DOT),
+                List.of()));
     }
 
     private static Failure.Progress progress(Result.Failed<AppliedWrite> failed) {

@@ -7,6 +7,7 @@ import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.ShortToken;
@@ -16,10 +17,12 @@ import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Failure.Reason;
 import io.dotkv.replication.api.PageToken;
 import io.dotkv.replication.route.TokenCodec.RefusedException;
+import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.api.feed.FeedPosition;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -31,11 +34,24 @@ class TokenCodecTest {
     private final TokenCodec codec = new TokenCodec(CLUSTER, key(1));
 
     @Test
+    void aContextTellsItsTimeOnceAllNodesCanReadIt() throws Exception {
+        DotSet dots = DotSet.upTo(new Actor(1, 1), 9);
+        HybridTime time = HybridTime.ofMillis(1_800_000_000_000L);
+        for (boolean tells : List.of(false, true)) {
+            ContextToken token = codec.writingTimes(tells).context(PARTITION, dots, time);
+            TokenCodec.Decoded decoded =
+                    codec.decode(new Mutation.Replace<>(Optional.empty(), Optional.of(token)), PARTITION);
+            assertThat(decoded.mutation().context()).contains(dots);
+            assertThat(decoded.readTime()).isEqualTo(tells ? Optional.of(time) : Optional.empty());
+        }
+    }
+
+    @Test
     void aContextComesBackAsItWas() {
         Seeds.run(2000, random -> {
             PartitionId partition = new PartitionId(random.nextInt(PartitionId.MAX_PARTITIONS));
             DotSet context = Samples.dotSet(random);
-            assertThat(codec.context(codec.context(partition, context), partition))
+            assertThat(codec.context(codec.context(partition, context, HybridTime.ZERO), partition))
                     .isEqualTo(context);
         });
     }
@@ -53,7 +69,7 @@ class TokenCodecTest {
             }
             DotSet context = seen.sparing(spared);
 
-            ContextToken token = codec.context(PARTITION, context);
+            ContextToken token = codec.context(PARTITION, context, HybridTime.ZERO);
 
             assertThat(codec.context(token, PARTITION)).isEqualTo(context);
             assertThat(token.text()).hasSizeLessThan(1_000);
@@ -64,7 +80,7 @@ class TokenCodecTest {
     void aContextOfSomeHundredBootsKeepsTheFormThatEveryReleaseReads() throws RefusedException {
         DotSet context = DotSet.allBelow(new Actor(1, 500)).sparing(DotSet.of(new Dot(new Actor(1, 1), 1)));
 
-        ContextToken token = codec.context(PARTITION, context);
+        ContextToken token = codec.context(PARTITION, context, HybridTime.ZERO);
 
         assertThat(Base64.getUrlDecoder().decode(token.text())).startsWith(0x11);
         assertThat(codec.context(token, PARTITION)).isEqualTo(context);
@@ -97,7 +113,7 @@ class TokenCodecTest {
     @Test
     void aContextFlippedInAnySingleBitOfItsBytesIsRefused() {
         Seeds.run(30, random -> {
-            byte[] bytes = bytes(codec.context(PARTITION, Samples.dotSet(random)));
+            byte[] bytes = bytes(codec.context(PARTITION, Samples.dotSet(random), HybridTime.ZERO));
             for (int bit = 0; bit < bytes.length * 8; bit++) {
                 byte[] flipped = bytes.clone();
                 flipped[bit / 8] ^= (byte) (1 << bit % 8);
@@ -109,7 +125,8 @@ class TokenCodecTest {
     @Test
     void aContextWithAnySingleBitOfItsTextFlippedIsRefused() {
         Seeds.run(30, random -> {
-            String text = codec.context(PARTITION, Samples.dotSet(random)).text();
+            String text = codec.context(PARTITION, Samples.dotSet(random), HybridTime.ZERO)
+                    .text();
             for (int bit = 0; bit < text.length() * 8; bit++) {
                 char[] flipped = text.toCharArray();
                 flipped[bit / 8] ^= (char) (1 << bit % 8);
@@ -121,7 +138,8 @@ class TokenCodecTest {
     @Test
     void aContextCutAnywhereOrMadeLongerIsRefused() {
         Seeds.run(50, random -> {
-            String text = codec.context(PARTITION, Samples.dotSet(random)).text();
+            String text = codec.context(PARTITION, Samples.dotSet(random), HybridTime.ZERO)
+                    .text();
             for (int length = 1; length < text.length(); length++) {
                 assertRefused(text.substring(0, length));
                 assertRefused(text.substring(length));
@@ -143,19 +161,21 @@ class TokenCodecTest {
     void aContextOfAnotherClusterIsRefusedAsForeign() {
         TokenCodec other = new TokenCodec("ff23456789abcdef0123456789abcdef", key(1));
         assertRefusedFor(
-                Reason.FOREIGN_TOKEN, other.context(PARTITION, DotSet.EMPTY).text());
+                Reason.FOREIGN_TOKEN,
+                other.context(PARTITION, DotSet.EMPTY, HybridTime.ZERO).text());
     }
 
     @Test
     void aContextMadeWithAnotherKeyIsRefused() {
         TokenCodec forger = new TokenCodec(CLUSTER, key(2));
         assertRefusedFor(
-                Reason.MALFORMED_TOKEN, forger.context(PARTITION, DotSet.EMPTY).text());
+                Reason.MALFORMED_TOKEN,
+                forger.context(PARTITION, DotSet.EMPTY, HybridTime.ZERO).text());
     }
 
     @Test
     void aContextOfAnotherPartitionIsRefusedAsMisplaced() {
-        ContextToken token = codec.context(new PartitionId(8), DotSet.EMPTY);
+        ContextToken token = codec.context(new PartitionId(8), DotSet.EMPTY, HybridTime.ZERO);
         assertRefusedFor(Reason.MISPLACED_TOKEN, token.text());
     }
 
@@ -164,7 +184,8 @@ class TokenCodecTest {
         assertRefusedFor(
                 Reason.MALFORMED_TOKEN,
                 codec.page(Bytes.EMPTY, ScanRange.ALL, Key.of("k")).text());
-        PageToken context = new PageToken(codec.context(PARTITION, DotSet.EMPTY).text());
+        PageToken context = new PageToken(
+                codec.context(PARTITION, DotSet.EMPTY, HybridTime.ZERO).text());
         assertThatExceptionOfType(RefusedException.class)
                 .isThrownBy(() -> codec.page(context, Bytes.EMPTY, ScanRange.ALL));
     }

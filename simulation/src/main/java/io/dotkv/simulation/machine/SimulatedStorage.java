@@ -89,6 +89,11 @@ final class SimulatedStorage implements Storage {
                                 it.rowsPerRange(),
                                 it.liveAtMillis(),
                                 there));
+            case Requests.FindWrite it ->
+                send(
+                        "find write " + it.requestId(),
+                        it,
+                        there -> new Requests.FindWrite(it.placement(), it.key(), it.requestId(), there));
             case Requests.Mend it ->
                 send(
                         "mend " + TraceText.of(it.key()),
@@ -163,7 +168,8 @@ final class SimulatedStorage implements Storage {
                     request.mutation(),
                     request.requestId(),
                     call.deadlineNanos(),
-                    request.isLocal());
+                    request.isLocal(),
+                    request.ranking());
             call.storage().mutate(there, new Answering(call, what, listener));
         });
     }

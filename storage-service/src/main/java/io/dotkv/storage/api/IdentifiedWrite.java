@@ -1,10 +1,12 @@
 package io.dotkv.storage.api;
 
+import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The write id of consecutive events of one actor.
@@ -14,11 +16,18 @@ import java.util.Optional;
  * @param first the first of the events
  * @param count how many there are, at least 1
  * @param isWithoutRow whether it follows the rows of an answer, because its events have left the log
+ * @param attempt the facts of the attempt that begins with the first event; null if none does, or they are unknown
  */
-public record IdentifiedWrite(Optional<WriteId> name, Optional<Key> key, Dot first, int count, boolean isWithoutRow) {
+public record IdentifiedWrite(
+        Optional<WriteId> name,
+        Optional<Key> key,
+        Dot first,
+        int count,
+        boolean isWithoutRow,
+        @Nullable AttemptFacts attempt) {
     /** A write of a row in the same message. */
-    public IdentifiedWrite(Optional<WriteId> name, Dot first, int count) {
-        this(name, Optional.empty(), first, count, false);
+    public IdentifiedWrite(Optional<WriteId> name, Dot first, int count, @Nullable AttemptFacts attempt) {
+        this(name, Optional.empty(), first, count, false, attempt);
     }
 
     /** All its events. */

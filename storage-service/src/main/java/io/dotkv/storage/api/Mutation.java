@@ -8,6 +8,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.Update;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 
 /**
  * A change of a key that a client requested.
@@ -83,6 +84,20 @@ public sealed interface Mutation<C> {
     /** What a put or delete replaces; empty to replace everything that the coordinating replica has seen. */
     default Optional<C> context() {
         return Optional.empty();
+    }
+
+    /**
+     * A hash of the value or the steps, by which a replica notices that a request id is used for another write. Context
+     * and expiry do not count, because a retry may compute them again. It is 0 for a restore, whose attempts can
+     * differ.
+     */
+    default int digest() {
+        if (this instanceof Typed<C>(Update update)) {
+            return update.isRestore() ? 0 : update.digest() | 1;
+        }
+        CRC32C hash = new CRC32C();
+        payload().ifPresent(value -> hash.update(value.array()));
+        return payload().isPresent() ? (int) hash.getValue() | 1 : 2;
     }
 
     /** About how many bytes it has. */

@@ -34,7 +34,9 @@ public record Refusal(Reason reason, long placement, String detail, Cause cause)
         /** {@code NOT_VOTING}: the replica votes, but may lack elements of this large collection. */
         MAY_LACK_ELEMENTS,
         /** {@code CHANGE_IMPOSSIBLE}: the strict group holds as many receipts as it may. */
-        TOO_MANY_REQUEST_IDS
+        TOO_MANY_REQUEST_IDS,
+        /** {@code CHANGE_IMPOSSIBLE}: another write of the key has the same request id. */
+        REQUEST_ID_REUSED
     }
 
     /** The kinds of refusal. */

@@ -61,10 +61,16 @@ public final class Requests {
      * @param isLocal as for a {@link Read}
      */
     public record Mutate(
-            long placement, Key key, Mutation<DotSet> mutation, String requestId, long deadlineNanos, boolean isLocal) {
+            long placement,
+            Key key,
+            Mutation<DotSet> mutation,
+            String requestId,
+            long deadlineNanos,
+            boolean isLocal,
+            Ranking ranking) {
         /** A change that needs the full vote. */
         public Mutate(long placement, Key key, Mutation<DotSet> mutation, String requestId, long deadlineNanos) {
-            this(placement, key, mutation, requestId, deadlineNanos, false);
+            this(placement, key, mutation, requestId, deadlineNanos, false, Ranking.BY_REPLACED);
         }
 
         /** A put of a plain value, or a deletion. */
@@ -88,6 +94,10 @@ public final class Requests {
             return mutation.context();
         }
     }
+
+    /** Asks whether the replica has an attempt of a write, which it would repeat for a retry. */
+    public record FindWrite(long placement, Key key, String requestId, long deadlineNanos)
+            implements StorageCall.Timed<Boolean> {}
 
     /**
      * Applies a delta of another replica.
@@ -303,8 +313,14 @@ public final class Requests {
          * @param isDeferred whether the answer may come before the holder's changes are durable. Their deltas must not
          *     be sent to other replicas until they are {@linkplain Execution#confirmationOf confirmed}
          * @param isLocal whether the commands need only see the writes of the replica's own region
+         * @param hasAsked see {@link Ranking#hasAsked}
          */
-        public record Mode(Retries retries, boolean acceptsLag, boolean isDeferred, boolean isLocal) {
+        public record Mode(Retries retries, boolean acceptsLag, boolean isDeferred, boolean isLocal, boolean hasAsked) {
+            /** For commands that no quorum was asked for. */
+            public Mode(Retries retries, boolean acceptsLag, boolean isDeferred, boolean isLocal) {
+                this(retries, acceptsLag, isDeferred, isLocal, false);
+            }
+
             /** For commands that are ordered with those of all regions. */
             public Mode(Retries retries, boolean acceptsLag, boolean isDeferred) {
                 this(retries, acceptsLag, isDeferred, false);

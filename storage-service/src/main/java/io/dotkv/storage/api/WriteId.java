@@ -1,6 +1,5 @@
 package io.dotkv.storage.api;
 
-import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -43,8 +42,8 @@ public record WriteId(long firstHalf, long secondHalf) {
     }
 
     /**
-     * The request id for one row of a write whose attempts may do different things. Attempts are compared step by step,
-     * so only those that write the same paths share an id. Empty for an empty id.
+     * The request id for an element row or a control row of a write. Only attempts that write the same paths share it.
+     * Nodes of format 5 name a change of the elements in a key's own row in this way too. Empty for an empty id.
      */
     public static String ofShape(String requestId, Delta delta) {
         if (requestId.isEmpty()) {
@@ -59,27 +58,6 @@ public record WriteId(long firstHalf, long secondHalf) {
             leaf.ifPresent(made -> shape.writeBytes(made.path()));
         }
         return HexFormat.of().formatHex(hashOf(shape.toByteArray()).encode());
-    }
-
-    /** A name that no request has: of the last reset of a counter. */
-    public static WriteId ofReset(Key key, Bytes path) {
-        byte[] hashed = endingWith(key, 2 * Integer.BYTES + path.length());
-        ByteBuffer.wrap(hashed)
-                .order(ByteOrder.LITTLE_ENDIAN)
-                .putInt(-1)
-                .putInt(path.length())
-                .put(path.array());
-        return hashOf(hashed);
-    }
-
-    /** A name that no request has: of the first event that removes an actor's attempt of this write as superseded. */
-    public WriteId ofRemoval(Actor actor) {
-        ByteBuffer hashed =
-                ByteBuffer.allocate(Integer.BYTES + BYTES + 2 * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        return hashOf(encodeTo(hashed.putInt(-2))
-                .putLong(actor.node())
-                .putLong(actor.boot())
-                .array());
     }
 
     private static byte[] endingWith(Key key, int bytesBefore) {

@@ -10,6 +10,7 @@ import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowRepair;
 import io.dotkv.storage.api.Vote;
+import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.feed.HistoryRecord;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
@@ -74,6 +75,24 @@ public final class ReplicaWrites {
         }
         found.shard().observe(delta);
         return Outcome.done(found.replica());
+    }
+
+    /** Answers whether a replica that votes has an attempt of a write. */
+    public CompletionStage<Outcome<Boolean>> find(StorageState state, Requests.FindWrite request) {
+        return switch (state.find(request.key(), request.placement(), Vote.LOCAL)) {
+            case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
+            case StorageState.Found found -> {
+                Replica replica = found.replica();
+                WriteId name = WriteId.of(request.requestId(), request.key());
+                ShardCall<Boolean> call = ShardCall.reading(
+                        state,
+                        () -> replica.isAbandoned()
+                                ? Outcome.refused(state.notVoting(replica.partition()))
+                                : Outcome.done(replica.localWrites().repeatable(name, request.key()) != null));
+                found.shard().submit(call);
+                yield call.answer();
+            }
+        };
     }
 
     /** Takes a message in as many tasks as it needs, one after the other, so that writes get their turns between. */

@@ -12,6 +12,7 @@ import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -22,11 +23,13 @@ import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.Room;
+import io.dotkv.storage.replica.retry.OwnAttempt;
 import io.dotkv.storage.replica.store.ExpiryIndex;
 import io.dotkv.storage.replica.write.RowSummary;
 import io.dotkv.storage.replica.write.RowWriter;
@@ -237,8 +240,7 @@ public final class CommandRunner {
     /** The first attempt of another node is looked up too: its retry at another replica may have overtaken it. */
     private void requireUnknown(String requestId, Key key, Attempt attempt) {
         WriteId name = attempt.mode.mayBeRetry() || attempt.mode.isRemembered() ? WriteId.of(requestId, key) : null;
-        if (name != null
-                && !ports.rows().writes().known(name, ports.rows().clock()).isEmpty()) {
+        if (name != null && ports.rows().writes().known(name, ports.rows().clock()) != null) {
             throw new NotServedException(
                     Refusal.Reason.CONDITION_FAILED,
                     Refusal.Cause.ALREADY_APPLIED,
@@ -319,36 +321,53 @@ public final class CommandRunner {
             Leaf leaf = new Leaf(
                     rows.next(attempt.own),
                     Bytes.EMPTY,
-                    attempt.time.get(),
+                    attempt.time.get().above(old.time()),
                     value,
                     edit.expiry().orElse(0));
             return rows.plainPuts()
-                    .coordinate(key, leaf, old, WriteId.of(requestId, key))
+                    .coordinate(key, leaf, old, WriteId.of(requestId, key), ownAttempt())
                     .delta();
         }
 
         private @Nullable Delta planned() {
             KeyWrite write = new KeyWrite(
-                    ports, new KeyWrite.Writer(attempt.own, attempt.time.get(), attempt.nowMillis), key, state.row());
+                    ports,
+                    new KeyWrite.Writer(attempt.own, attempt.time.get(), attempt.nowMillis, ownAttempt()),
+                    key,
+                    state.row());
             new EditPlanner(state, edit, write, ports.peers()).plan();
             if (!write.isInline()) {
                 return write.stage(requestId);
             } else if (write.inline().isEmpty()) {
                 return null;
             }
-            Delta delta = write.inlineDelta();
+            Delta delta = write.inlineDelta(requestId);
             if (!edit.elements().isEmpty()
                     && delta.leaves().stream().anyMatch(leaf -> delta.events().contains(leaf.dot()))) {
-                requestId = WriteId.ofShape(requestId, delta);
-                requireUnknown(requestId, key, attempt);
+                nameAsOlderNodes(delta);
             }
-            Delta staged = write.stageInline(delta, requestId);
-            WriteId name = edit.string() == null || edit.clears() ? null : WriteId.of(requestId, key);
-            if (name != null) {
-                // The string is made from the one that this replica had, as by SETBIT.
-                ports.rows().writes().triesMayDiffer(name);
+            return write.stageInline(delta, requestId);
+        }
+
+        /** Nodes of format 5 give such a write another name. The first attempt of a retry may have run at one. */
+        private void nameAsOlderNodes(Delta delta) {
+            boolean isMixed = !ports.peers().support(Feature.RANKED_ATTEMPTS);
+            if (isMixed || attempt.mode.mayBeRetry()) {
+                String shaped = WriteId.ofShape(requestId, delta);
+                requireUnknown(shaped, key, attempt);
+                requestId = isMixed ? shaped : requestId;
             }
-            return staged;
+        }
+
+        private OwnAttempt ownAttempt() {
+            // A new entry of a list or stream competes with no other write. With a high rank it would outlive its pop.
+            boolean isPush = edit.kind() == Kind.LIST || edit.kind() == Kind.STREAM;
+            // A string that is made from the one at this replica, as by SETBIT, can differ from attempt to attempt.
+            boolean mayDiffer = edit.string() != null && !edit.clears();
+            return new OwnAttempt(
+                    attempt.mode.hasAsked() && !isPush ? Ranking.ASKED : Ranking.BY_REPLACED,
+                    0,
+                    ports.rows().writes().areTriesKept() && !mayDiffer);
         }
     }
 }

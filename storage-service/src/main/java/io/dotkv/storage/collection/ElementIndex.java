@@ -2,6 +2,7 @@ package io.dotkv.storage.collection;
 
 import com.google.common.primitives.Longs;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -165,13 +166,14 @@ final class ElementIndex {
         header.sweptUpTo = digest;
     }
 
-    /** The leaves of an element row that no mark covers. */
+    /** The leaves of an element row that no mark covers, without lone cancels. */
     List<Leaf> undeleted(Row row) {
-        return header.cleared.isEmpty() || row.leaves().isEmpty()
-                ? row.leaves()
-                : row.leaves().stream()
-                        .filter(leaf -> !header.cleared.contains(leaf.dot()))
-                        .toList();
+        return CancelLeaves.withoutLone(
+                header.cleared.isEmpty() || row.leaves().isEmpty()
+                        ? row.leaves()
+                        : row.leaves().stream()
+                                .filter(leaf -> !header.cleared.contains(leaf.dot()))
+                                .toList());
     }
 
     /** Whether an element row has a leaf that a mark covers. */

@@ -5,6 +5,7 @@ import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -18,8 +19,7 @@ import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.RowEdit;
 import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.WriteId;
-import io.dotkv.storage.replica.retry.Pasts;
-import io.dotkv.storage.replica.write.RowWriter;
+import io.dotkv.storage.replica.retry.OwnAttempt;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Iterator;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyWrite {
 
     /** Who writes, and when. */
-    record Writer(Actor own, HybridTime time, long nowMillis) {}
+    record Writer(Actor own, HybridTime time, long nowMillis, OwnAttempt attempt) {}
 
     private record Part(Key key, Row before, RowEdit edit) {}
 
@@ -165,8 +165,8 @@ final class KeyWrite {
     }
 
     /** The delta that a write of the key's row alone will have. */
-    Delta inlineDelta() {
-        return delta(main);
+    Delta inlineDelta(String requestId) {
+        return delta(main, requestId);
     }
 
     /** @param requestId names it for retries; empty for no name */
@@ -190,12 +190,12 @@ final class KeyWrite {
                 stagePart(control, requestId, parts);
             }
         }
-        return stageInline(delta(main), requestId).withParts(parts);
+        return stageInline(delta(main, requestId), requestId).withParts(parts);
     }
 
     /** Stages the {@link #inlineDelta}, or that of a write whose other rows are staged. */
     Delta stageInline(Delta delta, String requestId) {
-        return join(main, delta, WriteId.of(requestId, main.key), isInline());
+        return join(main, delta, WriteId.of(requestId, main.key));
     }
 
     private void editControl(Touched collection) {
@@ -229,42 +229,52 @@ final class KeyWrite {
 
     private void stagePart(Part part, String requestId, List<Delta> parts) {
         if (!part.edit.isEmpty()) {
-            Delta delta = delta(part);
-            parts.add(join(part, delta, WriteId.of(WriteId.ofShape(requestId, delta), part.key), true));
+            Delta delta = delta(part, requestId);
+            parts.add(join(part, delta, WriteId.of(WriteId.ofShape(requestId, delta), part.key)));
         }
     }
 
     private Draft draft(Part part) throws ImpossibleChangeException {
         Row exported = part.before.fill(ports.rows().clock());
         return part.edit.draft(
-                part.key, exported, ports.history().next(writer.own, part.key), writer.time, writer.nowMillis);
+                part.key, exported, ports.history().next(writer.own, part.key), timeOf(part), writer.nowMillis);
     }
 
-    private Delta delta(Part part) {
+    private HybridTime timeOf(Part part) {
+        HybridTime newest = Leaf.newestTime(main.before.leaves()).max(Leaf.newestTime(part.before.leaves()));
+        return writer.attempt.ranking().timeOf(writer.time, newest);
+    }
+
+    /** @param requestId empty if the write has no name, and so needs no facts */
+    private Delta delta(Part part, String requestId) {
+        Draft draft;
         try {
-            return draft(part).delta(ports.peers().everywhere(ports.rows().clock()));
+            draft = draft(part);
         } catch (ImpossibleChangeException e) {
             throw new IllegalStateException("only steps of updates can be impossible, and those were checked", e);
         }
+        if (!draft.amounts().isEmpty() && !ports.peers().support(Feature.RANKED_ATTEMPTS)) {
+            draft.omitSpans();
+        }
+        Delta delta = draft.delta(ports.peers().everywhere(ports.rows().clock()));
+        return requestId.isEmpty()
+                ? delta
+                : delta.withAttempt(
+                        writer.attempt.of(delta, part.before, timeOf(part), clearedTime(), draft.amounts()));
     }
 
-    /**
-     * @param isComparable whether all attempts with this name write the same paths, so that one can supersede another
-     */
-    private Delta join(Part part, Delta write, @Nullable WriteId name, boolean isComparable) {
-        RowWriter rows = ports.rows();
+    /** A write that deletes a collection replaces elements whose rows it does not read. The head tells their time. */
+    private HybridTime clearedTime() {
+        boolean clears = replacesAll;
+        for (Touched collection : touched.values()) {
+            clears |= collection.isCleared;
+        }
+        return clears ? Leaf.newestTime(main.before.leaves()) : HybridTime.ZERO;
+    }
+
+    private Delta join(Part part, Delta write, @Nullable WriteId name) {
         Delta delta = ports.history().record(write, part.before, writer.time.millis(), false);
-        if (name == null) {
-            rows.join(delta, part.before);
-            return delta;
-        }
-        rows.writeIds().begin(delta.events(), name);
-        rows.join(delta, part.before);
-        rows.writeIds().end();
-        if (isComparable) {
-            rows.writes().replaced(name, writer.own, Pasts.ofOwn(delta, part.before, rows.clock()));
-        }
-        rows.writes().took(name, List.copyOf(part.edit.additions()));
+        ports.rows().join(delta, part.before, name);
         return delta;
     }
 }

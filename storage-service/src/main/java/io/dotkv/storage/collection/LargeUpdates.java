@@ -18,7 +18,9 @@ import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.Mutation;
+import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.collection.ElementPlace.RowSize;
+import io.dotkv.storage.replica.retry.OwnAttempt;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -31,7 +33,7 @@ public final class LargeUpdates {
     private final KeyLimits limits;
 
     /** A write that begins at this replica. */
-    public record Origin(Actor own, HybridTime time, long nowMillis, String requestId) {}
+    public record Origin(Actor own, HybridTime time, long nowMillis, String requestId, Ranking ranking) {}
 
     public LargeUpdates(CollectionPorts ports, KeyLimits limits) {
         this.ports = ports;
@@ -46,8 +48,8 @@ public final class LargeUpdates {
     }
 
     /** Deletes everything under a key. */
-    public Delta delete(Key key, Row before, Origin origin) {
-        KeyWrite write = begin(key, before, origin);
+    public Delta delete(Key key, Row before, Origin origin, OwnAttempt attempt) {
+        KeyWrite write = begin(key, before, origin, attempt);
         write.clearAll();
         write.inline().remove(_ -> true);
         return write.stage(origin.requestId);
@@ -67,13 +69,14 @@ public final class LargeUpdates {
     }
 
     /** Returns null, and stages nothing, if the key has no element rows and needs none. */
-    public @Nullable Delta update(Key key, Row before, Update update, Origin origin) throws ImpossibleChangeException {
+    public @Nullable Delta update(Key key, Row before, Update update, Origin origin, OwnAttempt attempt)
+            throws ImpossibleChangeException {
         RowSize wanted = sizeIfInline(key, before, update, origin);
         RowSize limit = new RowSize(Math.max(limits.leaves(), before.leaves().size()), Long.MAX_VALUE);
         if (!ElementPlace.spills(LargeCollections.hasHead(before), wanted, limit)) {
             return null;
         }
-        KeyWrite write = begin(key, before, origin);
+        KeyWrite write = begin(key, before, origin, attempt);
         if (update.isRenewal()) {
             renew(write, before.liveAt(origin.nowMillis), update.expiresMillis());
         } else {
@@ -154,8 +157,9 @@ public final class LargeUpdates {
         return new Delta(key, row.leaves(), row.context(), List.of());
     }
 
-    private KeyWrite begin(Key key, Row before, Origin origin) {
+    private KeyWrite begin(Key key, Row before, Origin origin, OwnAttempt attempt) {
         ports.indexes().trim();
-        return new KeyWrite(ports, new KeyWrite.Writer(origin.own, origin.time, origin.nowMillis), key, before);
+        return new KeyWrite(
+                ports, new KeyWrite.Writer(origin.own, origin.time, origin.nowMillis, attempt), key, before);
     }
 }

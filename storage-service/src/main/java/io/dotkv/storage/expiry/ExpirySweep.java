@@ -2,8 +2,10 @@ package io.dotkv.storage.expiry;
 
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.types.Cancels;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.strict.KeySpace;
@@ -136,7 +138,7 @@ public final class ExpirySweep {
                     removed += progress.rows();
                     againMillis = progress.againMillis();
                 } else if (mark.millis() == ExpiryIndex.RESTATE && !KeySpace.isGroup(mark.key())) {
-                    againMillis = restate(own, mark.key());
+                    againMillis = restate(own, mark.key(), nowMillis);
                 } else {
                     againMillis = expire(own, mark.key(), nowMillis, passedMillis);
                 }
@@ -151,12 +153,16 @@ public final class ExpirySweep {
         return spent;
     }
 
-    /** Tells the other replicas what the row has lost. Under a key with a history, each removal is an event already. */
-    private long restate(Actor own, Key key) throws DamagedRowException {
-        if (!history.keeps(key)) {
-            Row row = rows.row(key);
-            spent += (int) (row.weightBytes() / ROW_BYTES);
-            rows.rewrite(own, key, row, row.leaves());
+    /**
+     * Removes the idle cancels of a row, and tells the other replicas what the row has lost. Under a key with a
+     * history, each removal is an event already.
+     */
+    private long restate(Actor own, Key key, long nowMillis) throws DamagedRowException {
+        Row row = rows.row(key);
+        spent += (int) (row.weightBytes() / ROW_BYTES);
+        List<Leaf> needed = Cancels.withoutIdle(row.leaves());
+        if (!history.keeps(key) || needed.size() < row.leaves().size()) {
+            history.rewrite(own, key, row, needed, nowMillis, false);
         }
         return 0;
     }

@@ -4,6 +4,7 @@ import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
@@ -85,15 +86,18 @@ public final class HistoryWriter {
                 : write.withHistory(new Delta(key, record.leaves(), record.dots(), List.of()));
     }
 
-    /** Stages a row with only these of its leaves, as an event with its record. */
+    /**
+     * Stages a row with these leaves alone, as an event with its record.
+     *
+     * @param leaves those that are new have the dots from the {@link #next} one on
+     */
     public void rewrite(Actor own, Key key, Row row, List<Leaf> leaves, long wallMillis, boolean isExpiry) {
-        Dot dot = next(own, key);
-        rows.join(
-                record(
-                        new Delta(key, leaves, row.fill(rows.clock()).context().with(dot), List.of(dot)),
-                        row,
-                        wallMillis,
-                        isExpiry),
-                row);
+        List<Dot> made = leaves.stream()
+                .map(Leaf::dot)
+                .filter(dot -> row.leaf(dot).isEmpty())
+                .toList();
+        List<Dot> events = made.isEmpty() ? List.of(next(own, key)) : made;
+        Delta delta = new Delta(key, leaves, row.fill(rows.clock()).context().union(DotSet.of(events)), events);
+        rows.join(record(delta, row, wallMillis, isExpiry), row);
     }
 }

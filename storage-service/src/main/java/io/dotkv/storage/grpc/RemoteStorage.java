@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.dotkv.proto.storage.v1.AbsorbRequest;
 import io.dotkv.proto.storage.v1.DescribeRequest;
 import io.dotkv.proto.storage.v1.FenceHintsResponse;
+import io.dotkv.proto.storage.v1.FindWriteResponse;
 import io.dotkv.proto.storage.v1.GetDamagedRequest;
 import io.dotkv.proto.storage.v1.GetFullnessRequest;
 import io.dotkv.proto.storage.v1.GetUsageRequest;
@@ -134,6 +135,8 @@ public final class RemoteStorage implements Storage {
                         StorageServiceStub::digest,
                         DamageCodec.encode(it),
                         response -> DamageCodec.decode(response.getDigests()));
+            case Requests.FindWrite it ->
+                reading(it, StorageServiceStub::findWrite, StorageRequestCodec.encode(it), FindWriteResponse::getKnown);
             case Requests.Damaged it ->
                 reading(
                         it,

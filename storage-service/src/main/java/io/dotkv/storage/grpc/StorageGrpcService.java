@@ -10,6 +10,7 @@ import io.dotkv.proto.storage.v1.DigestResponse;
 import io.dotkv.proto.storage.v1.ExchangeRequest;
 import io.dotkv.proto.storage.v1.ExchangeResponse;
 import io.dotkv.proto.storage.v1.FenceHintsResponse;
+import io.dotkv.proto.storage.v1.FindWriteResponse;
 import io.dotkv.proto.storage.v1.KeepHintResponse;
 import io.dotkv.proto.storage.v1.MendResponse;
 import io.dotkv.proto.storage.v1.MutateRequest;
@@ -142,6 +143,11 @@ public final class StorageGrpcService implements BindableService {
                                 .build()))
                 .addMethod(
                         rpc(StorageServiceGrpc.getGetDamagedMethod(), _ -> new Requests.Damaged(), DamageCodec::encode))
+                .addMethod(rpc(
+                        StorageServiceGrpc.getFindWriteMethod(),
+                        request -> StorageRequestCodec.decode(request, deadline(0)),
+                        isKnown ->
+                                FindWriteResponse.newBuilder().setKnown(isKnown).build()))
                 .addMethod(rpc(
                         StorageServiceGrpc.getMendMethod(),
                         request -> DamageCodec.decode(request, deadline(0)),

@@ -1,10 +1,12 @@
 package io.dotkv.storage.hint;
 
+import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.encoding.AttemptEncoding;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.Encoding;
@@ -21,13 +23,15 @@ import java.util.List;
  *
  * <pre>
  * key    2 bytes partition 65,535, byte 254, 4 bytes node, 8 bytes id
- * value  byte version, bytes key, bytes request id, bytes row (the leaves and the context),
+ * value  byte version, in version 2 the facts of the attempt, bytes key, bytes request id,
+ *        bytes row (the leaves and the context),
  *        varint events, per event: varint node, varint boot, varint counter; if the write has a record in the history,
  *        bytes key and bytes row of that; 4 bytes CRC-32C of all before
  * </pre>
  */
 final class HintFormat {
     private static final int VERSION = 1;
+    private static final int RANKED_VERSION = 2;
     private static final byte[] PLACE = {(byte) 0xff, (byte) 0xff, (byte) 0xfe};
     private static final int NODE_AT = PLACE.length;
     private static final int ID_AT = NODE_AT + Integer.BYTES;
@@ -62,7 +66,10 @@ final class HintFormat {
 
     static byte[] encode(Delta delta, String requestId) {
         ByteWriter writer = new ByteWriter((int) Math.min(1 << 20, delta.weightBytes() + 64));
-        writer.writeByte(VERSION);
+        writer.writeByte(delta.attempt() == null ? VERSION : RANKED_VERSION);
+        if (delta.attempt() != null) {
+            AttemptEncoding.write(writer, delta.attempt());
+        }
         writer.writeBytes(delta.key().bytes());
         writer.writeBytes(Bytes.utf8(requestId));
         writer.writeBytes(Bytes.wrap(Encoding.encodeRow(new Row(delta.leaves(), delta.context()))));
@@ -79,10 +86,11 @@ final class HintFormat {
     static Hint decode(byte[] key, byte[] value) throws MalformedException {
         ByteReader reader = ByteReader.checked(value);
         int version = reader.readByte();
-        if (version != VERSION) {
+        if (version != VERSION && version != RANKED_VERSION) {
             throw new MalformedException("a hint of unknown version " + version);
         }
         try {
+            AttemptFacts facts = version == VERSION ? null : AttemptEncoding.read(reader);
             Key written = new Key(reader.readBytes());
             String requestId = new String(reader.readBytes().array(), StandardCharsets.UTF_8);
             Row row = Encoding.decodeRow(reader.readBytes().array());
@@ -91,7 +99,7 @@ final class HintFormat {
             for (int index = 0; index < count; index++) {
                 events.add(Encoding.readDot(reader));
             }
-            Delta delta = new Delta(written, row.leaves(), row.context(), events);
+            Delta delta = new Delta(written, row.leaves(), row.context(), events).withAttempt(facts);
             if (reader.remaining() > 0) {
                 Key recordKey = new Key(reader.readBytes());
                 Row record = Encoding.decodeRow(reader.readBytes().array());

@@ -169,6 +169,7 @@ public final class LocalStorage implements Storage {
             case Requests.Absorb it -> it.answeredBy(absorb(it.message()));
             case Requests.Digest it -> it.answeredBy(answer(state -> snapshotReads.digest(state, it)));
             case Requests.Damaged it -> it.answeredBy(done(quarantine.first(DAMAGED_AT_ONCE)));
+            case Requests.FindWrite it -> it.answeredBy(unlessClosed(state -> writes.find(state, it)));
             case Requests.Mend it -> it.answeredBy(unlessClosed(state -> writes.mend(state, it)));
             case Requests.KeepHint it -> it.answeredBy(byReader(state -> hintCalls.keep(state, it)));
             case Requests.NextHints it -> it.answeredBy(byReader(state -> hintCalls.next(state, it)));

@@ -1,7 +1,7 @@
 package io.dotkv.storage.local;
 
 import io.dotkv.kernel.Actor;
-import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
@@ -23,6 +23,7 @@ import io.dotkv.storage.collection.LargeUpdates;
 import io.dotkv.storage.collection.NotServedException;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.replica.retry.WriteRecord;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.shard.Shard;
 import io.dotkv.storage.shard.Task;
@@ -46,9 +47,9 @@ final class MutateTask implements Task {
 
     /**
      * Whether the event goes out only when it is durable. That of an earlier try does, since it goes with its whole
-     * row. And an addition does: its leaf has the additions before it, and if it were lost here and came back by
-     * others, nobody would know what this try had added, to give it back when another try counts. A restored row
-     * does, so that no replica has it unless this one refuses a second try.
+     * row. And an addition does: its share holds the additions before it, whose names would be lost in a crash, so that
+     * their retries would count twice. A restored row does, so that no replica has it unless this one refuses a second
+     * try.
      */
     private boolean durableFirst;
 
@@ -86,23 +87,28 @@ final class MutateTask implements Task {
                 return refused(refusal);
             }
             WriteId name = WriteId.of(request.requestId(), request.key());
-            List<Dot> known;
+            WriteRecord.Try known;
             try {
                 known = replica.localWrites().repeatable(name, request.key());
             } catch (DamagedDataException e) {
                 // Nothing is staged yet, so another replica can take the write.
                 return refused(state.damaged(e));
             }
-            if (known.isEmpty()
+            if (known != null && isAnotherWrite(known.facts())) {
+                return refused(state.refuse(
+                                Refusal.Reason.CHANGE_IMPOSSIBLE, "its request id belongs to another write of the key")
+                        .because(Refusal.Cause.REQUEST_ID_REUSED));
+            }
+            if (known == null
                     && request.mutation() instanceof Mutation.Replace<DotSet> put
                     && !replica.localWrites()
                             .meets(request.key(), put, shard.clock().wallMillis())) {
                 return refused(state.refuse(Refusal.Reason.CONDITION_FAILED, "its condition does not hold"));
             }
-            stamped = known.isEmpty()
+            stamped = known == null
                     ? mutate(name)
                     : replica.localWrites().repeat(known, request.key(), request.mutation());
-            durableFirst = !known.isEmpty() || mustNotRepeat();
+            durableFirst = known != null || mustNotRepeat();
             return replica;
         } catch (DamagedRowException e) {
             quarantine.note(e.key());
@@ -113,6 +119,12 @@ final class MutateTask implements Task {
         } catch (ImpossibleChangeException e) {
             return refused(state.refuse(Refusal.Reason.CHANGE_IMPOSSIBLE, String.valueOf(e.getMessage())));
         }
+    }
+
+    private boolean isAnotherWrite(@Nullable AttemptFacts earlier) {
+        return earlier != null
+                && earlier.digest() != 0
+                && earlier.digest() != request.mutation().digest();
     }
 
     private boolean mustNotRepeat() {
@@ -132,15 +144,26 @@ final class MutateTask implements Task {
                                 request.key(),
                                 request.mutation(),
                                 new LargeUpdates.Origin(
-                                        actor, time, shard.clock().wallMillis(), request.requestId()));
+                                        actor,
+                                        time,
+                                        shard.clock().wallMillis(),
+                                        request.requestId(),
+                                        request.ranking()));
         return large != null
                 ? large
                 : switch (request.mutation()) {
                     case Mutation.Replace<DotSet> replace ->
-                        replica.localWrites().replace(actor, time, request.key(), replace, name);
+                        replica.localWrites().replace(actor, time, request.key(), replace, name, request.ranking());
                     case Mutation.Typed<DotSet> typed ->
                         replica.localWrites()
-                                .update(actor, time, shard.clock().wallMillis(), request.key(), typed.update(), name);
+                                .update(
+                                        actor,
+                                        time,
+                                        shard.clock().wallMillis(),
+                                        request.key(),
+                                        typed.update(),
+                                        name,
+                                        request.ranking());
                 };
     }
 

@@ -1,6 +1,7 @@
 package io.dotkv.storage.replica;
 
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -13,7 +14,6 @@ import io.dotkv.kernel.MultiValueRegister;
 import io.dotkv.kernel.PlainLeaves;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.VersionVector;
-import io.dotkv.kernel.types.Addition;
 import io.dotkv.kernel.types.Draft;
 import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.LargeCollections;
@@ -21,12 +21,14 @@ import io.dotkv.kernel.types.PlainValue;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.Mutation;
+import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.collection.CollectionPorts;
 import io.dotkv.storage.collection.LargeUpdates;
 import io.dotkv.storage.feed.HistoryWriter;
-import io.dotkv.storage.replica.retry.Pasts;
+import io.dotkv.storage.replica.retry.OwnAttempt;
+import io.dotkv.storage.replica.retry.WriteRecord;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.write.RowSummary;
 import io.dotkv.storage.replica.write.RowWriter;
@@ -75,22 +77,24 @@ public final class LocalWrites {
      * Assigns the actor's next dot to a put, or a delete without payload, and stages it.
      */
     public StampedWrite replace(
-            Actor own, HybridTime time, Key key, Mutation.Replace<DotSet> write, @Nullable WriteId name)
+            Actor own, HybridTime now, Key key, Mutation.Replace<DotSet> write, @Nullable WriteId name, Ranking ranking)
             throws DamagedRowException {
         boolean isPlain = write.payload().isPresent() && write.context().isEmpty() && !history.keeps(key);
         RowSummary old = isPlain ? rows.plainPuts().summary(key) : null;
         if (old == null) {
-            return replaceByJoin(own, time, key, write, name);
+            return replaceByJoin(own, now, key, write, name, ranking);
         }
+        HybridTime time = ranking.timeOf(now, old.time());
         Leaf value = new Leaf(rows.next(own), Bytes.EMPTY, time, write.payload().get(), write.expiresMillis());
-        return rows.plainPuts().coordinate(key, value, old, name);
+        return rows.plainPuts().coordinate(key, value, old, name, attemptOf(write, ranking));
     }
 
     /** The same for any row. */
     StampedWrite replaceByJoin(
-            Actor own, HybridTime time, Key key, Mutation.Replace<DotSet> write, @Nullable WriteId name)
+            Actor own, HybridTime now, Key key, Mutation.Replace<DotSet> write, @Nullable WriteId name, Ranking ranking)
             throws DamagedRowException {
         Row before = rows.row(key);
+        HybridTime time = ranking.timeOf(now, Leaf.newestTime(before.leaves()));
         Dot dot = history.next(own, key);
         Bytes payload = write.payload().orElse(null);
         Optional<DotSet> context = write.context()
@@ -100,11 +104,13 @@ public final class LocalWrites {
         Delta delta = context.isPresent()
                 ? MultiValueRegister.replaceCovered(key, dot, time, payload, sparingHeads(context.get(), before))
                 : MultiValueRegister.replaceSeen(key, dot, time, payload, before.fill(rows.clock()));
-        StampedWrite made = join(delta.expiringAt(write.expiresMillis()), before, time, name);
-        if (name != null) {
-            rows.writes().replaced(name, own, delta.context());
-        }
-        return made;
+        AttemptFacts facts =
+                name == null ? null : attemptOf(write, ranking).of(delta, before, time, HybridTime.ZERO, List.of());
+        return join(delta.expiringAt(write.expiresMillis()).withAttempt(facts), before, now, name);
+    }
+
+    private OwnAttempt attemptOf(Mutation<?> mutation, Ranking ranking) {
+        return new OwnAttempt(ranking, mutation.digest(), rows.writes().areTriesKept());
     }
 
     /**
@@ -126,9 +132,10 @@ public final class LocalWrites {
      * @throws ImpossibleChangeException when the content of the key does not allow it; nothing is staged then
      */
     public StampedWrite update(
-            Actor own, HybridTime time, long wallMillis, Key key, Update update, @Nullable WriteId name)
+            Actor own, HybridTime now, long wallMillis, Key key, Update update, @Nullable WriteId name, Ranking ranking)
             throws DamagedRowException, ImpossibleChangeException {
         Row before = rows.row(key);
+        HybridTime time = ranking.timeOf(now, Leaf.newestTime(before.leaves()));
         Update understood = peers.support(Feature.RENEWALS) ? update : update.renewingByCopy();
         Row exported = before.fill(rows.clock());
         Dot next = history.next(own, key);
@@ -139,12 +146,16 @@ public final class LocalWrites {
         if (!update.isRestore()) {
             limits.check(before.leaves(), draft.leaves());
         }
-        StampedWrite made = join(draft.delta(peers.everywhere(rows.clock())), before, time, name);
-        if (name != null) {
-            rows.writes().replaced(name, own, Pasts.ofOwn(made.delta(), before, rows.clock()));
-            rows.writes().took(name, Addition.of(update));
+        if (!draft.amounts().isEmpty() && !peers.support(Feature.RANKED_ATTEMPTS)) {
+            draft.omitSpans();
         }
-        return made;
+        Delta delta = draft.delta(peers.everywhere(rows.clock()));
+        // The leaves of a restore, and the copies of a renewal, keep their old times. So these can have no rank.
+        AttemptFacts facts = name == null || update.isRestore() || update.isRenewal()
+                ? null
+                : attemptOf(new Mutation.Typed<>(update), ranking)
+                        .of(delta, before, time, HybridTime.ZERO, draft.amounts());
+        return join(delta.withAttempt(facts), before, now, name);
     }
 
     /** Whether several leaves of a row may be attempts of one write. */
@@ -163,21 +174,18 @@ public final class LocalWrites {
     public @Nullable StampedWrite mutateLarge(Key key, Mutation<DotSet> mutation, LargeUpdates.Origin origin)
             throws DamagedRowException, ImpossibleChangeException {
         Row before = rows.row(key);
+        OwnAttempt attempt = attemptOf(mutation, origin.ranking());
         Delta delta = switch (mutation) {
             case Mutation.Replace<DotSet> _ ->
-                LargeCollections.hasHead(before) ? large.delete(key, before, origin) : null;
-            case Mutation.Typed<DotSet>(Update update) -> large.update(key, before, update, origin);
+                LargeCollections.hasHead(before) ? large.delete(key, before, origin, attempt) : null;
+            case Mutation.Typed<DotSet>(Update update) -> large.update(key, before, update, origin, attempt);
         };
         return delta == null ? null : StampedWrite.of(delta, before.liveAt(origin.nowMillis()), rows.row(key));
     }
 
     private StampedWrite join(Delta write, Row before, HybridTime time, @Nullable WriteId name) {
         Delta delta = history.record(write, before, time.millis(), false);
-        if (name != null) {
-            rows.writeIds().begin(delta.events(), name);
-        }
-        Row after = rows.join(delta, before);
-        rows.writeIds().end();
+        Row after = rows.join(delta, before, name);
         return StampedWrite.of(delta, before.liveAt(time.millis()), after);
     }
 
@@ -195,22 +203,24 @@ public final class LocalWrites {
 
     /** The events that an earlier try of a write got, all applied here; none when no such try is known. */
     public List<Dot> known(@Nullable WriteId name) {
-        return name == null ? List.of() : rows.writes().known(name, rows.clock());
+        WriteRecord.Try earlier = name == null ? null : rows.writes().known(name, rows.clock());
+        return earlier == null ? List.of() : earlier.dots();
     }
 
-    /** The same, unless the record of that try is not here: a retry is then a try of its own. */
-    public List<Dot> repeatable(@Nullable WriteId name, Key key) {
-        List<Dot> known = known(name);
-        return known.isEmpty() || history.awaits(key, known.getFirst()) ? List.of() : known;
+    /** That try; null if none is known, or if its record in the history is not here: a retry then runs again. */
+    public WriteRecord.@Nullable Try repeatable(@Nullable WriteId name, Key key) {
+        WriteRecord.Try earlier = name == null ? null : rows.writes().known(name, rows.clock());
+        return earlier == null || history.awaits(key, earlier.dot(0)) ? null : earlier;
     }
 
     /** The events of an earlier try for the same key, as the whole row that their effect is part of. */
-    public StampedWrite repeat(List<Dot> dots, Key key, Mutation<DotSet> mutation) throws DamagedRowException {
-        return new StampedWrite(repeat(dots, key).delta().withParts(large.rowsOf(key, mutation)), 0, true);
+    public StampedWrite repeat(WriteRecord.Try earlier, Key key, Mutation<DotSet> mutation) throws DamagedRowException {
+        Delta whole = repeat(earlier.dots(), key).delta();
+        return new StampedWrite(whole.withAttempt(earlier.facts()).withParts(large.rowsOf(key, mutation)), 0, true);
     }
 
-    /** The same for a write of one row. */
-    public StampedWrite repeat(List<Dot> dots, Key key) throws DamagedRowException {
+    /** The same for a write of one row, without its facts. */
+    StampedWrite repeat(List<Dot> dots, Key key) throws DamagedRowException {
         Row filled = rows.row(key).fill(rows.clock());
         DotSet context = filled.context().union(DotSet.of(dots));
         return new StampedWrite(history.repeat(new Delta(key, filled.leaves(), context, dots)), 0, true);

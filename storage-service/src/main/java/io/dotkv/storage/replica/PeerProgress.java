@@ -24,8 +24,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which events the peers of a replica have, from the clocks in their pulls. By that the log is pruned, writes
- * that were tried several times are settled, and operators are told how far each peer is behind.
+ * Records which events the peers of a replica have, from the clocks in their pulls. By that the log is pruned,
+ * and operators are told how far each peer is behind.
  *
  * <p>For the last, a peer's clock is compared with the own clocks of the last seconds, of which one sample is kept for
  * each second. The newest sample that a peer's clock contains is a moment up to which it has everything. So the age
@@ -298,26 +298,6 @@ public final class PeerProgress implements CollectionPorts.Peers {
 
     private boolean isRecent(long nanos) {
         return newestFirst.isEmpty() || newestFirst.getFirst().nanos() - nanos < SILENT_NANOS;
-    }
-
-    /** Whether so many peers have these events that with the own replica they are a majority: of the own region, if the events are of that region.
-     */
-    synchronized boolean isWithMajority(DotSet events) {
-        return isWithMajority(events, _ -> true);
-    }
-
-    /** The same, of the peers that have reported nothing beyond a clock. */
-    synchronized boolean isWithMajority(DotSet events, DotSet clock) {
-        return isWithMajority(events, peer -> clock.containsAll(peer.reported.clock()));
-    }
-
-    private boolean isWithMajority(DotSet events, Predicate<Peer> counts) {
-        Collection<Integer> asked = events.actors().stream().anyMatch(actor -> isFar(actor.node())) ? others : near();
-        long with = asked.stream()
-                .map(peers::get)
-                .filter(peer -> peer != null && peer.reported.complete().containsAll(events) && counts.test(peer))
-                .count();
-        return with >= (asked.size() + 1) / 2;
     }
 
     /** How far each peer that has sent its clock is behind the own clock. */

@@ -1,6 +1,7 @@
 package io.dotkv.storage.replica;
 
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -26,6 +27,7 @@ import io.dotkv.storage.replica.pull.BareLeaves;
 import io.dotkv.storage.replica.retry.WriteIdCursor;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EngineKeys;
+import io.dotkv.storage.replica.store.LogRecord;
 import io.dotkv.storage.replica.store.PartitionStore;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,7 +71,7 @@ public final class PullAnswer {
     private final long answer;
     private int batchBytes = ReplicaSettings.PULL_BYTES;
     private final TreeMap<Key, List<Dot>> missing = new TreeMap<>();
-    private final Map<Dot, WriteId> names = new HashMap<>();
+    private final Map<Dot, LogRecord> names = new HashMap<>();
     private WriteIdCursor unloggedNames;
     private DotSet need;
     private boolean full;
@@ -219,7 +221,9 @@ public final class PullAnswer {
                 Row row = exported(() -> store.row(view, next.getKey()));
                 if (row != null) {
                     deltas.add(deltaOf(next.getKey(), row, next.getValue()));
-                    next.getValue().forEach(dot -> name(dot, named));
+                    for (Dot dot : next.getValue()) {
+                        bytes += name(dot, named);
+                    }
                     bytes += next.getKey().bytes().length() + row.weightBytes();
                 }
             }
@@ -227,22 +231,29 @@ public final class PullAnswer {
         return deltas.isEmpty() ? null : rows(deltas, Optional.empty(), named);
     }
 
-    /** Adds the name of an event, to that of the event before it when both are of one write. */
-    private void name(Dot dot, List<IdentifiedWrite> named) {
-        Optional<WriteId> name = Optional.ofNullable(names.remove(dot));
+    /**
+     * Adds the name of an event, to that of the event before it when both are of one write. Returns the size of its
+     * facts.
+     */
+    private long name(Dot dot, List<IdentifiedWrite> named) {
+        LogRecord record = names.remove(dot);
+        Optional<WriteId> name = record == null ? Optional.empty() : record.name();
+        AttemptFacts facts = record == null ? null : record.facts();
         if (name.isEmpty() && !sender.unnamed().contains(dot)) {
-            return;
+            return 0;
         }
         IdentifiedWrite last = named.isEmpty() ? null : named.getLast();
         if (last != null
+                && facts == null
                 && last.count() < Update.MAX_STEPS
                 && last.name().equals(name)
                 && last.first().actor().equals(dot.actor())
                 && last.first().counter() + last.count() == dot.counter()) {
-            named.set(named.size() - 1, new IdentifiedWrite(name, last.first(), last.count() + 1));
+            named.set(named.size() - 1, new IdentifiedWrite(name, last.first(), last.count() + 1, last.attempt()));
         } else {
-            named.add(new IdentifiedWrite(name, dot, 1));
+            named.add(new IdentifiedWrite(name, dot, 1, facts));
         }
+        return facts == null ? 0 : facts.sizeBytes();
     }
 
     /** Looks the keys of missing events up, some events at a time; whether there are any. */
@@ -252,9 +263,9 @@ public final class PullAnswer {
         }
         DotSet some = firstOf(need, EVENTS_AT_ONCE);
         need = need.minus(some);
-        long found = store.logRecords(view, some, (dot, key, name) -> {
-            missing.computeIfAbsent(key, any -> new ArrayList<>()).add(dot);
-            name.ifPresent(known -> names.put(dot, known));
+        long found = store.wholeLogRecords(view, some, (dot, record) -> {
+            missing.computeIfAbsent(record.key(), any -> new ArrayList<>()).add(dot);
+            record.name().ifPresent(_ -> names.put(dot, record));
         });
         if (found != some.size()) {
             missing.clear();

@@ -19,7 +19,6 @@ import io.dotkv.storage.feed.history.HistorySweep;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.pull.FullAnswers;
 import io.dotkv.storage.replica.pull.PullTaker;
-import io.dotkv.storage.replica.retry.WriteIdTable;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.DueGroups;
 import io.dotkv.storage.replica.store.EventLog;
@@ -120,11 +119,6 @@ public final class Replica {
         this.localWrites = new LocalWrites(collections, settings.keyLimits());
         this.parts = new DurableParts(store, rows, log, indexes, expiry, retired, formats, life);
         this.readers = new ReadView(engine, store, present());
-    }
-
-    /** The writes that are recognised when they are tried again. */
-    WriteIdTable writes() {
-        return rows.writes();
     }
 
     public ReplicaSettings settings() {

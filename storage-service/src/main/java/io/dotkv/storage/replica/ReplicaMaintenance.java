@@ -64,7 +64,7 @@ public final class ReplicaMaintenance {
         this.retirement = retirement;
         this.log = rows.log();
         this.catchUp = catchUp;
-        this.duplicates = new DuplicateWrites(rows, peers, sweeps.expiry.history());
+        this.duplicates = new DuplicateWrites(rows, sweeps.expiry.history());
     }
 
     /** Which rows have changed lately. Any thread. */
@@ -94,7 +94,7 @@ public final class ReplicaMaintenance {
      */
     public void agreed(Retirements retirements, @Nullable Actor own) {
         agreed = new Agreed(retirements, own);
-        rows.writes().keepTriesOf(peers.support(Feature.KEPT_ATTEMPTS) ? own : null);
+        rows.writes().keepTries(peers.support(Feature.KEPT_ATTEMPTS));
     }
 
     /** What the other replicas of the partition have. Any thread. */

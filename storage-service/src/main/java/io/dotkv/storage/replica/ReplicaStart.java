@@ -40,13 +40,8 @@ public record ReplicaStart(
                 known == null ? PlacementRecord.first(placement) : PlacementRecord.read(engine, store.keys());
         numbers.addTo(batch, store.keys());
         Replica replica = new Replica(store, engine, new Replica.Life(name, catchUp, numbers), settings);
-        if (mustCatchUp) {
-            replica.writes().distrustAdditions();
-        }
         if (!catchUp.isVoting()) {
             batch.put(store.keys().catchingUp(), mark.bytes());
-            replica.writes().addTo(batch);
-            replica.writes().written();
         } else if ((isAccepted && !mark.isLeftOut()) || mark.hasLostJournal()) {
             batch.delete(store.keys().catchingUp());
         }

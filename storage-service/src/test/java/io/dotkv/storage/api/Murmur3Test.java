@@ -42,16 +42,6 @@ class Murmur3Test {
         });
     }
 
-    @Test
-    void theNameOfAResetIsTheHashOfPathAndKey() {
-        Seeds.run(100, random -> {
-            Key key = new Key(bytes(random, 1 + random.nextInt(50)));
-            Bytes path = bytes(random, random.nextInt(50));
-            Hasher begun = GUAVA.newHasher().putInt(-1).putInt(path.length()).putBytes(path.array());
-            assertThat(WriteId.ofReset(key, path).encode()).isEqualTo(hash(begun, key));
-        });
-    }
-
     private static byte[] hash(Hasher begun, Key key) {
         return begun.putBytes(key.bytes().array()).hash().asBytes();
     }

@@ -95,6 +95,7 @@ class ScriptedStorage implements Storage {
             case Requests.Absorb it -> it.answeredBy(noted(it.message(), absorbed));
             case Requests.Digest it -> it.answeredBy(noted(it, digests));
             case Requests.Damaged it -> it.answeredBy(completedFuture(damaged));
+            case Requests.FindWrite it -> it.answeredBy(noted(it, Outcome.done(true)));
             case Requests.Mend it -> it.answeredBy(noted(it, mended));
             case Requests.KeepHint it -> it.answeredBy(noted(it, kept));
             case Requests.NoteIsolation it -> it.answeredBy(noted(it, Outcome.done(true)));

@@ -138,6 +138,12 @@ class UnaryTest {
                                 .isEqualTo(digest));
         both.storage.damaged = Outcome.done(List.of(Key.of("cart"), Key.of("box")));
         assertThat(both.remote.call(new Requests.Damaged())).isCompletedWithValue(both.storage.damaged);
+        Requests.FindWrite find = new Requests.FindWrite(7, Key.of("cart"), "request 1", both.in(SECOND));
+        assertThat(both.remote.call(find)).isCompletedWithValue(Outcome.done(true));
+        assertThat(both.storage.others.remove())
+                .usingRecursiveComparison()
+                .ignoringFields("deadlineNanos")
+                .isEqualTo(find);
         both.storage.mended = Outcome.done(RowRepair.EVENTS_MISSING);
         Requests.Mend mend =
                 new Requests.Mend(7, Key.of("cart"), new Row(List.of(), digests.clock()), true, both.in(SECOND));

@@ -14,6 +14,7 @@ import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.Mutation;
+import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.api.ReleasedPartition;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.Replica;
@@ -48,7 +49,8 @@ class ReleasedReplicasTest {
                         HybridTime.ofMillis(1),
                         KEY,
                         new Mutation.Replace<>(Optional.of(Bytes.utf8("v")), Optional.empty()),
-                        null);
+                        null,
+                        Ranking.BY_REPLACED);
         Engine.Batch batch = new Engine.Batch();
         replica.flush(batch);
         engine.write(batch, true);

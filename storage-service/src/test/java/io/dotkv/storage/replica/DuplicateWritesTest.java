@@ -3,6 +3,7 @@ package io.dotkv.storage.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
@@ -17,8 +18,11 @@ import io.dotkv.kernel.types.DataType;
 import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
+import io.dotkv.storage.api.Isolation;
 import io.dotkv.storage.api.PullMessage;
+import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.api.WriteId;
+import io.dotkv.storage.expiry.Passed;
 import io.dotkv.storage.replica.retry.WriteIdTable;
 import java.util.List;
 import java.util.Objects;
@@ -219,14 +223,12 @@ class DuplicateWritesTest {
     @Test
     void anAdditionWhoseFirstTryCameWithAFullAnswerIsCountedOnce() {
         Peer first = new Peer(1, 2, 1);
+        List.of(first, ben).forEach(peer -> peer.joins(List.of(first, ben, cyd), Feature.CURRENT_FORMAT));
         add(first, 5);
         first.put("other", "v");
         first.checkpoint();
         add(ben, 5);
-        ben.replica.maintenance().agreed(Retirements.NONE, ben.actor());
-        ben.replica.maintenance().peers().others(List.of(1, 3));
         ben.pull(first);
-        ben.hears(first.node(), first.clock());
         ben.settleDuplicates();
         assertThat(counted(ben)).isEqualTo(5);
     }
@@ -385,7 +387,7 @@ class DuplicateWritesTest {
     }
 
     @Test
-    void ofThreeTriesTwoStayWhenOneOfThemMayHaveReplacedTheThird() {
+    void ofThreeTriesTheOneStaysThatHasReplacedAnother() {
         Delta first = put(ann, "v");
         repair(ann, ben);
         Delta second = put(ben, "v");
@@ -396,7 +398,7 @@ class DuplicateWritesTest {
             }
         }
         converge();
-        assertThat(ann.values("k")).containsExactly("v", "v");
+        assertThat(ann.row(KEY).leaves()).isEqualTo(second.leaves());
     }
 
     @Test
@@ -448,36 +450,70 @@ class DuplicateWritesTest {
     }
 
     @Test
-    void aTryStaysThatReplacedTheValueForWhichItsRivalWasRemoved() {
-        upgrade();
-        put(ben, "one");
-        rival(ben, "two");
-        rival(ann, "two");
-        ann.put("k", "three");
-        cyd.pull(ben);
-        ben.pull(ann);
-        ben.hears(cyd.node(), cyd.clock());
-        ben.settleDuplicates();
-        assertThat(ben.values("k")).containsExactly("three");
-        put(ann, "one");
+    void aRetryStaysThatReplacedAWriteAfterTheDeleteOfItsFirstTry() {
+        put(ann.at(10), "x");
+        ann.delete("k");
+        cyd.at(20).put("k", "z");
+        put(cyd, "x");
         converge();
-        assertThat(ann.values("k")).containsExactly("one");
+        assertThat(ann.values("k")).containsExactly("x");
     }
 
     @Test
-    void aRivalWithAnUnknownPastDoesNotKeepATryBesideTheValueThatSupersededIt() {
-        ann.update(KEY, field("rival"), RIVAL);
-        cyd.update(KEY, field("rival"), RIVAL);
-        ann.update(KEY, field("retried"), NAME);
-        ben.update(KEY, field("retried"), NAME);
-        ben.update(KEY, field("newer"));
-        upgrade();
-        assertThat(ann.values("k")).containsExactly("newer");
+    void retriesThatHaveAskedInTheOppositeOrderLeaveNothingAfterADelete() {
+        put(ann.at(10), "one");
+        rival(ann, "two");
+        ben.at(20).mutate(KEY, Bytes.utf8("two"), Optional.empty(), RIVAL, Ranking.ASKED);
+        ben.mutate(KEY, Bytes.utf8("one"), Optional.empty(), NAME, Ranking.ASKED);
+        ben.delete("k");
+        converge();
+        assertThat(ann.values("k")).isEmpty();
     }
 
-    private static Step field(String value) {
-        return new Step(
-                new Place(List.of(Bytes.utf8("f")), DataType.LAST_WRITE), new TypeChange.Put(Bytes.utf8(value)));
+    @Test
+    void writesWithASlowClockDoNotRemoveEachOther() {
+        put(ann.at(1_000), "one");
+        rival(ann.at(5), "two");
+        rival(ben.at(2_000), "two");
+        put(ben.at(5), "one");
+        converge();
+        assertThat(ann.values("k")).containsExactlyInAnyOrder("one", "two");
+        assertThat(ann.row(KEY).leaves()).allMatch(leaf -> leaf.time().millis() >= 1_000);
+    }
+
+    @Test
+    void theTriesOfAWriteWithAContextFollowEachOtherWhateverTheirReplicasHold() {
+        Delta old = ann.at(10).put("k", "old");
+        Ranking read = new Ranking(Optional.of(old.leaves().getFirst().time()), false);
+        ann.mutate(KEY, Bytes.utf8("v"), Optional.of(old.context()), NAME, read);
+        ben.mutate(KEY, Bytes.utf8("v"), Optional.of(old.context()), NAME, read);
+        ben.delete("k");
+        converge();
+        assertThat(ann.values("k")).isEmpty();
+    }
+
+    @Test
+    void anotherValueUnderTheSameIdIsNoTryOfTheSameWrite() {
+        put(ann, "v");
+        put(ben, "w");
+        ann.delete("k");
+        converge();
+        assertThat(ann.values("k")).containsExactly("w");
+    }
+
+    @Test
+    void aTryWithoutARankIsNotRemovedAndRemovesNone() {
+        Delta ofOlderNode = put(ann, "v").withAttempt(null);
+        Delta ranked = put(ben, "v");
+        for (Delta replaced : List.of(ofOlderNode, ranked)) {
+            Peer settling = new Peer(3);
+            settling.joins(List.of(ann, ben), Feature.CURRENT_FORMAT);
+            settling.takes(ofOlderNode, NAME);
+            settling.takes(ranked, NAME);
+            settling.mutate(KEY, null, Optional.of(replaced.context()));
+            settling.settleDuplicates();
+            assertThat(settling.values("k")).containsExactly("v");
+        }
     }
 
     @Test
@@ -494,8 +530,7 @@ class DuplicateWritesTest {
     }
 
     @Test
-    void aSupersededTryGoesThoughAnEventOfItsRowNeverComes() {
-        upgrade();
+    void aSupersededTryGoesAtOnceThoughAnEventOfItsRowNeverComes() {
         ben.apply(ann.put("k", "old"));
         put(ann, "v");
         put(ben, "v");
@@ -503,10 +538,10 @@ class DuplicateWritesTest {
         ann.pull(ben);
         cyd.put("k", "lost");
         ann.apply(cyd.delete("k"));
+        ann.joins(List.of(ben, cyd), Feature.CURRENT_FORMAT);
+
         ann.settleDuplicates();
-        assertThat(ann.values("k")).containsExactly("v");
-        ann.replica.maintenance().settleDuplicates(31_000);
-        ann.write();
+
         assertThat(ann.values("k")).isEmpty();
     }
 
@@ -537,6 +572,7 @@ class DuplicateWritesTest {
 
     @Test
     void anAdditionWithSeveralTriesIsCountedOnce() {
+        upgrade();
         add(ann, 5);
         add(ben, 5);
         add(cyd, 5);
@@ -546,6 +582,7 @@ class DuplicateWritesTest {
 
     @Test
     void anAdditionWithSeveralTriesIsCountedOnceThoughTheirNodesWereRestarted() {
+        upgrade();
         add(ann, 5);
         ann.restart();
         add(ben, 5);
@@ -561,7 +598,109 @@ class DuplicateWritesTest {
     }
 
     @Test
-    void whatWasResetIsNotGivenBack() {
+    void anyReplicaCancelsASurplusAdditionAlsoIfTheNodesOfBothTriesAreGone() {
+        upgrade();
+        cyd.takes(add(ann, 5), NAME);
+        add(ben, 5);
+        ben.update(KEY, new Step(COUNTER, new TypeChange.Increase(100)));
+        cyd.pull(ben);
+
+        cyd.settleDuplicates();
+
+        assertThat(counted(cyd)).isEqualTo(105);
+    }
+
+    @Test
+    void replicasThatCancelAtTheSameMomentSubtractOnceAndThenKeepOneCancel() {
+        upgrade();
+        add(ann, 5);
+        add(ben, 5);
+        List<Peer> all = List.of(ann, ben, cyd);
+        Peer.pullAll(all);
+        all.forEach(Peer::settleDuplicates);
+        Peer.pullAll(all);
+        assertThat(ann.row(KEY).leaves()).filteredOn(CancelLeaves::isCancel).hasSize(3);
+        assertThat(counted(ann)).isEqualTo(5);
+
+        sweep(all);
+
+        assertThat(ann.row(KEY).leaves()).filteredOn(CancelLeaves::isCancel).hasSize(1);
+        assertThat(counted(ann)).isEqualTo(5);
+    }
+
+    @Test
+    void aCancelBesideADeleteMakesNoKeyAndGoes() {
+        upgrade();
+        add(ann, 5);
+        add(ben, 5);
+        Peer.pullAll(List.of(ann, ben, cyd));
+        cyd.settleDuplicates();
+        ann.delete("k");
+        converge();
+        assertThat(ann.row(KEY).leaves()).hasSize(1);
+        assertThat(ann.row(KEY).liveAt(0).leaves()).isEmpty();
+
+        sweep(List.of(ann, ben, cyd));
+
+        assertThat(ann.row(KEY).leaves()).isEmpty();
+    }
+
+    @Test
+    void aCancelTakesNothingFromWhatIsAddedAfterAReset() {
+        upgrade();
+        add(ann, 5);
+        add(ben, 5);
+        Peer.pullAll(List.of(ann, ben, cyd));
+        cyd.settleDuplicates();
+        ben.delete("k");
+        ben.update(KEY, new Step(COUNTER, new TypeChange.Increase(1)));
+        ben.update(KEY, new Step(COUNTER, new TypeChange.Increase(2)));
+        converge();
+        assertThat(counted(ann)).isEqualTo(3);
+    }
+
+    @Test
+    void manySurplusAdditionsLeaveASmallCancel() {
+        upgrade();
+        for (int request = 1; request <= 300; request++) {
+            for (Peer peer : List.of(ann, ben)) {
+                peer.update(KEY, new Step(COUNTER, new TypeChange.Increase(request)), WriteId.of("r" + request, KEY));
+            }
+            if (request == 100) {
+                converge();
+                assertThat(counted(cyd)).isEqualTo(5_050);
+            }
+        }
+        converge();
+        assertThat(counted(ann)).isEqualTo(45_150);
+        assertThat(Leaf.sizeBytes(ann.row(KEY).leaves())).isLessThan(100);
+    }
+
+    @Test
+    void besideAnOlderNodeSharesHaveNoSpansAndNothingIsCancelled() {
+        List<Peer> all = List.of(ann, ben, cyd);
+        all.forEach(peer -> peer.joins(all, Feature.RANKED_ATTEMPTS.firstFormat() - 1));
+        add(ann, 5);
+        ben.update(KEY, new Step(COUNTER, new TypeChange.Increase(1)));
+        add(ben, 5);
+        converge();
+        assertThat(ann.row(KEY).leaves())
+                .extracting(leaf -> leaf.payload().length())
+                .containsExactly(1, 1);
+    }
+
+    /** Lets each replica do the work that its changes have left. */
+    private void sweep(List<Peer> all) {
+        for (Peer peer : all) {
+            peer.replica.expiry().sweep(peer.actor(), 1_000, new Passed(1_000, 0, Isolation.NONE), 100, _ -> {});
+            peer.write();
+        }
+        converge();
+    }
+
+    @Test
+    void whatWasResetIsNotCancelled() {
+        upgrade();
         add(ann, 5);
         add(ben, 5);
         ben.update(KEY, new Step(COUNTER, new TypeChange.Clear()));

@@ -4,6 +4,7 @@ import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Retirement;
@@ -117,20 +118,23 @@ final class ModelRetirements {
     void settleDuplicates(Host host) {
         tell(host, newest());
         long issued = host.peer.clock().highest(host.peer.actor());
-        host.peer
-                .replica
-                .maintenance()
-                .peers()
-                .others(hosts.stream()
-                        .map(other -> other.peer.node())
-                        .filter(node -> node != host.peer.node())
-                        .toList());
+        meetPeers(host);
         host.peer.settleDuplicates();
         try {
             host.peer.write();
         } finally {
             rewritten(host, issued);
         }
+    }
+
+    /** A host learns who the other replicas are, and that they have its format. */
+    void meetPeers(Host host) {
+        PeerProgress peers = host.peer.replica.maintenance().peers();
+        peers.announced(Feature.CURRENT_FORMAT);
+        peers.others(hosts.stream()
+                .map(other -> other.peer.node())
+                .filter(node -> node != host.peer.node())
+                .toList());
     }
 
     void tell(Host host, Retirements agreed) {

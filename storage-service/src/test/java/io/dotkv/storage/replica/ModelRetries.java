@@ -86,15 +86,18 @@ final class ModelRetries {
     private Delta add(Host host, Write write) {
         Peer peer = host.peer;
         List<Dot> replaced = history.putEvents(
-                write.key, event -> event.dot.actor().equals(peer.actor()) && peer.replica.has(event.dot));
+                write.key,
+                event -> !event.request.isEmpty()
+                        && event.dot.actor().equals(peer.actor())
+                        && peer.replica.has(event.dot));
         Delta delta = peer.update(write.key, ADD, write.name()).delta();
         history.issued(delta, replaced, write.id);
         return delta;
     }
 
     /**
-     * Whether every addition that is anywhere counts once. Where a replica has lost its writes, nobody may be left who
-     * could give back what a second try added; but none counts less than once.
+     * Whether every addition that is anywhere counts once. Where a replica has lost its writes, a share can
+     * outlive the name of one of its additions; but none counts less than once.
      */
     void check(List<Host> hosts, boolean hasLost) {
         Host first = hosts.getFirst();

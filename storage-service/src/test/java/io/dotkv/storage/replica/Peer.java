@@ -9,6 +9,7 @@ import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.Retirements;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.Step;
@@ -17,6 +18,7 @@ import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PullMessage;
+import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.WriteId;
@@ -179,13 +181,25 @@ public final class Peer {
     }
 
     StampedWrite mutate(Key key, @Nullable Bytes payload, Optional<DotSet> context, @Nullable WriteId name) {
+        return mutate(key, payload, context, name, Ranking.BY_REPLACED);
+    }
+
+    /** Its next write takes place in this millisecond. */
+    Peer at(long wallMillis) {
+        millis = wallMillis - 1;
+        return this;
+    }
+
+    StampedWrite mutate(
+            Key key, @Nullable Bytes payload, Optional<DotSet> context, @Nullable WriteId name, Ranking ranking) {
         StampedWrite stamped = damageFree(() -> replica.localWrites()
                 .replace(
                         actor(),
                         HybridTime.ofMillis(++millis),
                         key,
                         new Mutation.Replace<>(Optional.ofNullable(payload), context),
-                        name));
+                        name,
+                        ranking));
         commit();
         return stamped;
     }
@@ -202,7 +216,14 @@ public final class Peer {
         StampedWrite stamped = damageFree(() -> {
             try {
                 return replica.localWrites()
-                        .update(actor(), HybridTime.ofMillis(++millis), millis, key, new Update(steps), name);
+                        .update(
+                                actor(),
+                                HybridTime.ofMillis(++millis),
+                                millis,
+                                key,
+                                new Update(steps),
+                                name,
+                                Ranking.BY_REPLACED);
             } catch (ImpossibleChangeException e) {
                 throw new AssertionError(e);
             }
@@ -236,6 +257,18 @@ public final class Peer {
     /** Stages the next step of retirements, a second after the last one. */
     void retire() {
         replica.maintenance().retire(TimeUnit.SECONDS.toNanos(++retireSteps));
+    }
+
+    /** Learns that these are the other replicas, and that all have this format. */
+    void joins(List<Peer> all, int format) {
+        replica.maintenance().peers().announced(format);
+        replica.maintenance()
+                .peers()
+                .others(all.stream()
+                        .filter(other -> other != this)
+                        .map(Peer::node)
+                        .toList());
+        replica.maintenance().agreed(Retirements.NONE, actor());
     }
 
     /** Does what is to be done about writes with several tries. */

@@ -80,18 +80,6 @@ class PeerProgressTest {
         assertThat(peers.confirmed(all)).isEqualTo(clock(1).clock());
     }
 
-    @Test
-    void anAttemptOfTheOwnRegionIsSettledByItsMajority() {
-        inRegions();
-        DotSet far = DotSet.upTo(new Actor(4, 1), 1);
-        peers.reported(
-                2,
-                new PartitionClock(new PartitionId(0), clock(1).clock().union(far), "near/1", true, List.of()),
-                SECOND);
-        assertThat(peers.isWithMajority(clock(1).clock())).isTrue();
-        assertThat(peers.isWithMajority(far)).isFalse();
-    }
-
     private void inRegions() {
         peers.others(List.of(2, 3, 4, 5, 6));
         peers.regional(Optional.of(new HeldPartition.Regional(

@@ -21,6 +21,7 @@ import io.dotkv.kernel.types.Update;
 import io.dotkv.storage.api.Isolation;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.PullMessage;
+import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.Engine;
@@ -157,11 +158,12 @@ class PlainPutsTest {
             Mutation.Replace<DotSet> write = write(quick, key);
             HybridTime time = HybridTime.ofMillis(millis);
             savedReads -= general.model().reads() - quick.model().reads();
-            StampedWrite made =
-                    damageFree(() -> quick.replica.localWrites().replace(quick.actor(), time, key, write, name));
+            StampedWrite made = damageFree(() ->
+                    quick.replica.localWrites().replace(quick.actor(), time, key, write, name, Ranking.BY_REPLACED));
             assertThat(made)
-                    .isEqualTo(damageFree(
-                            () -> general.replica.localWrites().replaceByJoin(quick.actor(), time, key, write, name)));
+                    .isEqualTo(damageFree(() -> general.replica
+                            .localWrites()
+                            .replaceByJoin(quick.actor(), time, key, write, name, Ranking.BY_REPLACED)));
             savedReads += general.model().reads() - quick.model().reads();
             others.stream().filter(_ -> random.nextInt(4) > 0).forEach(other -> other.takes(made.delta(), name));
         }
@@ -173,7 +175,14 @@ class PlainPutsTest {
                 try {
                     return twin.replica
                             .localWrites()
-                            .update(twin.actor(), HybridTime.ofMillis(millis), millis, key, update, null);
+                            .update(
+                                    twin.actor(),
+                                    HybridTime.ofMillis(millis),
+                                    millis,
+                                    key,
+                                    update,
+                                    null,
+                                    Ranking.BY_REPLACED);
                 } catch (DamagedRowException | ImpossibleChangeException e) {
                     return e.toString();
                 }
@@ -187,7 +196,8 @@ class PlainPutsTest {
             Mutation.Replace<DotSet> write = write(writer, key);
             Delta delta = damageFree(() -> writer.replica
                             .localWrites()
-                            .replace(writer.actor(), HybridTime.ofMillis(millis), key, write, name))
+                            .replace(
+                                    writer.actor(), HybridTime.ofMillis(millis), key, write, name, Ranking.BY_REPLACED))
                     .delta();
             others.forEach(other -> other.takes(delta, name));
             sent.add(new Sent(delta, name));

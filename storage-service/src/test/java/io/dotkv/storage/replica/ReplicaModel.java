@@ -197,6 +197,7 @@ final class ReplicaModel {
             return;
         }
         if (retries.isPresent() && random.nextInt(2) == 0) {
+            retirements.meetPeers(host);
             retries.get().writeOrRetry(host, this::send);
             return;
         }

@@ -12,6 +12,7 @@ import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.PullMessage;
+import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.store.DamagedRowException;
@@ -166,7 +167,8 @@ class ReplicaTest {
                         new Mutation.Replace<>(
                                 Optional.of(Bytes.utf8("pears")),
                                 Optional.of(ann.row("cart").context())),
-                        null);
+                        null,
+                        Ranking.BY_REPLACED);
         assertThat(ann.values("cart")).containsExactly("apples");
         Engine.Batch batch = new Engine.Batch();
         assertThat(ann.replica.flush(batch)).isTrue();
@@ -189,7 +191,8 @@ class ReplicaTest {
                         HybridTime.ZERO,
                         Key.of("cart"),
                         new Mutation.Replace<>(Optional.of(Bytes.utf8("pears")), Optional.empty()),
-                        null);
+                        null,
+                        Ranking.BY_REPLACED);
         Engine.Batch batch = new Engine.Batch();
         assertThat(ann.replica.flush(batch)).isTrue();
         assertThat(ann.values("cart")).containsExactly("apples");

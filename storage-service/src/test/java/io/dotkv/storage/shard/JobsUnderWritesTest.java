@@ -3,6 +3,7 @@ package io.dotkv.storage.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -17,6 +18,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.Mutation;
+import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.Engine;
@@ -140,7 +142,10 @@ class JobsUnderWritesTest {
     void aHistoryThatIsTooLargeIsCut() {
         Mutation.Replace<DotSet> put = new Mutation.Replace<>(Optional.of(Bytes.wrap(new byte[200])), Optional.empty());
         for (int write = 0; write < 20; write++) {
-            change(busy, () -> busy.localWrites().replace(OWN, shard.nextTime(), Key.of("logged"), put, null));
+            change(
+                    busy,
+                    () -> busy.localWrites()
+                            .replace(OWN, shard.nextTime(), Key.of("logged"), put, null, Ranking.BY_REPLACED));
         }
         writeSteadily(Duration.ofSeconds(3));
         assertThat(row(busy, HistoryWatermark.key(busy.partition())).leaves()).isNotEmpty();
@@ -149,9 +154,10 @@ class JobsUnderWritesTest {
     @Test
     void aSupersededAttemptIsRemoved() {
         Dot deletion = new Dot(RESTARTED, 2);
-        apply(busy, put(CART, EARLY), NAME);
+        AttemptFacts facts = new AttemptFacts(HybridTime.ZERO, 1, 0, 0, true, List.of());
+        apply(busy, put(CART, EARLY).withAttempt(facts), NAME);
         apply(busy, new Delta(CART, List.of(), DotSet.upTo(RESTARTED, 2), List.of(deletion)), null);
-        apply(busy, put(CART, new Dot(new Actor(4, 1), 1)), NAME);
+        apply(busy, put(CART, new Dot(new Actor(4, 1), 1)).withAttempt(facts), NAME);
         writeSteadily(Duration.ofSeconds(3));
         assertThat(row(busy, CART).leaves()).isEmpty();
     }

@@ -17,6 +17,7 @@ import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.Mutation;
+import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.replica.pull.CatchUp;
@@ -144,7 +145,8 @@ final class ReplicaBenchmark {
                                 time(),
                                 key,
                                 new Mutation.Replace<>(Optional.of(value()), Optional.empty()),
-                                null);
+                                null,
+                                Ranking.BY_REPLACED);
                 return;
             }
             DotSet clock = replica.reading().clock();

@@ -16,6 +16,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.VersionVector;
 import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.Mutation;
+import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.provider.EngineSettings;
@@ -92,7 +93,8 @@ class ReplicaReadersTest {
                         HybridTime.ZERO,
                         key(counter),
                         new Mutation.Replace<>(Optional.of(Bytes.utf8("v" + counter)), Optional.empty()),
-                        null);
+                        null,
+                        Ranking.BY_REPLACED);
     }
 
     private static void overwrite(Replica replica, long counter) throws DamagedRowException {

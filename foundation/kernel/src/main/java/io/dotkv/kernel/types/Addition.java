@@ -36,14 +36,4 @@ public record Addition(Bytes path, int step, long amount) {
             return false;
         }
     }
-
-    /** The update that takes this back. */
-    public Update inverse() throws ImpossibleChangeException {
-        try {
-            return new Update(
-                    List.of(new Step(LeafPath.of(path).place(), new TypeChange.Increase(Math.negateExact(amount)))));
-        } catch (MalformedException | ArithmeticException e) {
-            throw new ImpossibleChangeException("an addition that cannot be taken back: " + e.getMessage());
-        }
-    }
 }

@@ -1,6 +1,7 @@
 package io.dotkv.kernel.types;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PlainLeaves;
 import io.dotkv.kernel.collections.Element;
@@ -68,7 +69,8 @@ public record Content(
      *
      * @throws MalformedException when a leaf is of no type that is known here, or is none of its type
      */
-    public static Content of(List<Leaf> leaves) throws MalformedException {
+    public static Content of(List<Leaf> stored) throws MalformedException {
+        List<Leaf> leaves = CancelLeaves.withoutLone(stored);
         Gathered root = new Gathered();
         boolean hasPlainValue = PlainValue.isRegister(leaves);
         for (Leaf leaf : PlainValue.withFieldsSummed(hasPlainValue ? PlainValue.summed(leaves) : leaves)) {

@@ -2,16 +2,19 @@ package io.dotkv.kernel.types;
 
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PlainLeaves;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.List;
 
 /**
- * A counter. Each actor has one leaf with the sum of its own amounts, and the value is the sum over all actors.
+ * A counter. Each actor has one leaf with the sum of its own amounts, and the value is the sum over all actors, less
+ * what {@link Cancels} take away.
  *
  * <p>An actor's leaf covers all dots that the actor took before, not only the one it replaces: a replica that missed an
  * increment in between would otherwise count the amounts before it twice.
@@ -27,7 +30,7 @@ final class Counter {
     private Counter() {}
 
     static ExactContext.Part shareOf(Actor actor, Bytes path) {
-        return leaf -> leaf.path().equals(path) && leaf.dot().actor().equals(actor);
+        return leaf -> leaf.path().equals(path) && leaf.dot().actor().equals(actor) && !CancelLeaves.isCancel(leaf);
     }
 
     /** Leaves the draft as it was if the change is impossible. */
@@ -51,7 +54,8 @@ final class Counter {
             throw new ImpossibleChangeException("the share has no room for its mark");
         }
         boolean isMarked = isOfValue || hasIncrements(draft, path);
-        draft.write(path, isMarked && hasRoom ? PlainLeaves.asIncrement(share) : share, ExactContext.own(own));
+        draft.writeShare(
+                path, isMarked && hasRoom ? PlainLeaves.asIncrement(share) : share, BigDecimal.valueOf(amount));
     }
 
     /** Whether the counter at a path belongs to the value beside it. */
@@ -79,9 +83,23 @@ final class Counter {
     static BigInteger exactSum(List<Leaf> leaves) throws MalformedException {
         BigInteger sum = BigInteger.ZERO;
         for (Leaf leaf : leaves) {
-            sum = sum.add(BigInteger.valueOf(decode(leaf.payload())));
+            sum = CancelLeaves.isCancel(leaf) ? sum : sum.add(BigInteger.valueOf(decode(leaf.payload())));
         }
-        return sum;
+        return sum.subtract(Cancels.takenFrom(leaves).toBigInteger());
+    }
+
+    /** A share with a lower amount. It stays as it is if the result does not fit into a share. */
+    static Bytes less(Bytes share, BigInteger taken) {
+        try {
+            Bytes rest =
+                    encode(BigInteger.valueOf(decode(share)).subtract(taken).longValueExact());
+            if (!PlainLeaves.isMarked(share)) {
+                return rest;
+            }
+            return rest.length() < MAX_SHARE_BYTES ? PlainLeaves.asIncrement(rest) : share;
+        } catch (MalformedException | ArithmeticException e) {
+            return share;
+        }
     }
 
     /** Zigzag varint: small amounts of either sign take few bytes. */
@@ -92,7 +110,7 @@ final class Counter {
     }
 
     private static long decode(Bytes payload) throws MalformedException {
-        ByteReader reader = new ByteReader(payload.array());
+        ByteReader reader = new ByteReader(Spans.amountIn(payload).array());
         long zigzag = reader.readVarint();
         reader.expectEnd();
         return (zigzag >>> 1) ^ -(zigzag & 1);

@@ -1,6 +1,7 @@
 package io.dotkv.kernel.types;
 
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -10,6 +11,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Renewal;
 import io.dotkv.kernel.Row;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -37,6 +39,7 @@ public final class Draft {
     private final List<Leaf> kept;
     private final List<Leaf> replaced = new ArrayList<>();
     private final List<Leaf> made = new ArrayList<>();
+    private final List<AttemptFacts.Amount> amounts = new ArrayList<>(0);
     private ExactContext.Dead dead = ExactContext.Dead.NONE;
     private DotSet alsoCovered = DotSet.EMPTY;
 
@@ -114,6 +117,38 @@ public final class Draft {
     void write(Bytes path, Bytes payload, ExactContext covered) {
         remove(covered);
         made.add(new Leaf(new Dot(actor, next - 1), path, time, payload, expiryOf(path, payload)));
+    }
+
+    /**
+     * Replaces the actor's share of a counter.
+     *
+     * @param share the sum of the added amount and of the shares that have not expired
+     */
+    void writeShare(Bytes path, Bytes share, BigDecimal added) {
+        ExactContext.Part own = Counter.shareOf(actor, path);
+        long since = next;
+        for (Leaf leaf : leaves(own)) {
+            since = isExpired(leaf) ? since : Math.min(since, Spans.since(leaf));
+        }
+        amounts.add(new AttemptFacts.Amount(steps(), path, added));
+        write(path, since == next ? share : Spans.with(since, share), ExactContext.own(own));
+    }
+
+    /** What its steps have added to counters. */
+    public List<AttemptFacts.Amount> amounts() {
+        return amounts;
+    }
+
+    /**
+     * Makes its shares readable for nodes that know no spans. Its additions cannot be cancelled then. A share that had
+     * a span keeps it, because all nodes could read that.
+     */
+    public void omitSpans() {
+        Set<Bytes> paths = new HashSet<>();
+        amounts.forEach(amount -> paths.add(amount.path()));
+        replaced.stream().filter(leaf -> Spans.isIn(leaf.payload())).forEach(leaf -> paths.remove(leaf.path()));
+        made.replaceAll(leaf -> paths.contains(leaf.path()) ? leaf.holding(Spans.amountIn(leaf.payload())) : leaf);
+        amounts.clear();
     }
 
     /** The mark of a removal stays: additions that it hides must not appear. */

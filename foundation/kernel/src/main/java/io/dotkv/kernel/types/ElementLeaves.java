@@ -1,6 +1,7 @@
 package io.dotkv.kernel.types;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PlainLeaves;
 import io.dotkv.kernel.collections.Element;
@@ -101,12 +102,6 @@ public final class ElementLeaves {
 
     static Bytes decimalPath(Bytes field) {
         return pathOf(Kind.HASH, field).concat(PlainLeaves.DECIMAL);
-    }
-
-    /** Whether a leaf has the value of a field or a score, and not a share of its increments. */
-    public static boolean isFieldOrScore(Leaf leaf) {
-        Kind kind = kindOf(leaf);
-        return (kind == Kind.HASH || kind == Kind.SORTED_SET) && leaf.path().equals(valuePath(kind, nameOf(leaf)));
     }
 
     /** Whether the leaves at a path are shares of the decimal increments of a key or a field. */
@@ -220,7 +215,17 @@ public final class ElementLeaves {
                 .array());
     }
 
-    static BigDecimal decodeShare(Bytes payload) {
+    /** The sum of the shares of one score or decimal, less what their cancels take away. */
+    private static BigDecimal sumOfShares(List<Leaf> leaves) {
+        BigDecimal sum = Cancels.takenFrom(leaves).negate();
+        for (Leaf leaf : leaves) {
+            sum = CancelLeaves.isCancel(leaf) ? sum : sum.add(decodeShare(leaf.payload()));
+        }
+        return sum;
+    }
+
+    static BigDecimal decodeShare(Bytes share) {
+        Bytes payload = Spans.amountIn(share);
         int digits = payload.length() - Short.BYTES;
         int scale = digits > 0 ? ByteBuffer.wrap(payload.array()).getShort() : 0;
         return digits < 1 || digits > MAX_SHARE_BYTES || Math.abs(scale) > MAX_SHARE_SCALE
@@ -278,9 +283,7 @@ public final class ElementLeaves {
             if (sum == null) {
                 return Objects.requireNonNull(value());
             }
-            for (Leaf share : decimals) {
-                sum = sum.add(decodeShare(share.payload()));
-            }
+            sum = sum.add(sumOfShares(decimals));
             try {
                 return Decimals.format(sum.add(new BigDecimal(Counter.exactSum(shares))));
             } catch (MalformedException e) {
@@ -294,11 +297,7 @@ public final class ElementLeaves {
             if (shares.isEmpty() || !Double.isFinite(base)) {
                 return Double.isNaN(base) ? 0 : base;
             }
-            BigDecimal sum = new BigDecimal(base);
-            for (Leaf share : shares) {
-                sum = sum.add(decodeShare(share.payload()));
-            }
-            return sum.doubleValue();
+            return new BigDecimal(base).add(sumOfShares(shares)).doubleValue();
         }
     }
 }

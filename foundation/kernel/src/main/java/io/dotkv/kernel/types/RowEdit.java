@@ -24,7 +24,6 @@ import java.util.function.Predicate;
 public final class RowEdit {
 
     private final List<Mutator> mutators = new ArrayList<>(2);
-    private final List<Addition> additions = new ArrayList<>(0);
 
     private interface Mutator {
         void apply(Draft draft) throws ImpossibleChangeException;
@@ -34,17 +33,11 @@ public final class RowEdit {
         return mutators.isEmpty();
     }
 
-    /** What the draft has added to counters. */
-    public List<Addition> additions() {
-        return additions;
-    }
-
     /** @param next the actor's next dot */
     public Draft draft(Key key, Row exported, Dot next, HybridTime time, long wallMillis)
             throws ImpossibleChangeException {
         Draft draft = new Draft(key, exported, next, time);
         draft.expire(0, wallMillis);
-        additions.clear();
         for (Mutator mutator : mutators) {
             mutator.apply(draft);
         }
@@ -120,12 +113,7 @@ public final class RowEdit {
 
     /** A step of an {@link Update}. */
     public void apply(Step step, long expiresMillis) {
-        add(expiresMillis, draft -> {
-            if (step.change() instanceof TypeChange.Increase(long amount)) {
-                additions.add(new Addition(step.place().path(), draft.steps(), amount));
-            }
-            step.apply(draft);
-        });
+        add(expiresMillis, step::apply);
     }
 
     /** Gives the live leaves another expiry, under their dots. */
@@ -194,10 +182,9 @@ public final class RowEdit {
                 kind.hasIncrements() ? ExactContext.seen(leaves) : ExactContext.shown(leaves));
     }
 
-    private boolean increase(Draft draft, Bytes path, long amount) {
+    private static boolean increase(Draft draft, Bytes path, long amount) {
         try {
             Counter.increase(draft, path, amount, true);
-            additions.add(new Addition(path, draft.steps() - 1, amount));
             return true;
         } catch (ImpossibleChangeException e) {
             return false;
@@ -219,6 +206,6 @@ public final class RowEdit {
         for (Leaf leaf : draft.leaves(own)) {
             sum = draft.isExpired(leaf) ? sum : sum.add(ElementLeaves.decodeShare(leaf.payload()));
         }
-        draft.write(path, ElementLeaves.encodeShare(sum), ExactContext.own(own));
+        draft.writeShare(path, ElementLeaves.encodeShare(sum), amount.stripTrailingZeros());
     }
 }

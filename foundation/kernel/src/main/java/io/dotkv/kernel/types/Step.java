@@ -4,6 +4,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.collections.Kind;
 import java.util.Locale;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +76,31 @@ public record Step(Place place, TypeChange change) {
                         Leaf.sizeBytes(restore.leaves())
                                 + 64L * restore.leaves().size();
                 };
+    }
+
+    /** A hash of its place and its change that is the same in every process. */
+    int digest() {
+        CRC32C hash = new CRC32C();
+        place.fields().forEach(field -> add(hash, 'f', field));
+        hash.update(place.type().code());
+        switch (change) {
+            case TypeChange.Put put -> add(hash, 'p', put.value());
+            case TypeChange.PutBeside put -> add(hash, 'b', put.value());
+            case TypeChange.Add add -> add(hash, 'a', add.element());
+            case TypeChange.Remove remove -> add(hash, 'r', remove.element());
+            case TypeChange.Increase increase -> add(hash, 'i', Bytes.utf8(Long.toString(increase.amount())));
+            case TypeChange.Switch flag -> hash.update(flag.on() ? '1' : '0');
+            case TypeChange.Clear _ -> hash.update('c');
+            case TypeChange.Renew _, TypeChange.Restore _ -> {}
+        }
+        // Sums of plain checksums would often be equal for other amounts.
+        long mixed = hash.getValue() * 0x9e3779b97f4a7c15L;
+        return Long.hashCode(mixed);
+    }
+
+    private static void add(CRC32C hash, char kind, Bytes bytes) {
+        hash.update(kind);
+        hash.update(bytes.array());
     }
 
     /** Adds the change to the draft. */

@@ -53,6 +53,15 @@ public record Update(List<Step> steps, long expiresMillis) {
         return steps.getFirst().change() instanceof TypeChange.Restore;
     }
 
+    /** A hash of its steps. Their order does not count, because clients send the fields of a map in any order. */
+    public int digest() {
+        int sum = 0;
+        for (Step step : steps) {
+            sum += step.digest();
+        }
+        return sum;
+    }
+
     /** About how many bytes it has. */
     public long sizeBytes() {
         long size = 0;

@@ -1,6 +1,7 @@
 package io.dotkv.kernel.testkit;
 
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -11,6 +12,7 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Renewal;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.RandomSource;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -105,7 +107,24 @@ public final class Samples {
             events.add(event);
             context = context.with(event);
         }
-        return new Delta(key(random), row.leaves(), context, events);
+        return new Delta(key(random), row.leaves(), context, events)
+                .withAttempt(random.nextInt(2) == 0 ? null : attempt(random));
+    }
+
+    public static AttemptFacts attempt(RandomSource random) {
+        int steps = 1 + random.nextInt(3);
+        List<AttemptFacts.Amount> amounts = new ArrayList<>();
+        for (int step = random.nextInt(4); step < steps; step++) {
+            amounts.add(new AttemptFacts.Amount(
+                    step, key(random).bytes(), BigDecimal.valueOf(random.nextLong(), random.nextInt(9) - 4)));
+        }
+        return new AttemptFacts(
+                new HybridTime(random.nextLong()),
+                steps,
+                random.nextInt(2) * (int) random.nextLong(),
+                random.nextInt(2) * (int) random.nextLong(),
+                random.nextInt(2) == 0,
+                amounts);
     }
 
     private static boolean edge(RandomSource random) {

@@ -77,7 +77,8 @@ public final class ReplicationRequestCodec {
                         check),
                 expected(request, check));
         return check.passed(new Operation.Write(key, put, level, requestId, deadlineNanos)
-                .sloppy(request.hasSloppy() ? request.getSloppy() : isSloppy));
+                .sloppy(request.hasSloppy() ? request.getSloppy() : isSloppy)
+                .retry(request.getRetry()));
     }
 
     private static Mutation.Expected expected(PutRequest request, RequestCheck check) {
@@ -112,7 +113,8 @@ public final class ReplicationRequestCodec {
         String requestId = requestId(request.getRequestId(), check);
         return check.passed(new Operation.Write(
                         key, Optional.empty(), context(request.getContext()), level, requestId, deadlineNanos)
-                .sloppy(request.hasSloppy() ? request.getSloppy() : isSloppy));
+                .sloppy(request.hasSloppy() ? request.getSloppy() : isSloppy)
+                .retry(request.getRetry()));
     }
 
     public Operation<PlainValues> decode(GetRequest request, long deadlineNanos) {
@@ -155,7 +157,8 @@ public final class ReplicationRequestCodec {
                 level,
                 requestId,
                 deadlineNanos,
-                request.hasSloppy() ? request.getSloppy() : isSloppy));
+                request.hasSloppy() ? request.getSloppy() : isSloppy,
+                request.getRetry()));
     }
 
     public Operation<KeyContent> decode(ReadRequest request, long deadlineNanos) {

@@ -37,6 +37,7 @@ public final class CommandCodec {
                 .setAcceptsLag(request.mode().acceptsLag())
                 .setDeferred(request.mode().isDeferred())
                 .setLocal(request.mode().isLocal())
+                .setHasAsked(request.mode().hasAsked())
                 .setTakesPayloadArguments(true)
                 .setTimeoutMicros(TimeLimits.microsLeft(request.deadlineNanos(), nowNanos));
         for (Command command : request.commands()) {
@@ -62,7 +63,8 @@ public final class CommandCodec {
                         request.getMayBeRetry() ? Requests.Execute.Retries.THIS_ONE : Requests.Execute.Retries.ANYWHERE,
                         request.getAcceptsLag(),
                         request.getDeferred(),
-                        request.getLocal()),
+                        request.getLocal(),
+                        request.getHasAsked()),
                 deadlineNanos);
     }
 

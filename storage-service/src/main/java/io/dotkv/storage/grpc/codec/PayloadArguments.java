@@ -73,6 +73,6 @@ final class PayloadArguments {
         }
         List<Delta> parts = new ArrayList<>(delta.parts().size());
         delta.parts().forEach(part -> parts.add(withPayloads(part, change)));
-        return new Delta(delta.key(), leaves, delta.context(), delta.events(), delta.history(), parts);
+        return new Delta(delta.key(), leaves, delta.context(), delta.events(), delta.history(), parts, delta.attempt());
     }
 }

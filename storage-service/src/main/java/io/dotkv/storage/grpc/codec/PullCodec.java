@@ -10,6 +10,7 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.encoding.AttemptEncoding;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.proto.storage.v1.GetClocksRequest;
@@ -223,6 +224,7 @@ public final class PullCodec {
         var message = io.dotkv.proto.storage.v1.NamedWrite.newBuilder()
                 .setFirst(AlgebraCodec.encode(write.first()))
                 .setCount(write.count())
+                .setAttempt(AlgebraCodec.encode(AttemptEncoding.encode(write.attempt())))
                 .setKeyOmitted(write.isWithoutRow() && write.key().isEmpty());
         write.name().ifPresent(name -> message.setName(UnsafeByteOperations.unsafeWrap(name.encode())));
         write.key().ifPresent(key -> message.setKey(AlgebraCodec.encode(key.bytes())));
@@ -248,7 +250,8 @@ public final class PullCodec {
                 write.getKey().isEmpty() ? Optional.empty() : Optional.of(AlgebraCodec.decodeKey(write.getKey())),
                 first,
                 write.getCount(),
-                write.getKeyOmitted() || !write.getKey().isEmpty());
+                write.getKeyOmitted() || !write.getKey().isEmpty(),
+                AttemptEncoding.decode(AlgebraCodec.decode(write.getAttempt())));
     }
 
     private static io.dotkv.proto.storage.v1.KeyRange encode(PullMessage.KeyRange range) {

@@ -9,6 +9,7 @@ import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.encoding.AttemptEncoding;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.proto.storage.v1.Applied;
@@ -88,7 +89,8 @@ public final class StorageAnswerCodec {
         Assigned.Builder message = Assigned.newBuilder()
                 .setDot(AlgebraCodec.encode(delta.events().getFirst()))
                 .setReplaced(assignment.replaced())
-                .setRepeated(assignment.repeated());
+                .setRepeated(assignment.repeated())
+                .setAttempt(AlgebraCodec.encode(AttemptEncoding.encode(delta.attempt())));
         delta.history().ifPresent(record -> message.setHistory(AlgebraCodec.encode(record)));
         delta.parts().forEach(part -> message.addParts(AlgebraCodec.encode(part)));
         if (delta.events().size() > 1) {
@@ -114,6 +116,7 @@ public final class StorageAnswerCodec {
         List<Dot> dots = dots(assigned);
         try {
             Delta delta = delta(assigned, request, dots)
+                    .withAttempt(AttemptEncoding.decode(AlgebraCodec.decode(assigned.getAttempt())))
                     .withParts(AlgebraCodec.decodeAll(assigned.getPartsList(), AlgebraCodec::decode));
             return new StampedWrite(
                     assigned.hasHistory() ? delta.withHistory(AlgebraCodec.decode(assigned.getHistory())) : delta,

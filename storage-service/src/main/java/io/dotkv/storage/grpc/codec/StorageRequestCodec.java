@@ -3,6 +3,7 @@ package io.dotkv.storage.grpc.codec;
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
@@ -11,6 +12,7 @@ import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.proto.storage.v1.ApplyRequest;
 import io.dotkv.proto.storage.v1.AssumeRequest;
+import io.dotkv.proto.storage.v1.FindWriteRequest;
 import io.dotkv.proto.storage.v1.MutateRequest;
 import io.dotkv.proto.storage.v1.ReadRequest;
 import io.dotkv.proto.storage.v1.Replaces;
@@ -19,6 +21,7 @@ import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Partitioning;
+import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.api.ReleasedPartition;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.ScanRange;
@@ -67,6 +70,8 @@ public final class StorageRequestCodec {
                 .setKey(AlgebraCodec.encode(request.key().bytes()))
                 .setRequestId(request.requestId())
                 .setTimeoutMicros(TimeLimits.microsLeft(request.deadlineNanos(), nowNanos));
+        message.setHasAsked(request.ranking().hasAsked());
+        request.ranking().readTime().ifPresent(time -> message.setReadTime(time.packed()));
         switch (request.mutation()) {
             case Mutation.Typed<DotSet>(Update update) -> message.setUpdate(StorageUpdateCodec.encode(update));
             case Mutation.Replace<DotSet> replace -> {
@@ -94,7 +99,26 @@ public final class StorageRequestCodec {
                 mutation(request),
                 id,
                 deadlineNanos,
-                request.getLocal());
+                request.getLocal(),
+                new Ranking(
+                        request.hasReadTime() ? Optional.of(new HybridTime(request.getReadTime())) : Optional.empty(),
+                        request.getHasAsked()));
+    }
+
+    public static FindWriteRequest encode(Requests.FindWrite request) {
+        return FindWriteRequest.newBuilder()
+                .setPlacement(request.placement())
+                .setKey(AlgebraCodec.encode(request.key().bytes()))
+                .setRequestId(request.requestId())
+                .build();
+    }
+
+    public static Requests.FindWrite decode(FindWriteRequest request, long deadlineNanos) throws MalformedException {
+        return new Requests.FindWrite(
+                placement(request.getPlacement()),
+                AlgebraCodec.decodeKey(request.getKey()),
+                requestId(request.getRequestId(), request.getRequestIdBytes()),
+                deadlineNanos);
     }
 
     private static Mutation<DotSet> mutation(MutateRequest request) throws MalformedException {

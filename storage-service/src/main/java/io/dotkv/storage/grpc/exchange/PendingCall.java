@@ -92,10 +92,11 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
      * Encodes the call, once it has its id.
      *
      * @param mayPack whether its stream takes packed calls. Those have no room for a trace
+     * @param format that of the peer
      */
-    final void prepare(long nowNanos, boolean mayPack) {
+    final void prepare(long nowNanos, boolean mayPack, int format) {
         preparedNanos = nowNanos;
-        packed = mayPack && trace.traceparent().isEmpty() ? pack(nowNanos) : null;
+        packed = mayPack && trace.traceparent().isEmpty() ? pack(nowNanos, format) : null;
         if (packed != null) {
             size = packed.sizeBytes();
             return;
@@ -187,7 +188,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
 
     /** Its packed form; null when it has none. */
     @Nullable
-    PackedRecord pack(long nowNanos) {
+    PackedRecord pack(long nowNanos, int format) {
         return null;
     }
 

@@ -1,9 +1,12 @@
 package io.dotkv.storage.grpc.packed;
 
 import com.google.protobuf.ByteString;
+import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.encoding.AttemptEncoding;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.storage.api.Requests;
@@ -17,7 +20,8 @@ import io.dotkv.wire.AlgebraCodec;
  *
  * <pre>
  * read    byte 1, or 3 if it is local; varint placement, varint microseconds left, bytes key, held values
- * apply   byte 2, varint placement, varint microseconds left, bytes request id, delta
+ * apply   byte 2, varint placement, varint microseconds left, bytes request id, delta;
+ *         from format 6 on also byte 4, the same, and the facts of the attempt
  * answer  row
  * </pre>
  */
@@ -25,9 +29,10 @@ public final class PackedCodec {
     private static final int READ = 1;
     private static final int APPLY = 2;
     private static final int LOCAL_READ = 3;
+    private static final int RANKED_APPLY = 4;
 
     /** With one leaf and three actors, beside the key and the request id. */
-    private static final int USUAL_BYTES = 80;
+    private static final int USUAL_BYTES = 96;
 
     private PackedCodec() {}
 
@@ -46,11 +51,15 @@ public final class PackedCodec {
         Bytes requestId = Bytes.utf8(apply.requestId());
         RecordWriter record = new RecordWriter(
                 USUAL_BYTES + requestId.length() + apply.delta().key().bytes().length());
-        record.body.writeByte(APPLY);
+        AttemptFacts facts = apply.delta().attempt();
+        record.body.writeByte(facts == null ? APPLY : RANKED_APPLY);
         record.body.writeVarint(apply.placement());
         record.body.writeVarint(TimeLimits.microsLeft(apply.deadlineNanos(), nowNanos));
         record.body.writeBytes(requestId);
         record.write(apply.delta());
+        if (facts != null) {
+            AttemptEncoding.write(record.body, facts);
+        }
         return record.finish(id);
     }
 
@@ -69,10 +78,10 @@ public final class PackedCodec {
                             new Requests.Read(
                                     placement, new Key(body.readBytes()), deadlineNanos, Row.EMPTY, kind == LOCAL_READ),
                             HeldValues.read(body));
-                case APPLY -> {
+                case APPLY, RANKED_APPLY -> {
                     String requestId = requestId(body);
-                    yield new PackedCall.OfApply(
-                            new Requests.Apply(placement, record.delta(), requestId, deadlineNanos));
+                    Delta delta = record.delta().withAttempt(kind == APPLY ? null : AttemptEncoding.read(body));
+                    yield new PackedCall.OfApply(new Requests.Apply(placement, delta, requestId, deadlineNanos));
                 }
                 default -> throw new MalformedException("a packed call is a read or an apply, not " + kind);
             };

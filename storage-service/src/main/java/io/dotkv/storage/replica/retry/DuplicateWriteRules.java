@@ -1,135 +1,101 @@
 package io.dotkv.storage.replica.retry;
 
-import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.Addition;
+import io.dotkv.kernel.types.Cancels;
 import io.dotkv.kernel.types.LargeCollections;
-import io.dotkv.storage.replica.retry.WriteRecord.Try;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
- * Determines how to settle a write that has events of several attempts, because the replicas of later attempts did not
- * know the earlier ones.
+ * Settles a write that has run more than once, because the replica of a later attempt did not know the earlier ones.
+ * Each rule looks at this one write alone, and any number of replicas can apply it. Attempts whose facts are unknown
+ * take no part. Pure.
  *
- * <p>Of values all stay, since to take one of two away could meet the taking away of the other. But when one was
- * replaced or removed by somebody else, the write is superseded, and the others go. They must not when one of them may
- * itself be what replaced it, directly or through {@link Rivals}. Whoever knows that does it: what two take away is
- * gone once.
- *
- * <p>Of counters all tries but the first in the order of dots give back what they added. Each node gives back what its
- * own try did: then nothing is given back twice.
+ * <p>Why no value is lost: {@code docs/internals/decisions/0014-retries.md}.
  */
 public final class DuplicateWriteRules {
-    private final WriteRecord record;
+    /** In the order of their dots. */
+    private final List<Ranked> attempts = new ArrayList<>();
 
-    private DuplicateWriteRules(WriteRecord record) {
-        this.record = record;
-    }
+    private record Ranked(WriteRecord.Try events, AttemptFacts facts) {}
 
-    /** The rules for a write; empty when it got the events of no more than one try. */
-    public static Optional<DuplicateWriteRules> of(WriteRecord record) {
-        return record.tries().size() > 1 ? Optional.of(new DuplicateWriteRules(record)) : Optional.empty();
+    public DuplicateWriteRules(WriteRecord record) {
+        for (WriteRecord.Try each : record.tries()) {
+            if (each.facts() != null) {
+                attempts.add(new Ranked(each, each.facts()));
+            }
+        }
+        attempts.sort(Comparator.comparing(attempt -> attempt.events.dot(0)));
     }
 
     /**
-     * The leaves that go, since the write is superseded.
+     * The leaves that go, because the same leaf of another attempt is gone, and that attempt has no lower rank.
      *
-     * @param rivals is asked only if some would go
+     * @param clock of the replica that has the row
      */
-    public List<Dot> superseded(Row row, Supplier<Rivals> rivals) {
-        int length = record.tries().getFirst().length();
+    public List<Dot> superseded(Row row, DotSet clock) {
         List<Dot> going = new ArrayList<>();
-        if (record.tries().stream().allMatch(each -> each.length() == length)) {
-            for (int step = 0; step < length; step++) {
-                going.addAll(superseded(row, step, rivals));
+        for (Ranked attempt : attempts) {
+            for (int step = 0; step < Math.min(attempt.events.length(), attempt.facts.steps()); step++) {
+                Leaf leaf = row.leaf(attempt.events.dot(step)).orElse(null);
+                if (leaf != null && isValue(leaf, row) && follows(leaf, attempt.facts, goneAt(step, row, clock))) {
+                    going.add(leaf.dot());
+                }
             }
         }
         return going;
     }
 
-    private List<Dot> superseded(Row row, int step, Supplier<Rivals> rivals) {
-        List<Try> there = new ArrayList<>();
-        List<Dot> gone = new ArrayList<>();
-        List<Leaf> leaves = new ArrayList<>();
-        for (Try each : record.tries()) {
-            Optional<Leaf> leaf = row.leaf(each.dot(step));
-            if (leaf.isPresent()) {
-                there.add(each);
-                leaves.add(leaf.get());
-            } else {
-                gone.add(each.dot(step));
+    /** The attempts whose leaf of this step has been here, and is gone. */
+    private List<AttemptFacts> goneAt(int step, Row row, DotSet clock) {
+        return attempts.stream()
+                .filter(each -> clock.contains(each.events.dot(step))
+                        && row.leaf(each.events.dot(step)).isEmpty())
+                .map(Ranked::facts)
+                .toList();
+    }
+
+    private static boolean follows(Leaf leaf, AttemptFacts own, List<AttemptFacts> gone) {
+        // Unless it is kept, an attempt that a renewal has not seen expires before the one that it has seen.
+        return gone.stream()
+                .anyMatch(other -> other.isLike(own)
+                        && other.rank().compareTo(own.rank()) >= 0
+                        && (leaf.renewal() == null || (own.isKept() && other.isKept())));
+    }
+
+    /**
+     * A share also holds other additions, and a head stands for other elements too. The clear marks of two attempts
+     * delete different elements, and a sweep may have begun with either.
+     */
+    private static boolean isValue(Leaf leaf, Row row) {
+        return !Addition.isCounter(leaf.path())
+                && LargeCollections.headOf(leaf) == null
+                && !LargeCollections.clearMarks(row).contains(leaf);
+    }
+
+    /** The additions of each attempt that an attempt with a lower dot has made too. */
+    public List<Cancels.Surplus> surplus() {
+        List<Cancels.Surplus> surplus = new ArrayList<>();
+        for (int index = 1; index < attempts.size(); index++) {
+            Ranked attempt = attempts.get(index);
+            for (AttemptFacts.Amount amount : attempt.facts.amounts()) {
+                if (attempts.subList(0, index).stream().anyMatch(earlier -> hasAdded(earlier, attempt, amount))) {
+                    surplus.add(new Cancels.Surplus(amount.path(), attempt.events.dot(amount.step()), amount.value()));
+                }
             }
         }
-        boolean isSuperseded = !leaves.isEmpty()
-                && !gone.isEmpty()
-                && !Addition.isCounter(leaves.getFirst().path())
-                // The marks of two tries delete different elements, and a sweep may have begun with either.
-                && !LargeCollections.clearMarks(row).contains(leaves.getFirst())
-                // Unless it is kept, a try that the renewal did not see expires before the one that it saw.
-                && (record.areTriesKept() || leaves.stream().allMatch(leaf -> leaf.renewal() == null))
-                && there.stream().allMatch(each -> spares(each.past(), gone))
-                // Of a try that is not known as one the value shows here, if it has replaced another.
-                && row.leaves().stream().noneMatch(leaf -> !leaves.contains(leaf) && isSame(leaf, leaves.getFirst()))
-                && there.stream()
-                        .allMatch(each -> spares(
-                                rivals.get().pastOf(each, row, leaves.getFirst().path()), gone));
-        return isSuperseded ? leaves.stream().map(Leaf::dot).toList() : List.of();
+        return surplus;
     }
 
-    /** Whether a past is known, and has none of some events. */
-    private static boolean spares(DotSet past, List<Dot> events) {
-        return !past.isEmpty() && events.stream().noneMatch(past::contains);
-    }
-
-    private static boolean isSame(Leaf leaf, Leaf other) {
-        return leaf.path().equals(other.path()) && leaf.payload().equals(other.payload());
-    }
-
-    /** Whether the tries with these events are known to have replaced nothing, so that no rival can depend on them. */
-    public boolean haveReplacedNothing(List<Dot> events) {
-        return record.tries().stream()
-                .filter(each -> each.dots().stream().anyMatch(events::contains))
-                .allMatch(each -> each.past().equals(DotSet.of(each.dots())));
-    }
-
-    /** The try of a node that is to give back what it added; empty when it has none, or the first. */
-    public Optional<Try> toGiveBack(int node) {
-        List<Try> ofNode = record.tries().stream()
-                .filter(each -> each.actor().node() == node)
-                .toList();
-        return ofNode.size() == 1 && !ofNode.getFirst().equals(firstTry())
-                ? Optional.of(ofNode.getFirst())
-                : Optional.empty();
-    }
-
-    /** The events of the first try, which others must have before it is left to count alone. */
-    public DotSet first() {
-        return DotSet.of(firstTry().dots());
-    }
-
-    private Try firstTry() {
-        return record.tries().stream()
-                .min(Comparator.comparing(each -> each.dot(0)))
-                .orElseThrow();
-    }
-
-    /** Whether the share of a try in a counter is there, and was not reset since. */
-    public static boolean isStillCounted(Try own, Addition addition, Row row, WriteRecord reset) {
-        Dot added = own.dot(addition.step());
-        Bytes path = addition.path();
-        boolean isThere = row.leaves().stream()
-                .anyMatch(leaf -> leaf.path().equals(path)
-                        && leaf.dot().actor().equals(own.actor())
-                        && leaf.dot().counter() >= added.counter());
-        boolean wasReset = reset.tries().stream()
-                .anyMatch(each -> each.actor().equals(own.actor()) && each.last() >= added.counter());
-        return isThere && !wasReset;
+    private static boolean hasAdded(Ranked earlier, Ranked attempt, AttemptFacts.Amount amount) {
+        return earlier.facts.digest() == attempt.facts.digest()
+                && earlier.facts.amounts().stream()
+                        .anyMatch(each -> each.path().equals(amount.path()) && each.step() < earlier.events.length());
     }
 }

@@ -27,17 +27,19 @@ final class IdGenerations {
     private final Deque<Long> beginnings = new ArrayDeque<>();
 
     private int present = FIRST;
-    private int epoch = 1;
     private long ranNanos;
     private long savedNanos;
     private long startNanos = Long.MIN_VALUE;
 
-    /** @param saved as {@link #encode} has made it. Format 4 writes and reads only generation and epoch */
+    /**
+     * @param saved as {@link #encode} has made it. That is the present generation, four unused bytes, and from format 5
+     * on the ages
+     */
     IdGenerations(byte @Nullable [] saved) {
         if (saved != null) {
             ByteBuffer in = ByteBuffer.wrap(saved);
             present = in.getInt();
-            epoch = in.getInt();
+            in.getInt();
             while (in.remaining() >= Long.BYTES) {
                 beginnings.addLast(-in.getLong());
             }
@@ -50,7 +52,7 @@ final class IdGenerations {
     byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate(2 * Integer.BYTES + Long.BYTES * beginnings.size())
                 .putInt(present)
-                .putInt(epoch);
+                .putInt(1);
         beginnings.forEach(began -> out.putLong(ranNanos - began));
         return out.array();
     }
@@ -61,15 +63,6 @@ final class IdGenerations {
 
     int oldest() {
         return Math.max(FIRST, present - beginnings.size());
-    }
-
-    /** See {@link WriteIdTable#distrustAdditions}. */
-    int epoch() {
-        return epoch;
-    }
-
-    void nextEpoch() {
-        epoch++;
     }
 
     /** For how long the replica has run in this process. */

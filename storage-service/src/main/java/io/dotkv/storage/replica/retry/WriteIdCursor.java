@@ -41,15 +41,17 @@ public final class WriteIdCursor {
         if (done) {
             return names;
         }
-        int left = bytes;
+        long left = bytes;
         try (Cursor records = view.scan(from, end)) {
             while (left > 0 && records.next()) {
                 WriteRecord record = WriteIdTable.decode(records.value());
                 for (WriteRecord.Try each : record.tries()) {
-                    if (record.isOfRequest() && isWanted(each)) {
+                    if (isWanted(each)) {
                         WriteId name = EngineKeys.idOfWrite(records.key());
                         addNames(names, name, record.key(), each);
-                        left -= NAME_BYTES + record.key().length();
+                        left -= NAME_BYTES
+                                + record.key().length()
+                                + (each.facts() == null ? 0 : each.facts().sizeBytes());
                     }
                 }
                 from = Arrays.copyOf(records.key(), records.key().length + 1);
@@ -71,7 +73,8 @@ public final class WriteIdCursor {
                     key.isEmpty() ? Optional.empty() : Optional.of(new Key(key)),
                     each.dot(step),
                     Math.min(Update.MAX_STEPS, each.length() - step),
-                    true));
+                    true,
+                    step == 0 ? each.facts() : null));
         }
     }
 }

@@ -1,13 +1,11 @@
 package io.dotkv.storage.replica.retry;
 
-import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.kernel.types.Addition;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.DamagedDataException;
@@ -39,7 +37,6 @@ public final class WriteIdTable {
     private static final int LARGE_RECORDS = 2_000_000;
 
     private static final int MOST_DUPLICATES = 10_000;
-    private static final int MOST_RUNS = 200;
 
     private final EngineKeys keys;
     private final Engine engine;
@@ -58,8 +55,9 @@ public final class WriteIdTable {
     private @Nullable Boolean hasRecords;
     /** The own node, if the long keys of other nodes' writes are omitted; else 0. */
     private int omittingNode;
-    /** The own actor, while all replicas keep an expired try of a write beside a live one. */
-    private volatile @Nullable Actor keeping;
+
+    private volatile boolean areTriesKept;
+
     /** The name that was looked for in vain last: it is looked for again when its write is taken. */
     private @Nullable WriteId absent;
 
@@ -86,15 +84,6 @@ public final class WriteIdTable {
         unsettled.put(name, key);
     }
 
-    /**
-     * The replica may have lost writes, and among them that it has given additions back. So what it noted of its own
-     * additions counts no more.
-     */
-    public void distrustAdditions() {
-        generations.nextEpoch();
-        areGenerationsChanged = true;
-    }
-
     /** The node has so many replicas. Any thread. */
     public void shareMemory(int replicas) {
         largeRecords = LARGE_RECORDS / replicas;
@@ -105,30 +94,18 @@ public final class WriteIdTable {
         omittingNode = ownNode;
     }
 
-    /** All replicas keep the tries of this actor's writes from now on; with null, that is not known. Any thread. */
-    public void keepTriesOf(@Nullable Actor own) {
-        keeping = own;
+    /** Sets whether all replicas keep an expired attempt of a write beside a live one. Any thread. */
+    public void keepTries(boolean areKept) {
+        areTriesKept = areKept;
     }
 
-    /** The tries of an own write can have different plain values, so a replica cannot tell that it must keep one. */
-    public void triesMayDiffer(WriteId name) {
-        change(name, toAmend(name).withTriesKept(false));
+    public boolean areTriesKept() {
+        return areTriesKept;
     }
 
     /** Whether a write of this key is known to have got the events of several tries. */
     public boolean hasDuplicate(Key key) {
         return ofKey.containsKey(key);
-    }
-
-    /**
-     * The writes of a key that got the events of several tries.
-     *
-     * @throws DamagedDataException if one of their records is unreadable
-     */
-    public Rivals rivals(Key key) {
-        Map<WriteId, WriteRecord> records = new LinkedHashMap<>();
-        ofKey.getOrDefault(key, Set.of()).forEach(name -> records.put(name, find(name)));
-        return new Rivals(records, name -> !find(name).tries().isEmpty());
     }
 
     /**
@@ -156,16 +133,14 @@ public final class WriteIdTable {
         }
     }
 
-    /** The events that an earlier try of a write got, all of them in this clock; none when no such try is known. */
-    public List<Dot> known(WriteId name, DotSet clock) {
-        List<WriteRecord.Try> tries = find(name).tries();
-        return tries.isEmpty()
-                ? List.of()
-                : tries.stream()
-                        .map(WriteRecord.Try::dots)
-                        .filter(dots -> dots.stream().allMatch(clock::contains))
-                        .findFirst()
-                        .orElse(List.of());
+    /** An earlier attempt of a write whose events are all in this clock; null if none is known. */
+    public WriteRecord.@Nullable Try known(WriteId name, DotSet clock) {
+        for (WriteRecord.Try each : find(name).tries()) {
+            if (each.dots().stream().allMatch(clock::contains)) {
+                return each;
+            }
+        }
+        return null;
     }
 
     private @Nullable WriteRecord stored(byte[] place) {
@@ -181,87 +156,29 @@ public final class WriteIdTable {
         }
     }
 
-    /** An event of the write has been applied here, now or before. The key is null if the sender has omitted it. */
-    void learn(WriteId name, Dot dot, @Nullable Key key) {
+    /**
+     * An event of the write has been applied here, now or before.
+     *
+     * @param key null if the sender has omitted it
+     * @param facts those of the attempt that begins with this event, if one does
+     */
+    public void learn(WriteId name, Dot dot, @Nullable Key key, @Nullable AttemptFacts facts) {
         WriteRecord known = toAmend(name);
-        if (known.has(dot)) {
+        List<WriteRecord.Try> tries = known.tries().isEmpty()
+                ? List.of(new WriteRecord.Try(dot.actor(), dot.counter(), dot.counter(), facts))
+                : known.with(dot, facts).tries();
+        if (tries.equals(known.tries())) {
             return;
         }
-        WriteRecord more = known.with(dot).withKey(key == null ? known.key() : key.bytes());
-        change(name, dot.actor().equals(keeping) ? more.withTriesKept(true) : more);
-        if (more.tries().size() > 1
-                && !more.key().isEmpty()
-                && !duplicates.containsKey(name)
-                && duplicates.size() < MOST_DUPLICATES) {
-            addDuplicate(name, new Key(more.key()), generations.present());
-            newDuplicates.add(name);
-        }
-    }
-
-    /** A put has been applied here: {@link #learn} and {@link #replaced} at once. */
-    public void put(WriteId name, Dot dot, Key key, DotSet past) {
-        if (toAmend(name).tries().isEmpty()) {
-            WriteRecord.Try only = new WriteRecord.Try(dot.actor(), dot.counter(), dot.counter(), atMost(past));
-            change(
-                    name,
-                    new WriteRecord(
-                            key.bytes(),
-                            List.of(only),
-                            List.of(),
-                            0,
-                            dot.actor().equals(keeping)));
-        } else {
-            learn(name, dot, key);
-            replaced(name, dot.actor(), past);
-        }
-    }
-
-    /** The own node has taken the write, whose events have been learnt. */
-    public void took(WriteId name, List<Addition> additions) {
-        change(name, toAmend(name).withAdditions(additions, generations.epoch()));
-    }
-
-    /** A share of a counter has gone without a newer one of its actor. */
-    public void reset(Key key, Leaf share) {
-        WriteId name = WriteId.ofReset(key, share.path());
-        change(name, toAmend(name).with(share.dot()));
-    }
-
-    /** What the try of an actor, whose events have been learnt, may have replaced; itself among it. */
-    public void replaced(WriteId name, Actor actor, DotSet past) {
-        change(name, toAmend(name).withPast(actor, atMost(past)));
-    }
-
-    /**
-     * A set of events, or when it has many gaps more than it: that must not cost much, and of what is in it by mistake
-     * both tries stay.
-     */
-    private static DotSet atMost(DotSet past) {
-        int numbers = 0;
-        for (int index = 0; index < past.actorCount(); index++) {
-            numbers += past.boundCount(index);
-        }
-        if (numbers <= MOST_RUNS) {
-            return past;
-        }
-        List<long[]> runs = past.actors().stream()
-                .map(actor -> new long[] {1, past.highest(actor)})
-                .toList();
-        return DotSet.ofRuns(past.floors(), past.actors(), runs);
-    }
-
-    /** The own additions of a write that may be given back. */
-    public List<Addition> additions(WriteRecord record) {
-        return record.epoch() == generations.epoch() ? record.additions() : List.of();
-    }
-
-    /** Another state of a record that is known. */
-    public void change(WriteId name, WriteRecord record) {
+        WriteRecord more = new WriteRecord(key == null ? known.key() : key.bytes(), tries);
         absent = null;
-        staged.put(name, record);
-        Duplicate duplicate = duplicates.get(name);
+        staged.put(name, more);
+        Duplicate duplicate = tries.size() > 1 ? duplicates.get(name) : null;
         if (duplicate != null) {
             unsettled.put(name, duplicate.key);
+        } else if (tries.size() > 1 && !more.key().isEmpty() && duplicates.size() < MOST_DUPLICATES) {
+            addDuplicate(name, new Key(more.key()), generations.present());
+            newDuplicates.add(name);
         }
     }
 

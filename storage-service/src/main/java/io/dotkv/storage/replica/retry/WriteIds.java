@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica.retry;
 
+import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
@@ -44,6 +45,10 @@ public final class WriteIds {
 
     private final WriteIdTable writes;
     private final Map<Dot, WriteId> names = new HashMap<>();
+
+    /** By the first event of each attempt. */
+    private final Map<Dot, AttemptFacts> facts = new HashMap<>();
+
     private final Set<Dot> unnamed = new HashSet<>();
     /** By full answer: the names of events that are still to come with its end. */
     private final LinkedHashMap<Long, List<IdentifiedWrite>> held = new LinkedHashMap<>();
@@ -74,11 +79,19 @@ public final class WriteIds {
                 names.put(dot, name);
             }
         }
+        noteFacts(delta);
     }
 
     /** What comes now is the write of an own client. */
-    public void begin(List<Dot> dots, WriteId name) {
-        dots.forEach(dot -> names.put(dot, name));
+    public void beginOwn(Delta delta, WriteId name) {
+        delta.events().forEach(dot -> names.put(dot, name));
+        noteFacts(delta);
+    }
+
+    private void noteFacts(Delta delta) {
+        if (delta.attempt() != null && !delta.events().isEmpty()) {
+            facts.put(delta.events().getFirst(), delta.attempt());
+        }
     }
 
     /** What comes now are rows that were pulled, or the names that follow the rows of a full answer. */
@@ -88,6 +101,9 @@ public final class WriteIds {
         }
         for (IdentifiedWrite write : rows.names()) {
             if (!write.isWithoutRow()) {
+                if (write.attempt() != null) {
+                    facts.put(write.first(), write.attempt());
+                }
                 write.dots()
                         .forEach(dot ->
                                 write.name().ifPresentOrElse(name -> names.put(dot, name), () -> unnamed.add(dot)));
@@ -126,7 +142,8 @@ public final class WriteIds {
                 && dots.stream().allMatch(clock::contains);
         if (isTaken && write.name().isPresent()) {
             Key key = write.key().orElse(null);
-            dots.forEach(dot -> writes.learn(write.name().get(), dot, key));
+            dots.forEach(dot ->
+                    writes.learn(write.name().get(), dot, key, dot.equals(write.first()) ? write.attempt() : null));
             unknown = unknown.minus(DotSet.of(dots));
         }
         return isTaken;
@@ -149,6 +166,7 @@ public final class WriteIds {
     /** It has been taken. */
     public void end() {
         names.clear();
+        facts.clear();
         unnamed.clear();
     }
 
@@ -158,11 +176,16 @@ public final class WriteIds {
         return names.get(dot);
     }
 
+    /** The facts of the attempt that begins with an event, if they are told. */
+    public @Nullable AttemptFacts factsOf(Dot dot) {
+        return facts.get(dot);
+    }
+
     /** An event has come that is in the clock now; whether its name was to be found out and is told. */
     public boolean taken(Dot dot, Key key, boolean isNew) {
         WriteId name = names.get(dot);
         if (name != null) {
-            writes.learn(name, dot, key);
+            writes.learn(name, dot, key, facts.get(dot));
             boolean wasUnknown = unknown.contains(dot);
             unknown = wasUnknown ? unknown.minus(DotSet.of(dot)) : unknown;
             return wasUnknown;
@@ -171,19 +194,6 @@ public final class WriteIds {
             unknown = unknown.with(dot);
         }
         return false;
-    }
-
-    /**
-     * A delta of another replica has been applied. With the pasts that it tells, this replica can settle a retry, also
-     * when the node that accepted the attempt holds the partition no longer.
-     */
-    public void notePasts(Delta delta) {
-        for (Leaf leaf : delta.leaves()) {
-            WriteId name = names.get(leaf.dot());
-            if (name != null && Pasts.isInContext(delta.key(), leaf)) {
-                writes.replaced(name, leaf.dot().actor(), delta.context());
-            }
-        }
     }
 
     /** The events whose names are to be found out. */

@@ -10,7 +10,6 @@ import io.dotkv.storage.api.engine.RebuildKeys;
 import io.dotkv.storage.replica.retry.WriteRecord;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Optional;
 
 /**
  * Where everything of a partition lies in the engine: two bytes of partition, one byte of kind, then what the kind
@@ -19,15 +18,15 @@ import java.util.Optional;
  *
  * <pre>
  * 1  key                    row, as {@link io.dotkv.kernel.encoding.Encoding} says
- * 2  node, boot, counter    log record: the key that the event was for; with a byte 1 behind the counter, before the key
- *                         the name by which the event was asked for
+ * 2  node, boot, counter    {@link LogRecord} of an event. A byte 1 behind the counter says that it has a name,
+ *                           and a byte 2 that it has a name and facts
  * 3                         clock at the last checkpoint
  * 4                         the part of the clock that has left the log
  * 5  key                    mark of a row with a residual context
  * 6                         mark of a replica that may lack acknowledged writes
  * 7                         id of the replica
  * 8  node                   promise about the earlier actors of a node
- * 9                         generation, epoch and ages of what is remembered of writes
+ * 9                         generation and ages of what is remembered of writes
  * 10 generation, name       events of a write, as {@link WriteRecord} says
  * 11 generation, name       key of a write that got the events of several tries
  * 12                        events whose names are to be found out
@@ -91,8 +90,8 @@ public final class EngineKeys extends RebuildKeys {
     }
 
     /** Where the log record of an event is that was asked for by a name. */
-    public byte[] namedLog(Dot dot) {
-        return log(dot.actor(), dot.counter(), 1).put((byte) 1).array();
+    public byte[] namedLog(Dot dot, boolean hasFacts) {
+        return log(dot.actor(), dot.counter(), 1).put((byte) (hasFacts ? 2 : 1)).array();
     }
 
     private ByteBuffer log(Actor actor, long counter, int more) {
@@ -243,19 +242,12 @@ public final class EngineKeys extends RebuildKeys {
         return new Dot(new Actor(event.getInt(), event.getInt()), event.getLong());
     }
 
-    private static boolean isNamed(byte[] logKey) {
+    static boolean isNamed(byte[] logKey) {
         return logKey.length > LOG_BYTES;
     }
 
-    /** By which name the event of a log record was asked for, if by any. */
-    static Optional<WriteId> nameOf(byte[] logKey, byte[] logValue) {
-        return isNamed(logKey) ? Optional.of(WriteId.decode(logValue)) : Optional.empty();
-    }
-
-    /** For which key the event of a log record was. */
-    public static Key keyOf(byte[] logKey, byte[] logValue) {
-        return new Key(
-                Bytes.wrap(isNamed(logKey) ? Arrays.copyOfRange(logValue, WriteId.BYTES, logValue.length) : logValue));
+    static boolean hasFacts(byte[] logKey) {
+        return isNamed(logKey) && logKey[LOG_BYTES] == 2;
     }
 
     /** The key of a row or of a residual mark. */

@@ -28,7 +28,10 @@ public final class ExpiryIndex {
     /** A leaf stays so long after its expiry, for nodes whose clocks are behind. */
     public static final long GRACE_MILLIS = 10_000;
 
-    /** The time of the mark of a row that has lost a renewed leaf, which other replicas may still have. */
+    /**
+     * The time of the mark of a row that has lost a renewed leaf, which other replicas may still have, or that has an
+     * idle cancel.
+     */
     public static final long RESTATE = 1;
 
     private final EngineKeys keys;

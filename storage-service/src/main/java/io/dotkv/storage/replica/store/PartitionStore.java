@@ -12,7 +12,6 @@ import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.storage.api.PullMessage;
-import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
@@ -22,7 +21,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -183,17 +181,11 @@ public final class PartitionStore {
      * @return how many there were; fewer than events when some have left the log
      */
     public long logRecords(View view, DotSet events, BiConsumer<Dot, Key> taker) {
-        return logRecords(view, events, (dot, key, name) -> taker.accept(dot, key));
+        return wholeLogRecords(view, events, (dot, record) -> taker.accept(dot, record.key()));
     }
 
-    /** Takes log records. */
-    public interface RecordTaker {
-        /** @param name by which the event was asked for, if by any */
-        void take(Dot dot, Key key, Optional<WriteId> name);
-    }
-
-    /** Walks the log records of these events, as {@link #logRecords(View, DotSet, BiConsumer)} does. */
-    public long logRecords(View view, DotSet events, RecordTaker taker) {
+    /** The same with all that the records tell. */
+    public long wholeLogRecords(View view, DotSet events, BiConsumer<Dot, LogRecord> taker) {
         long found = 0;
         for (Actor actor : events.actors()) {
             long[] runs = events.runsOf(actor);
@@ -202,7 +194,7 @@ public final class PartitionStore {
                     while (log.next()) {
                         byte[] at = log.key();
                         byte[] value = log.value();
-                        taker.take(EngineKeys.dotOf(at), EngineKeys.keyOf(at, value), EngineKeys.nameOf(at, value));
+                        taker.accept(EngineKeys.dotOf(at), LogRecord.decode(at, value));
                         found++;
                     }
                 }

@@ -8,7 +8,9 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.WriteId;
+import io.dotkv.storage.replica.retry.OwnAttempt;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,13 +53,20 @@ public final class PlainPuts {
     /**
      * Stages the put of an own client.
      *
-     * @param value with the next dot of this node
+     * @param value with the next dot of this node, and a time above that of the old value
      */
-    public StampedWrite coordinate(Key key, Leaf value, RowSummary old, @Nullable WriteId name) {
+    public StampedWrite coordinate(Key key, Leaf value, RowSummary old, @Nullable WriteId name, OwnAttempt attempt) {
         Dot replaced = old.dot();
         DotSet seen =
                 replaced == null ? rows.clock().base() : rows.clock().base().with(replaced);
-        Delta delta = new Delta(key, List.of(value), seen.with(value.dot()), List.of(value.dot()));
+        Delta delta = new Delta(
+                key,
+                List.of(value),
+                seen.with(value.dot()),
+                List.of(value.dot()),
+                Optional.empty(),
+                List.of(),
+                name == null ? null : attempt.ofPut(value.time(), old.time()));
         stage(delta, old, name);
         return new StampedWrite(delta, old.isLiveAt(value.time().millis()) ? 1 : 0, false);
     }
@@ -98,9 +107,9 @@ public final class PlainPuts {
         Dot dot = put.events().getFirst();
         var _ = rows.log().take(dot);
         recent.event(dot, key);
-        staging.event(dot, key, name);
+        staging.event(dot, key, name, put.attempt());
         if (name != null) {
-            rows.writes().put(name, dot, key, put.context());
+            rows.writes().learn(name, dot, key, put.attempt());
         }
         rows.writes().unsettle(key);
         staging.overwrite(

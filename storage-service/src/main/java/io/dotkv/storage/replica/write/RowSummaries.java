@@ -2,6 +2,7 @@ package io.dotkv.storage.replica.write;
 
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
 import java.nio.ByteBuffer;
@@ -29,7 +30,8 @@ public final class RowSummaries {
     private static final int BOOT = 12;
     private static final int EXPIRES = 16;
     private static final int VALUE_BYTES = 24;
-    private static final int FIELD_BYTES = 28;
+    private static final int TIME = 28;
+    private static final int FIELD_BYTES = 36;
     private static final int MOST_KEY_BYTES = BUCKET_BYTES - 1 - FIELD_BYTES;
 
     /** In place of a counter. */
@@ -72,7 +74,11 @@ public final class RowSummaries {
             return counter == ABSENT ? RowSummary.ABSENT : null;
         }
         Dot dot = new Dot(new Actor(fields.getInt(at + NODE), fields.getInt(at + BOOT)), counter);
-        return new RowSummary(dot, fields.getLong(at + EXPIRES), fields.getInt(at + VALUE_BYTES));
+        return new RowSummary(
+                dot,
+                new HybridTime(fields.getLong(at + TIME)),
+                fields.getLong(at + EXPIRES),
+                fields.getInt(at + VALUE_BYTES));
     }
 
     /** The engine has this row after the batch that is being made. If that fails, nothing is staged any more. */
@@ -108,6 +114,7 @@ public final class RowSummaries {
             fields.putLong(at + COUNTER, dot.counter())
                     .putInt(at + NODE, dot.actor().node())
                     .putInt(at + BOOT, dot.actor().boot())
+                    .putLong(at + TIME, summary.time().packed())
                     .putLong(at + EXPIRES, summary.expiresMillis())
                     .putInt(at + VALUE_BYTES, summary.valueBytes());
         }

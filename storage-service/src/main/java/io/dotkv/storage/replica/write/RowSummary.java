@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
  * residual context.
  *
  * @param dot of the value; null for an absent row
+ * @param time of the value
  * @param expiresMillis when the value expires; 0 for never
  * @param valueBytes the length of the value
  */
-public record RowSummary(@Nullable Dot dot, long expiresMillis, int valueBytes) {
-    static final RowSummary ABSENT = new RowSummary(null, 0, 0);
+public record RowSummary(@Nullable Dot dot, HybridTime time, long expiresMillis, int valueBytes) {
+    static final RowSummary ABSENT = new RowSummary(null, HybridTime.ZERO, 0, 0);
 
     /** Of a stored row; null if it is not plain. */
     static @Nullable RowSummary of(Row row) {
@@ -31,7 +32,10 @@ public record RowSummary(@Nullable Dot dot, long expiresMillis, int valueBytes) 
         Leaf leaf = row.leaves().getFirst();
         return leaf.path().isEmpty() && leaf.renewal() == null
                 ? new RowSummary(
-                        leaf.dot(), leaf.expiresMillis(), leaf.payload().length())
+                        leaf.dot(),
+                        leaf.time(),
+                        leaf.expiresMillis(),
+                        leaf.payload().length())
                 : null;
     }
 

@@ -10,7 +10,6 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Renewal;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
-import io.dotkv.kernel.types.Addition;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
@@ -181,7 +180,6 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         } else {
             joinForeign(delta, row(delta.key()), isWrite);
         }
-        writeIds.notePasts(delta);
         return staging.eventCount() - before;
     }
 
@@ -269,9 +267,18 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         }
         enterClock(delta);
         Row after = joined.strip(clock());
-        noteResets(delta.key(), before, after);
         writes.unsettle(delta.key());
         staging.change(delta.key(), before, after);
+        return after;
+    }
+
+    /** The same for a write that begins at this replica, and has this name. */
+    public Row join(Delta delta, Row before, @Nullable WriteId name) {
+        if (name != null) {
+            writeIds.beginOwn(delta, name);
+        }
+        Row after = join(delta, before);
+        writeIds.end();
         return after;
     }
 
@@ -369,23 +376,6 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         staging.replaceDamaged(delta.key(), isMarked, new Row(delta.leaves(), delta.context()).strip(clock()));
     }
 
-    /** Remembers which shares of counters go without a newer share of the same actor. */
-    private void noteResets(Key key, Row before, Row after) {
-        for (Leaf leaf : before.leaves()) {
-            if (!leaf.path().isEmpty()
-                    && after.leaf(leaf.dot()).isEmpty()
-                    && Addition.isCounter(leaf.path())
-                    && after.leaves().stream().noneMatch(newer -> isSameShare(newer, leaf))) {
-                writes.reset(key, leaf);
-            }
-        }
-    }
-
-    private static boolean isSameShare(Leaf left, Leaf leaf) {
-        return left.path().equals(leaf.path())
-                && left.dot().actor().equals(leaf.dot().actor());
-    }
-
     private void enterClock(Delta delta) {
         delta.events().forEach(event -> take(event, delta.key()));
         // A leaf has come with its whole event, named among the events or not; outside the clock no pull would find it.
@@ -397,10 +387,10 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         WriteId called = writeIds.nameOf(dot);
         if (isNew) {
             recent.event(dot, key);
-            staging.event(dot, key, called);
+            staging.event(dot, key, called, writeIds.factsOf(dot));
         }
         if (writeIds.taken(dot, key, isNew) && called != null && log.hasRecord(dot)) {
-            staging.name(dot, key, called);
+            staging.name(dot, key, called, writeIds.factsOf(dot));
         }
     }
 }

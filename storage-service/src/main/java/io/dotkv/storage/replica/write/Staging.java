@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica.write;
 
+import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
@@ -7,12 +8,13 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.Encoding;
+import io.dotkv.kernel.types.Cancels;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.ExpiryIndex;
-import java.nio.ByteBuffer;
+import io.dotkv.storage.replica.store.LogRecord;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -61,8 +63,12 @@ public final class Staging {
         void changing(Key key, @Nullable Row before, @Nullable RowSummary summary, Row after);
     }
 
-    /** An event, the key it was for, and the name by which it was asked for. */
-    private record Event(Dot dot, Key key, @Nullable WriteId name) {}
+    /** An event, the key it was for, the name by which it was asked for, and the facts of an attempt that it begins. */
+    private record Event(
+            Dot dot,
+            Key key,
+            @Nullable WriteId name,
+            @Nullable AttemptFacts facts) {}
 
     /**
      * @param memory is told which rows will have a residual context
@@ -124,14 +130,14 @@ public final class Staging {
         events.forEach(event -> action.accept(event.key, event.dot));
     }
 
-    void event(Dot dot, Key key, @Nullable WriteId name) {
-        events.add(new Event(dot, key, name));
+    void event(Dot dot, Key key, @Nullable WriteId name, @Nullable AttemptFacts facts) {
+        events.add(new Event(dot, key, name, facts));
         stamps.written(key);
     }
 
     /** The name of an event that has a record without one. */
-    void name(Dot dot, Key key, WriteId name) {
-        named.add(new Event(dot, key, name));
+    void name(Dot dot, Key key, WriteId name, @Nullable AttemptFacts facts) {
+        named.add(new Event(dot, key, name, facts));
     }
 
     /** Marks a row, durably with this batch, that is to be written again as an event. */
@@ -269,6 +275,10 @@ public final class Staging {
             addRow(batch, keys, key, change);
             expiries.move(key, change.dueBeforeMillis(key), change.before(), change.after());
             summaries.written(key, change.after());
+            if (Cancels.withoutIdle(change.after().leaves()).size()
+                    < change.after().leaves().size()) {
+                restate(key);
+            }
         }
         for (Key key : restated) {
             expiries.move(key, 0, ExpiryIndex.RESTATE);
@@ -284,12 +294,12 @@ public final class Staging {
     }
 
     private static void addRecord(Engine.Batch batch, EngineKeys keys, Event event) {
-        byte[] key = event.key.bytes().array();
         if (event.name == null) {
-            batch.put(keys.log(event.dot), key);
+            batch.put(keys.log(event.dot), event.key.bytes().array());
         } else {
-            ByteBuffer withName = event.name.encodeTo(ByteBuffer.allocate(WriteId.BYTES + key.length));
-            batch.put(keys.namedLog(event.dot), withName.put(key).array());
+            batch.put(
+                    keys.namedLog(event.dot, event.facts != null),
+                    LogRecord.encode(event.key, event.name, event.facts));
         }
     }
 

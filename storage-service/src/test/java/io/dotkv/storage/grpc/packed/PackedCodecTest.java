@@ -175,7 +175,7 @@ class PackedCodecTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            04 07 01                                                          | a read or an apply
+            05 07 01                                                          | a read or an apply
             01 ffffffffffffffffff01 01 016b 00                                | no placement
             01 07 01 00 00                                                    | a key has 1 to 4096 bytes
             01 07 01 016b 41                                                  | over the limit of 64

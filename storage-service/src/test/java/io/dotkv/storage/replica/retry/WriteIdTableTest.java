@@ -3,8 +3,11 @@ package io.dotkv.storage.replica.retry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.AttemptFacts;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.IdentifiedWrite;
@@ -14,6 +17,7 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.grpc.codec.PullCodec;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.simulated.HeapEngine;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +30,8 @@ class WriteIdTableTest {
     private static final Actor ANN = new Actor(1, 1);
     private static final Actor BEN = new Actor(2, 1);
 
+    private static final AttemptFacts FACTS = new AttemptFacts(HybridTime.ofMillis(5), 1, 0, 7, true, List.of());
+
     private final EngineKeys keys = new EngineKeys(new PartitionId(0));
     private final Engine engine = new HeapEngine();
     private WriteIdTable table = new WriteIdTable(keys, engine);
@@ -36,7 +42,7 @@ class WriteIdTableTest {
 
     private void put(int number, Actor actor) {
         Dot dot = new Dot(actor, number);
-        table.put(name(number), dot, LONG_KEY, DotSet.of(dot));
+        table.learn(name(number), dot, LONG_KEY, FACTS);
         write();
     }
 
@@ -103,8 +109,20 @@ class WriteIdTableTest {
     @Test
     void bothGenerationsOfFormatFourAreRead() {
         IdGenerations read = new IdGenerations(new byte[] {0, 0, 0, 7, 0, 0, 0, 3});
-        assertThat(List.of(read.oldest(), read.present(), read.epoch())).containsExactly(6, 7, 3);
-        assertThat(read.encode()).startsWith(0, 0, 0, 7, 0, 0, 0, 3);
+        assertThat(List.of(read.oldest(), read.present())).containsExactly(6, 7);
+        assertThat(read.encode()).startsWith(0, 0, 0, 7);
+    }
+
+    @Test
+    void aRecordOfFormatFiveTellsItsEventsAndNoFacts() throws Exception {
+        // The key k, the event 1.1:5 with a past, and an addition of 3 to the key's counter.
+        WriteRecord added =
+                WriteRecord.decode(HexFormat.of().parseHex("65016b01010105000201010105010103000000000000000003"));
+        assertThat(added).isEqualTo(new WriteRecord(Bytes.utf8("k"), List.of(new WriteRecord.Try(ANN, 5, 5, null))));
+        WriteRecord withoutKey = WriteRecord.decode(HexFormat.of().parseHex("6400010101050000ffffffff07"));
+        assertThat(withoutKey.tries()).isEqualTo(added.tries());
+        WriteRecord ofReset = WriteRecord.decode(HexFormat.of().parseHex("6400010101050000"));
+        assertThat(ofReset.tries()).isEmpty();
     }
 
     @Test
@@ -113,8 +131,8 @@ class WriteIdTableTest {
         put(1, ANN);
         put(2, BEN);
         assertThat(engine.get(keys.write(1, name(2)))).hasSizeLessThan(32);
-        table.learn(name(1), new Dot(BEN, 9), null);
-        table.learn(name(2), new Dot(ANN, 9), LONG_KEY);
+        table.learn(name(1), new Dot(BEN, 9), null, FACTS);
+        table.learn(name(2), new Dot(ANN, 9), LONG_KEY, FACTS);
         assertThat(table.unsettled()).isEqualTo(Map.of(LONG_KEY, List.of(name(1), name(2))));
     }
 
