@@ -40,6 +40,13 @@ class AttemptsTest(unittest.TestCase):
         error = pickle.loads(pickle.dumps(attempts.error("id")))
         self.assertEqual((type(error), error.request_id), (dotkv.UnknownOutcomeError, "id"))
 
+    def test_a_retry_that_is_not_applied_leaves_the_outcome_unknown_and_a_refusal_is_told(self):
+        for failure, kind in [(TOO_FEW, dotkv.UnknownOutcomeError), (INVALID, dotkv.RefusedError)]:
+            attempts = Attempts(WRITE, 20, 0)
+            attempts.failed(failure, 20, ends_round=True)
+            error = attempts.error("id", is_retry=True)
+            self.assertEqual((type(error), error.reason), (kind, failure.reason))
+
     def test_what_a_node_has_explained_is_told_in_place_of_the_last_timeout(self):
         attempts = Attempts(WRITE, 20, 0)
         attempts.failed(TOO_FEW, 1, ends_round=False)

@@ -1,6 +1,7 @@
 """Features on answers that a real node gives only in an outage, or in another release."""
 
 import asyncio
+import functools
 import itertools
 import unittest
 from collections.abc import Iterable
@@ -8,13 +9,17 @@ from typing import Any
 from unittest import mock
 
 import dotkv
+from dotkv._collections import AsyncCollections
 from dotkv._content import content_of
 from dotkv._feeds import AsyncWatch
 from dotkv._keys import AsyncKeys
 from dotkv._many import each
 from dotkv._proto import feed, replication, strict
 from dotkv._strict import AsyncStrict
-from dotkv._transport.failure import Code, Failure
+from dotkv._transport.caller import Caller
+from dotkv._transport.failure import Code, Failure, Outcome
+from dotkv._transport.in_flight import InFlight
+from dotkv._types import AsyncTypes
 
 BROKEN = Failure(Code.UNAVAILABLE, "broken")
 DOWN = dotkv.NotAppliedError("no node answers", "UNAVAILABLE")
@@ -91,6 +96,42 @@ class ScriptedTest(unittest.IsolatedAsyncioTestCase):
     async def test_an_update_takes_no_request_id(self) -> None:
         with self.assertRaisesRegex(ValueError, "no request id"):
             await AsyncKeys(Script([]), dotkv.BYTES, dotkv.BYTES).update(b"k", lambda _: b"v", request_id="id")
+
+    async def test_only_the_attempts_after_an_unknown_outcome_are_marked_as_retries(self) -> None:
+        too_few = Failure(Code.UNAVAILABLE, "too few", outcome=Outcome.NOT_APPLIED)
+        answers = iter([too_few, BROKEN, too_few, replication.PutResponse()])
+        marks = []
+
+        async def call(_: object, request: Any, __: float) -> Any:
+            marks.append(request.retry)
+            return next(answers)
+
+        def attempt(_: object, node: object, seconds: float, send: Any) -> Any:
+            return send(node, mock.Mock(call=call), seconds)
+
+        cluster = mock.Mock(is_closed=False, loop=asyncio.get_running_loop(), in_flight=InFlight(1))
+        self.enterContext(mock.patch("dotkv._transport.caller._attempt", attempt))
+        await AsyncKeys(Caller(mock.Mock(cluster=lambda: cluster), 600), dotkv.BYTES, dotkv.BYTES).put(b"k", b"v")
+        self.assertEqual(marks, [False, False, True, True])
+
+    async def test_a_program_marks_the_retry_of_a_write_whose_id_it_names(self) -> None:
+        script = Script(itertools.repeat(mock.MagicMock()))
+        keys, types, collections = (
+            feature(script, dotkv.BYTES, dotkv.BYTES) for feature in (AsyncKeys, AsyncTypes, AsyncCollections)
+        )
+        for write in [
+            functools.partial(keys.put, b"k", b"v"),
+            functools.partial(keys.delete, b"k"),
+            functools.partial(types.add, b"k"),
+            functools.partial(types.remove_element, b"k", b"v"),
+            functools.partial(collections.set(b"k").add, b"v"),
+            functools.partial(collections.list(b"k").pop),
+            functools.partial(collections.expire, b"k", 60),
+        ]:
+            await write(request_id="id", retry=True)
+            self.assertEqual((script.requests[-1].request_id, script.requests[-1].retry), ("id", True))
+            with self.assertRaisesRegex(ValueError, "needs the request_id"):
+                await write(retry=True)
 
     async def test_a_strict_update_that_always_loses_is_contended(self) -> None:
         self.let_a_second_pass_with_each_look_at_the_clock()

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"crypto/rand"
+	"fmt"
 	mathrand "math/rand"
 	"sync/atomic"
 	"time"
@@ -57,9 +58,35 @@ func NewClient(endpoints []string) (*Client, error) {
 // RequestID identifies one write. All its attempts use the same id, so they are one write.
 func RequestID() string { return rand.Text() }
 
+// mayBeApplied tells whether a write that has failed can take effect nevertheless.
+func mayBeApplied(err error) bool {
+	for _, detail := range status.Convert(err).Details() {
+		if write, ok := detail.(*dotkv.WriteOutcome); ok {
+			return write.GetOutcome() != dotkv.Outcome_NOT_APPLIED
+		}
+	}
+	return status.Code(err) != codes.ResourceExhausted
+}
+
+// markRetry marks a request as a retry if it is a write, and tells whether it is one.
+func markRetry(request any) bool {
+	switch write := request.(type) {
+	case *dotkv.PutRequest:
+		write.Retry = true
+	case *dotkv.DeleteRequest:
+		write.Retry = true
+	case *dotkv.UpdateRequest:
+		write.Retry = true
+	default:
+		return false
+	}
+	return true
+}
+
 // Call makes one call, and retries it through the next node until the timeout.
 func Call[Q, R any](client *Client, method func(dotkv.ReplicationServiceClient, context.Context, Q) (R, error), request Q) (R, error) {
 	end := time.Now().Add(timeout)
+	isRetry := false
 	for pause := 50 * time.Millisecond; ; pause = min(2*pause, time.Second) {
 		node := client.current.Load()
 		deadline := time.Now().Add(tryTimeout)
@@ -70,8 +97,12 @@ func Call[Q, R any](client *Client, method func(dotkv.ReplicationServiceClient, 
 		response, err := method(client.nodes[node], ctx, request)
 		cancel()
 		if err == nil || !retried[status.Code(err)] || time.Now().Add(pause).After(end) {
+			if err != nil && isRetry {
+				err = fmt.Errorf("an earlier attempt may have been applied: %w", err)
+			}
 			return response, err
 		}
+		isRetry = isRetry || (mayBeApplied(err) && markRetry(request))
 		client.current.CompareAndSwap(node, (node+1)%int64(len(client.nodes)))
 		client.Retries.Add(1)
 		time.Sleep(time.Duration(mathrand.Int63n(int64(pause))))
@@ -79,14 +110,14 @@ func Call[Q, R any](client *Client, method func(dotkv.ReplicationServiceClient, 
 }
 
 func (client *Client) Put(request *dotkv.PutRequest) (*dotkv.PutResponse, error) {
-	request.RequestId = RequestID()
+	request.RequestId, request.Retry = RequestID(), false
 	return Call(client, func(node dotkv.ReplicationServiceClient, ctx context.Context, request *dotkv.PutRequest) (*dotkv.PutResponse, error) {
 		return node.Put(ctx, request)
 	}, request)
 }
 
 func (client *Client) Update(request *dotkv.UpdateRequest) (*dotkv.UpdateResponse, error) {
-	request.RequestId = RequestID()
+	request.RequestId, request.Retry = RequestID(), false
 	return Call(client, func(node dotkv.ReplicationServiceClient, ctx context.Context, request *dotkv.UpdateRequest) (*dotkv.UpdateResponse, error) {
 		return node.Update(ctx, request)
 	}, request)

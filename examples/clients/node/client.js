@@ -29,7 +29,7 @@ class Client {
     this.retries = 0;
   }
 
-  /** Put, Delete or Update. All attempts have one request id, so they are one write. */
+  /** Put, Delete or Update. All attempts have one request id, so they are one write. Its retries are marked. */
   write(method, request) {
     return this.read(method, { request_id: crypto.randomUUID(), ...request });
   }
@@ -42,7 +42,10 @@ class Client {
       try {
         return await this.once(this.nodes[node], method, request, Math.min(Date.now() + this.tryTimeout, end));
       } catch (error) {
+        if (request.retry) error.message += ' An earlier attempt may have been applied.';
         if (!RETRIED.has(error.code) || Date.now() + pause >= end) throw error;
+        // Of these codes, only RESOURCE_EXHAUSTED tells without its details that nothing was applied.
+        if (request.request_id && error.code !== grpc.status.RESOURCE_EXHAUSTED) request = { ...request, retry: true };
       }
       this.current = (node + 1) % this.nodes.length;
       this.retries++;

@@ -144,6 +144,7 @@ test("a write whose answer is lost has an unknown outcome, and its retry counts 
   const retried = page.waitForResponse("**/v1/types");
   await press(page, "Retry the same change");
   assert.ok((await retried).ok());
+  assert.equal((await retried).request().postDataJSON().retry, true);
   const { content } = await call(`${node}/v1/types?key=test/counter`);
   assert.deepEqual([content.counter.value, content.expiries], ["705", expiries]);
 });

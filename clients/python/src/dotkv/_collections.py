@@ -8,6 +8,7 @@ from typing import Generic
 
 from dotkv._codecs import DEFAULT, Codec, F, K, V
 from dotkv._elements import Elements
+from dotkv._options import id_fields
 from dotkv._proto import collection as pb
 from dotkv._times import Seconds, of_timestamp, to_duration, to_timestamp
 from dotkv._transport.caller import Caller
@@ -44,14 +45,14 @@ class _Handle(Generic[V]):
 class AsyncStoredSet(_Handle[V]):
     """Distinct members. An addition wins over a concurrent removal."""
 
-    async def add(self, *members: V, request_id: str = "") -> int:
+    async def add(self, *members: V, request_id: str = "", retry: bool = False) -> int:
         """Returns how many are new."""
         elements = [pb.Element(raw_member=self._values.encode(member)) for member in members]
-        return (await self._elements.add(elements, request_id)).added
+        return (await self._elements.add(elements, id_fields(request_id, retry))).added
 
-    async def remove(self, *members: V, request_id: str = "") -> int:
+    async def remove(self, *members: V, request_id: str = "", retry: bool = False) -> int:
         """Returns how many were there."""
-        return await self._elements.remove(list(map(self._values.encode, members)), request_id)
+        return await self._elements.remove(list(map(self._values.encode, members)), id_fields(request_id, retry))
 
     async def contains(self, member: V) -> bool:
         return bool(await self._elements.get([self._values.encode(member)]))
@@ -68,13 +69,15 @@ class AsyncStoredHash(_Handle[V], Generic[F, V]):
         super().__init__(elements, values)
         self._fields = fields
 
-    async def put(self, field: F, value: V, *, request_id: str = "") -> bool:
+    async def put(self, field: F, value: V, *, request_id: str = "", retry: bool = False) -> bool:
         """Returns whether the field is new."""
-        return bool((await self._elements.add([self._encode(field, value)], request_id)).added)
+        return bool((await self._elements.add([self._encode(field, value)], id_fields(request_id, retry))).added)
 
-    async def put_many(self, fields: Mapping[F, V], *, request_id: str = "") -> int:
+    async def put_many(self, fields: Mapping[F, V], *, request_id: str = "", retry: bool = False) -> int:
         """Returns how many are new."""
-        return (await self._elements.add([self._encode(*field) for field in fields.items()], request_id)).added
+        return (
+            await self._elements.add([self._encode(*field) for field in fields.items()], id_fields(request_id, retry))
+        ).added
 
     async def get(self, field: F) -> V | None:
         found = await self._elements.get([self._fields.encode(field)])
@@ -84,13 +87,17 @@ class AsyncStoredHash(_Handle[V], Generic[F, V]):
         """Those of them that exist."""
         return dict(map(self._decode, await self._elements.get(list(map(self._fields.encode, fields)))))
 
-    async def remove(self, *fields: F, request_id: str = "") -> int:
+    async def remove(self, *fields: F, request_id: str = "", retry: bool = False) -> int:
         """Returns how many were there."""
-        return await self._elements.remove(list(map(self._fields.encode, fields)), request_id)
+        return await self._elements.remove(list(map(self._fields.encode, fields)), id_fields(request_id, retry))
 
-    async def increment(self, field: F, amount: int = 1, *, request_id: str = "") -> int:
+    async def increment(self, field: F, amount: int = 1, *, request_id: str = "", retry: bool = False) -> int:
         """Adds to a value that is an integer in decimal, or to 0 for a missing field, and returns the sum."""
-        return (await self._elements.increment(self._fields.encode(field), request_id, add_to_value=amount)).value
+        return (
+            await self._elements.increment(
+                self._fields.encode(field), id_fields(request_id, retry), add_to_value=amount
+            )
+        ).value
 
     def scan(self, *, limit: int | None = None, page_size: int = 0) -> AsyncIterator[tuple[F, V]]:
         """The fields with their values, in an arbitrary order."""
@@ -106,21 +113,27 @@ class AsyncStoredHash(_Handle[V], Generic[F, V]):
 class AsyncStoredSortedSet(_Handle[V]):
     """Distinct members, ordered by their scores and then by their bytes."""
 
-    async def add(self, member: V, score: float, *, request_id: str = "") -> bool:
+    async def add(self, member: V, score: float, *, request_id: str = "", retry: bool = False) -> bool:
         """Adds the member or changes its score, and returns whether it is new."""
-        return bool((await self._elements.add([self._encode(member, score)], request_id)).added)
+        return bool((await self._elements.add([self._encode(member, score)], id_fields(request_id, retry))).added)
 
-    async def add_many(self, scores: Mapping[V, float], *, request_id: str = "") -> int:
+    async def add_many(self, scores: Mapping[V, float], *, request_id: str = "", retry: bool = False) -> int:
         """Returns how many are new."""
-        return (await self._elements.add([self._encode(*scored) for scored in scores.items()], request_id)).added
+        return (
+            await self._elements.add([self._encode(*scored) for scored in scores.items()], id_fields(request_id, retry))
+        ).added
 
-    async def increment(self, member: V, amount: float = 1, *, request_id: str = "") -> float:
+    async def increment(self, member: V, amount: float = 1, *, request_id: str = "", retry: bool = False) -> float:
         """Adds to the score, or to 0 for a missing member, and returns the sum."""
-        return (await self._elements.increment(self._values.encode(member), request_id, add_to_score=amount)).score
+        return (
+            await self._elements.increment(
+                self._values.encode(member), id_fields(request_id, retry), add_to_score=amount
+            )
+        ).score
 
-    async def remove(self, *members: V, request_id: str = "") -> int:
+    async def remove(self, *members: V, request_id: str = "", retry: bool = False) -> int:
         """Returns how many were there."""
-        return await self._elements.remove(list(map(self._values.encode, members)), request_id)
+        return await self._elements.remove(list(map(self._values.encode, members)), id_fields(request_id, retry))
 
     async def score(self, member: V) -> float | None:
         found = await self._elements.get([self._values.encode(member)])
@@ -130,9 +143,11 @@ class AsyncStoredSortedSet(_Handle[V]):
         """The number of members before it."""
         return await self._elements.rank(self._values.encode(member), reverse)
 
-    async def pop(self, count: int = 1, *, highest: bool = False, request_id: str = "") -> list[tuple[V, float]]:
+    async def pop(
+        self, count: int = 1, *, highest: bool = False, request_id: str = "", retry: bool = False
+    ) -> list[tuple[V, float]]:
         """Removes and returns up to so many members, the lowest first. It stops when they reach 1 MiB."""
-        return list(map(self._decode, await self._elements.pop(count, highest, request_id)))
+        return list(map(self._decode, await self._elements.pop(count, highest, id_fields(request_id, retry))))
 
     def scan(
         self,
@@ -162,14 +177,14 @@ class AsyncStoredSortedSet(_Handle[V]):
 class AsyncStoredList(_Handle[V]):
     """Values that are pushed and popped at both ends. During a fault, both sides can pop the same value."""
 
-    async def push(self, *values: V, front: bool = False, request_id: str = "") -> int:
+    async def push(self, *values: V, front: bool = False, request_id: str = "", retry: bool = False) -> int:
         """Appends each value in turn, or prepends it, and returns the new size."""
         elements = [pb.Element(raw_value=self._values.encode(value)) for value in values]
-        return (await self._elements.add(elements, request_id, front)).size
+        return (await self._elements.add(elements, id_fields(request_id, retry), front)).size
 
-    async def pop(self, count: int = 1, *, back: bool = False, request_id: str = "") -> list[V]:
+    async def pop(self, count: int = 1, *, back: bool = False, request_id: str = "", retry: bool = False) -> list[V]:
         """Removes and returns up to so many values, without waiting for one. It stops when they reach 1 MiB."""
-        return list(map(self._decode, await self._elements.pop(count, back, request_id)))
+        return list(map(self._decode, await self._elements.pop(count, back, id_fields(request_id, retry))))
 
     def scan(
         self, *, reverse: bool = False, offset: int = 0, limit: int | None = None, page_size: int = 0
@@ -211,21 +226,21 @@ class AsyncCollections(Generic[K, V]):
         expires_at = of_timestamp(answer.expires_at) if answer.HasField("expires_at") else None
         return CollectionInfo(CollectionKind(answer.kind), answer.size, expires_at) if answer.kind else None
 
-    async def expire(self, key: K, time: Seconds | datetime, *, request_id: str = "") -> bool:
+    async def expire(self, key: K, time: Seconds | datetime, *, request_id: str = "", retry: bool = False) -> bool:
         """After a time or at an instant, also with elements that are added later. False if the key holds nothing."""
         if isinstance(time, datetime):
-            return await self._of(key).expire(request_id, expires_at=to_timestamp(time))
+            return await self._of(key).expire(id_fields(request_id, retry), expires_at=to_timestamp(time))
         if time is None:
             raise TypeError("expire needs a time; persist removes the expiry")
-        return await self._of(key).expire(request_id, ttl=to_duration(time))
+        return await self._of(key).expire(id_fields(request_id, retry), ttl=to_duration(time))
 
-    async def persist(self, key: K, *, request_id: str = "") -> bool:
+    async def persist(self, key: K, *, request_id: str = "", retry: bool = False) -> bool:
         """Removes the expiry, and returns whether there was one."""
-        return await self._of(key).expire(request_id)
+        return await self._of(key).expire(id_fields(request_id, retry))
 
-    async def delete(self, key: K, *, request_id: str = "") -> bool:
+    async def delete(self, key: K, *, request_id: str = "", retry: bool = False) -> bool:
         """Returns whether the key held something. It takes the same time for any size."""
-        return await self._of(key).delete(request_id)
+        return await self._of(key).delete(id_fields(request_id, retry))
 
     def _of(self, key: K, kind: str = "KIND_UNSPECIFIED") -> Elements:
         return Elements(self._caller, self._keys.encode(key), kind)

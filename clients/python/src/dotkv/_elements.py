@@ -4,7 +4,7 @@ from collections.abc import AsyncIterator, Callable, Iterable
 from dataclasses import dataclass, replace
 from typing import Any, TypeVar
 
-from dotkv._options import new_id, read_level, write_level
+from dotkv._options import read_level, write_level
 from dotkv._pages import by_token
 from dotkv._proto import collection as pb
 from dotkv._transport.caller import Caller
@@ -27,33 +27,35 @@ _DESCRIBE = Rpc(COLLECTIONS, "Describe", pb.DescribeResponse)
 
 @dataclass(frozen=True)
 class Elements:
+    """Each write takes its `id_fields`."""
+
     caller: Caller
     key: bytes
     kind: str = "KIND_UNSPECIFIED"
 
-    async def add(self, elements: Iterable[pb.Element], request_id: str, front: bool = False) -> pb.AddResponse:
-        request = pb.AddRequest(kind=self.kind, elements=elements, front=front, **self._write(request_id))
+    async def add(self, elements: Iterable[pb.Element], ids: dict[str, Any], front: bool = False) -> pb.AddResponse:
+        request = pb.AddRequest(kind=self.kind, elements=elements, front=front, **self._write(ids))
         return await self.caller.call(_ADD, request, self.key)
 
-    async def remove(self, members: Iterable[bytes], request_id: str) -> int:
-        request = pb.RemoveRequest(kind=self.kind, raw_members=members, **self._write(request_id))
+    async def remove(self, members: Iterable[bytes], ids: dict[str, Any]) -> int:
+        request = pb.RemoveRequest(kind=self.kind, raw_members=members, **self._write(ids))
         return (await self.caller.call(_REMOVE, request, self.key)).removed
 
-    async def increment(self, member: bytes, request_id: str, **amount: Any) -> pb.IncrementResponse:
-        request = pb.IncrementRequest(raw_member=member, **amount, **self._write(request_id))
+    async def increment(self, member: bytes, ids: dict[str, Any], **amount: Any) -> pb.IncrementResponse:
+        request = pb.IncrementRequest(raw_member=member, **amount, **self._write(ids))
         return await self.caller.call(_INCREMENT, request, self.key)
 
-    async def pop(self, count: int, back: bool, request_id: str) -> list[pb.Element]:
+    async def pop(self, count: int, back: bool, ids: dict[str, Any]) -> list[pb.Element]:
         if count < 1:
             raise ValueError(f"count must be at least 1, not {count}")
-        request = pb.PopRequest(kind=self.kind, count=count, back=back, form="RAW", **self._write(request_id))
+        request = pb.PopRequest(kind=self.kind, count=count, back=back, form="RAW", **self._write(ids))
         return list((await self.caller.call(_POP, request, self.key)).elements)
 
-    async def expire(self, request_id: str, **time: Any) -> bool:
-        return (await self.caller.call(_EXPIRE, pb.ExpireRequest(**time, **self._write(request_id)), self.key)).changed
+    async def expire(self, ids: dict[str, Any], **time: Any) -> bool:
+        return (await self.caller.call(_EXPIRE, pb.ExpireRequest(**time, **self._write(ids)), self.key)).changed
 
-    async def delete(self, request_id: str) -> bool:
-        return (await self.caller.call(_DELETE, pb.DeleteRequest(**self._write(request_id)), self.key)).deleted
+    async def delete(self, ids: dict[str, Any]) -> bool:
+        return (await self.caller.call(_DELETE, pb.DeleteRequest(**self._write(ids)), self.key)).deleted
 
     async def get(self, members: Iterable[bytes]) -> list[pb.Element]:
         request = pb.GetRequest(
@@ -84,6 +86,6 @@ class Elements:
     def _read(self) -> dict[str, Any]:
         return {"raw_key": self.key, "consistency": read_level(self.caller.consistency)}
 
-    def _write(self, request_id: str) -> dict[str, Any]:
+    def _write(self, ids: dict[str, Any]) -> dict[str, Any]:
         level = write_level(self.caller.consistency)
-        return {"raw_key": self.key, "consistency": level, "request_id": request_id or new_id()}
+        return {"raw_key": self.key, "consistency": level, **ids}

@@ -25,7 +25,7 @@ class RefusedError(NotAppliedError):
 class UnknownOutcomeError(DotKvError):
     """The write may have been applied, or may be later, even after its timeout and after later writes.
 
-    A repetition with its `request_id` settles it, and a read does not.
+    A repetition with its `request_id` settles it, and a read does not. For an ordinary key, add `retry=True`.
     """
 
 

@@ -12,7 +12,7 @@ from dotkv._content import bytes_of
 from dotkv._errors import RefusedError
 from dotkv._key_results import DeleteResult, GetResult, KeyEntry, PutResult, acknowledgement, stored_of
 from dotkv._many import Results, each
-from dotkv._options import WriteOptions, new_id, read_level, write_fields, write_level
+from dotkv._options import WriteOptions, id_fields, read_level, write_fields, write_level
 from dotkv._pages import by_token
 from dotkv._proto import replication as pb
 from dotkv._session import Contexts
@@ -111,7 +111,7 @@ class AsyncKeys(Generic[K, V]):
         self._contexts.remember(raw, answer.context)
         return PutResult(*acknowledgement(answer), answer.condition_failed)
 
-    async def delete(self, key: K, context: str = "", *, request_id: str = "") -> DeleteResult:
+    async def delete(self, key: K, context: str = "", *, request_id: str = "", retry: bool = False) -> DeleteResult:
         """Deletes what `context` covers, or without one the key with its data types. A missing key is no error."""
         raw = self._keys.encode(key)
         request = pb.DeleteRequest(
@@ -119,7 +119,7 @@ class AsyncKeys(Generic[K, V]):
             context=context or self._contexts.of(raw),
             consistency=write_level(self._caller.consistency),
             sloppy=self._caller.sloppy,
-            request_id=request_id or new_id(),
+            **id_fields(request_id, retry),
         )
         answer = await self._caller.call(_DELETE, request, raw)
         self._contexts.remember(raw, answer.context)
@@ -133,7 +133,7 @@ class AsyncKeys(Generic[K, V]):
         It is called once, with no value, one, or siblings. A concurrent write is not lost: it becomes a sibling.
         The key keeps its expiry. After an unknown outcome, read the key: another update would call `function` again.
         """
-        if options.get("request_id"):
+        if options.get("request_id") or options.get("retry"):
             raise ValueError("an update takes no request id: its repetition would be another value")
         found = await self.get(key)
         ends = [value.expires_at for value in found.stored if value.expires_at]

@@ -41,12 +41,21 @@ class WriteOptions(TypedDict, total=False):
     """Or at this instant."""
     request_id: str
     """That of an `UnknownOutcomeError`, to repeat its write. Default: a random one."""
+    retry: bool
+    """Marks such a repetition. If it is not applied, the outcome stays unknown."""
 
 
 def write_fields(
-    *, ttl: Seconds | None = None, expires_at: datetime | None = None, request_id: str = ""
+    *, ttl: Seconds | None = None, expires_at: datetime | None = None, request_id: str = "", retry: bool = False
 ) -> dict[str, Any]:
-    return {"ttl": to_duration(ttl), "expires_at": to_timestamp(expires_at), "request_id": request_id or new_id()}
+    return {"ttl": to_duration(ttl), "expires_at": to_timestamp(expires_at), **id_fields(request_id, retry)}
+
+
+def id_fields(request_id: str, retry: bool) -> dict[str, Any]:
+    """The fields by which nodes recognize the attempts of a write of an ordinary key."""
+    if retry and not request_id:
+        raise ValueError("a retry needs the request_id of the first attempt")
+    return {"request_id": request_id or new_id(), "retry": retry}
 
 
 def new_id() -> str:

@@ -53,9 +53,9 @@ class AsyncTypes(Generic[K, V]):
         """Adds to the add-wins set of the key."""
         return await self._update(key, pb.UpdateRequest(set={"raw_add": [self._values.encode(element)]}), options)
 
-    async def remove_element(self, key: K, element: V, *, request_id: str = "") -> UpdateResult:
+    async def remove_element(self, key: K, element: V, *, request_id: str = "", retry: bool = False) -> UpdateResult:
         request = pb.UpdateRequest(set={"raw_remove": [self._values.encode(element)]})
-        return await self._update(key, request, {"request_id": request_id})
+        return await self._update(key, request, {"request_id": request_id, "retry": retry})
 
     async def elements(self, key: K) -> tuple[V, ...]:
         """Of the add-wins set, in the order of their bytes."""

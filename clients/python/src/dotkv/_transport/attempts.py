@@ -38,7 +38,7 @@ def verdict(failure: Failure, is_write: bool) -> Verdict:
 
 
 class Attempts:
-    """The attempts of one call. All send the same request, so those of a write are one write.
+    """The attempts of one call. All have the same request id, so those of a write are one write.
 
     A round tries each node once. Rounds follow each other, after growing pauses, until the deadline.
     """
@@ -87,15 +87,19 @@ class Attempts:
         needed = self._shortest if self._rpc.is_write and not self.was_unknown else 0
         return pause if now + pause + needed < self.deadline else None
 
-    def error(self, request_id: str) -> DotKvError:
-        """What to raise. An outcome that was unknown once stays so."""
+    def error(self, request_id: str, is_retry: bool = False) -> DotKvError:
+        """What to raise. An outcome that was unknown once stays so.
+
+        With `is_retry` it was unknown before this call. A refusal is then still told, because the call must change.
+        """
         failure = self._told
         message = failure.message
         kind: type[DotKvError] = NotAppliedError
-        if self.was_unknown:
+        is_refused = verdict(failure, self._rpc.is_write) is Verdict.REFUSED
+        if self.was_unknown or (is_retry and not is_refused):
             kind = UnknownOutcomeError
             message = f"the write may have been applied; an attempt has ended with: {message}"
-        elif verdict(failure, self._rpc.is_write) is Verdict.REFUSED:
+        elif is_refused:
             kind = RefusedError
         return kind(message, failure.reason or failure.code.name, failure.endpoint, request_id)
 

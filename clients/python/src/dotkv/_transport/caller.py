@@ -4,7 +4,7 @@ import asyncio
 import os
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, replace
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, TypeVar, cast
 
 from google.protobuf.message import Message
 
@@ -83,17 +83,25 @@ class Caller:
         cluster = self.link.cluster()
         attempts = Attempts(rpc, self.timeout, cluster.loop.time())
         request_id = getattr(request, "request_id", "")
+        is_retry = getattr(request, "retry", False)
         places = cluster.in_flight.places_for(request.ByteSize())
         if not await cluster.in_flight.take(places, attempts.deadline):
             message = "the call was not sent: the client had max_in_flight calls under way for all of its timeout"
-            raise NotAppliedError(message, "CLIENT_OVERLOADED", request_id=request_id)
+            kind = UnknownOutcomeError if is_retry else NotAppliedError
+            raise kind(message, "CLIENT_OVERLOADED", request_id=request_id)
+
+        def attempt(_: Node, channel: Channel, seconds: float) -> Awaitable[R | Failure]:
+            if attempts.was_unknown and hasattr(request, "retry"):
+                cast("Any", request).retry = True
+            return channel.call(rpc, request, seconds)
+
         try:
-            answer = await _retry(cluster, attempts, key, lambda _, channel, time: channel.call(rpc, request, time))
+            answer = await _retry(cluster, attempts, key, attempt)
         finally:
             cluster.in_flight.give(places)
         if answer is None:
-            raise attempts.error(request_id)
-        if attempts.was_unknown and rpc.is_inconclusive and rpc.is_inconclusive(answer):
+            raise attempts.error(request_id, is_retry)
+        if (attempts.was_unknown or is_retry) and rpc.is_inconclusive and rpc.is_inconclusive(answer):
             message = "the condition does not hold, perhaps because an earlier attempt of this write was applied"
             raise UnknownOutcomeError(message, "CONDITION_FAILED", request_id=request_id)
         return answer

@@ -56,7 +56,7 @@ class CollectionCommandsTest extends CommandTest {
     void aPopIsRepeatedUnderItsRequestId() {
         out("list push k --front c b a");
         String pop = "list pop k --request-id " + UUID.randomUUID();
-        assertThat(out(pop) + out(pop)).isEqualTo("a\na\n");
+        assertThat(out(pop) + out(pop) + out(pop + " --retry")).isEqualTo("a\na\na\n");
         assertThat(out("list pop k --back --count 5")).isEqualTo("c\nb\n");
         expect(1, "list pop k");
     }

@@ -2,14 +2,19 @@ package io.dotkv.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Message;
 import io.dotkv.launcher.node.SharedNode;
+import io.dotkv.proto.replication.v1.PutRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FailOverTest extends RealNodeTest {
     /** @param said parts of what is said on standard error, with semicolons between them */
@@ -25,6 +30,7 @@ class FailOverTest extends RealNodeTest {
             NOT_OFFERED | NOT_OFFERED | NOT_OFFERED | put k v                 | 6 | does not serve this rpc
             SILENT      | NONE        | NONE        | put k v --timeout=600ms | 5 | did not answer in time;--request-id
             INVALID     | NONE        | NONE        | put k v --retry         | 6 | The value is too long.
+            INVALID     | NONE        | NONE        | put k v --retry --request-id refused | 6 | The value is too long.
             """)
     void theNextNodeIsAskedWhereThatIsSafe(Fault n1, Fault n2, Fault n3, String line, int exitCode, String said) {
         expect(0, "put k before");
@@ -56,7 +62,7 @@ class FailOverTest extends RealNodeTest {
     @Test
     void anUnknownOutcomeIsNotTriedElsewhereAndNamesTheRequestId() {
         cluster.node(1).failWith(Fault.APPLIED_BUT_UNKNOWN);
-        assertThat(expect(5, "put k v --request-id my-write").err()).contains("--request-id my-write");
+        assertThat(expect(5, "put k v --request-id my-write").err()).contains("--request-id my-write --retry");
         assertThat(cluster.putIds()).containsExactly("my-write");
         assertThat(SharedNode.keys()).hasSize(1);
     }
@@ -68,6 +74,23 @@ class FailOverTest extends RealNodeTest {
         expect(0, "put k v --retry");
         assertThat(calls[0]).isEqualTo(4);
         assertThat(Set.copyOf(cluster.putIds())).hasSize(1);
+        assertThat(cluster.node(1).received(PutRequest.class))
+                .extracting(PutRequest::getRetry)
+                .containsExactly(false, true, true, true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"put k v", "put a 1 b 2", "delete k", "delete a b", "update k counter add 1"})
+    void aRepeatedCommandIsMarkedAndStaysUnknownIfItIsNotApplied(String line) {
+        List<Message> sent = new CopyOnWriteArrayList<>();
+        cluster.node(1).atOperation = sent::add;
+        cluster.failWith(Fault.UNAVAILABLE);
+
+        String said =
+                expect(5, line + " --request-id again --retry --timeout=400ms").err();
+
+        assertThat(said).contains("may have been applied", "--request-id again --retry");
+        assertThat(sent).isNotEmpty().allMatch(write -> write.toString().contains("retry: true"));
     }
 
     @Test

@@ -179,6 +179,8 @@ class KeyCommandsTest extends RealNodeTest {
         expect(0, "put k v --request-id once");
         String first = run("get k").out();
         expect(0, "put k v --request-id once");
+        expect(0, "put k v --request-id once --retry");
+        assertThat(expect(6, "put k w --request-id once --retry").err()).contains("Use a new id for each write.");
 
         assertThat(run("get k").out()).isEqualTo(first);
     }

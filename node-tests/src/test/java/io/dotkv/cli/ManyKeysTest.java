@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.dotkv.launcher.Run;
 import io.dotkv.launcher.node.SharedNode;
+import io.dotkv.proto.replication.v1.PutRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,11 +69,23 @@ class ManyKeysTest extends RealNodeTest {
         Run put = expect(5, "put a 1 b 2 c 3 --request-id mine");
 
         assertThat(put.out()).contains("a  (failed: ", "b  (unknown outcome: ", "c  stored");
-        assertThat(put.err()).contains("1 succeeded, 2 failed", "--request-id mine.");
+        assertThat(put.err()).contains("1 succeeded, 2 failed", "--request-id mine --retry.");
         expect(6, "put a 1 c 3");
         expect(0, "put b 2 c 3 --retry");
         cluster.node(2).failWith(Fault.INVALID);
         expect(5, "put b 2 c 3 --retry");
+    }
+
+    @Test
+    void onlyTheKeysWithAnUnknownOutcomeAreMarkedAsRetries() {
+        Map<String, Fault> faults = Map.of("a", Fault.UNAVAILABLE, "b", Fault.APPLIED_BUT_UNKNOWN);
+        cluster.node(1).faults = key -> faults.getOrDefault(key.toStringUtf8(), Fault.NONE);
+
+        expect(0, "put a 1 b 2 --retry");
+
+        assertThat(cluster.node(2).received(PutRequest.class))
+                .extracting(PutRequest::getRetry)
+                .containsExactly(false, true);
     }
 
     @Test

@@ -228,6 +228,16 @@ class HttpJsonTest {
     }
 
     @Test
+    void theMarkOfARetryNeedsOneWriteWithAnId() {
+        assertThat(api.call("POST /v1/batch/put", "{}", "Dotkv-Retry", "true").text())
+                .contains("set retry in each write");
+        assertThat(api.call("PUT /v1/keys/k", "v", "Dotkv-Retry", "true").text())
+                .contains("needs the Idempotency-Key");
+        assertThat(api.call("PUT /v1/keys/k", "v", "Dotkv-Retry", "maybe").text())
+                .contains("must be true or false");
+    }
+
+    @Test
     void theConsoleHasAStrictPolicyAndNoOtherResourceIsServed() {
         Answer page = api.send("GET /", new byte[0], "Accept", "text/html");
         assertThat(page.header("content-security-policy"))

@@ -139,6 +139,18 @@ class HttpValuesTest {
     }
 
     @Test
+    void aHeaderMarksARetryOfTheWriteWithThatId() {
+        api.call("PUT /v1/keys/k", "a", "Idempotency-Key", "http-retry");
+
+        assertThat(api.call("PUT /v1/keys/k", "a", "Idempotency-Key", "http-retry", "Dotkv-Retry", "true")
+                        .status())
+                .isEqualTo(204);
+        assertThat(api.call("PUT /v1/keys/k", "b", "Idempotency-Key", "http-retry")
+                        .summary())
+                .isEqualTo("400 REQUEST_ID_REUSED");
+    }
+
+    @Test
     void ofConcurrentWritesWithOneVersionExactlyOneIsApplied() {
         String path = "/v1/strict/http/cas";
         String version =

@@ -108,12 +108,17 @@ public final class KeyCatchUp {
                 : asked.required(replicas) >= Consistency.QUORUM.required(replicas);
     }
 
-    /** @param preferred the node that is named if several have an attempt */
+    /**
+     * @param preferred the node that is named if several have an attempt. It is asked also if it is not in the quorum,
+     *     because only the replica that has run a command has its reply
+     */
     private CompletionStage<EarlierAttempt> ask(List<NodeId> quorum, NodeId preferred, long deadlineNanos) {
         if (requestId.isEmpty()) {
             return CompletableFuture.completedFuture(NotFound.UNCHECKED);
         }
-        CompletionStage<EarlierAttempt> all = CompletableFuture.completedFuture(NotFound.BY_QUORUM);
+        CompletionStage<EarlierAttempt> all = quorum.contains(preferred)
+                ? CompletableFuture.completedFuture(NotFound.BY_QUORUM)
+                : ask(preferred, deadlineNanos).thenApply(one -> one == NotFound.UNANSWERED ? NotFound.BY_QUORUM : one);
         for (NodeId node : quorum) {
             all = all.thenCombine(ask(node, deadlineNanos), (others, one) -> switch (one) {
                 case EarlierAttempt.At _ ->

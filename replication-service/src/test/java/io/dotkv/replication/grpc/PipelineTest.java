@@ -7,6 +7,7 @@ import com.google.rpc.ErrorInfo;
 import io.dotkv.proto.replication.v1.Outcome;
 import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.PipelineResponse;
+import io.dotkv.proto.replication.v1.PutManyRequest;
 import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.WriteOutcome;
 import io.dotkv.replication.api.AppliedWrite;
@@ -104,6 +105,26 @@ class PipelineTest {
         assertThat(client.answer().getId()).isEqualTo(2);
         replication.writeOf("r1").complete(applied());
         assertThat(client.answer().getPut().getRequestId()).isEqualTo("r1");
+    }
+
+    @Test
+    void theMarkOfARetryReachesTheWriteFromAPipelineAndFromABatch() throws Exception {
+        PutRequest.Builder put =
+                PutRequest.newBuilder().setKey("k").setValue("v").setRequestId("r");
+        replication.writeOf("r").complete(applied());
+        served.blocking()
+                .putMany(PutManyRequest.newBuilder()
+                        .addPuts(put)
+                        .addPuts(put.setRetry(true))
+                        .build());
+        open().requests.join().onNext(PipelineRequest.newBuilder().setPut(put).build());
+
+        for (boolean isMarked : List.of(false, true, true)) {
+            assertThat(replication.asked.poll(10, TimeUnit.SECONDS))
+                    .isInstanceOfSatisfying(
+                            Operation.Write.class,
+                            write -> assertThat(write.isRetry()).isEqualTo(isMarked));
+        }
     }
 
     @Test

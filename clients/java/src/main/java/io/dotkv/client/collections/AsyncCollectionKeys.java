@@ -34,21 +34,28 @@ public final class AsyncCollectionKeys<K, V> {
     private final Caller caller;
     private final KeySettings<K, V> settings;
     private final String requestId;
+    private final boolean isRetry;
 
-    AsyncCollectionKeys(Caller caller, KeySettings<K, V> settings, String requestId) {
+    AsyncCollectionKeys(Caller caller, KeySettings<K, V> settings, String requestId, boolean isRetry) {
         this.caller = caller;
         this.settings = settings;
         this.requestId = requestId;
+        this.isRetry = isRetry;
     }
 
     /** As {@link CollectionKeys#withConsistency}. */
     public AsyncCollectionKeys<K, V> withConsistency(Consistency level) {
-        return new AsyncCollectionKeys<>(caller, settings.withConsistency(level), requestId);
+        return new AsyncCollectionKeys<>(caller, settings.withConsistency(level), requestId, isRetry);
     }
 
     /** As {@link CollectionKeys#withRequestId}. */
     public AsyncCollectionKeys<K, V> withRequestId(String id) {
-        return new AsyncCollectionKeys<>(caller, settings, KeySettings.checkedRequestId(id));
+        return new AsyncCollectionKeys<>(caller, settings, KeySettings.checkedRequestId(id), false);
+    }
+
+    /** As {@link CollectionKeys#asRetryOf}. */
+    public AsyncCollectionKeys<K, V> asRetryOf(String id) {
+        return new AsyncCollectionKeys<>(caller, settings, KeySettings.checkedRequestId(id), true);
     }
 
     /** As {@link CollectionKeys#set}. */
@@ -136,7 +143,7 @@ public final class AsyncCollectionKeys<K, V> {
     }
 
     private CollectionCalls calls(K key) {
-        return new CollectionCalls(caller, settings.key(key), settings.consistency(), requestId);
+        return new CollectionCalls(caller, settings.key(key), settings.consistency(), requestId, isRetry);
     }
 
     private static CollectionInfo unlessStream(StoredInfo info) {

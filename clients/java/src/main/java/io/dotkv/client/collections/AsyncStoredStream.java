@@ -97,7 +97,7 @@ public final class AsyncStoredStream<V> extends AsyncStoredCollection<StreamEntr
     private CompletionStage<Long> trim(TrimEntriesRequest.Builder kept) {
         kept.setRawKey(calls.key()).setConsistency(calls.level());
         // Only the first call has the request id of the view.
-        CollectionCalls further = new CollectionCalls(calls.caller(), calls.key(), calls.consistency(), "");
+        CollectionCalls further = new CollectionCalls(calls.caller(), calls.key(), calls.consistency(), "", false);
         AtomicLong removed = new AtomicLong();
         return AsyncLoop.repeat(
                 () -> Stages.map(

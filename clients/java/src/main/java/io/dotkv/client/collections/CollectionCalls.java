@@ -47,8 +47,9 @@ import java.util.stream.Stream;
  * The rpcs on one key, in bytes. Immutable; any thread.
  *
  * @param requestId of all writes; empty for a new one each
+ * @param isRetry whether the user repeats the write with that id
  */
-record CollectionCalls(Caller caller, ByteString key, Consistency consistency, String requestId) {
+record CollectionCalls(Caller caller, ByteString key, Consistency consistency, String requestId, boolean isRetry) {
 
     /** For writes. */
     io.dotkv.proto.replication.v1.Consistency level() {
@@ -212,7 +213,8 @@ record CollectionCalls(Caller caller, ByteString key, Consistency consistency, S
 
     /** A write that is not repeated after an unknown outcome. */
     <Q extends Message, R> CompletableFuture<R> once(MethodDescriptor<Q, R> method, Q request, String id) {
-        return caller.call(new Call<>(method, request, Call.Effect.UNREPEATABLE, id, key, Duration.ZERO, false));
+        return caller.call(new Call<>(method, request, Call.Effect.UNREPEATABLE, id, key, Duration.ZERO, false, false)
+                .retry(isRetry));
     }
 
     <Q extends Message, R> CompletableFuture<R> read(MethodDescriptor<Q, R> method, Q request) {
@@ -221,6 +223,6 @@ record CollectionCalls(Caller caller, ByteString key, Consistency consistency, S
 
     <Q extends Message, R> CompletableFuture<R> write(MethodDescriptor<Q, R> method, Function<String, Q> withId) {
         String id = KeySettings.requestId(requestId);
-        return caller.call(Call.write(method, withId.apply(id), id).about(key));
+        return caller.call(Call.write(method, withId.apply(id), id).about(key).retry(isRetry));
     }
 }

@@ -36,7 +36,7 @@ public final class CollectionKeys<K, V> {
 
     /** No part of the API. */
     public CollectionKeys(Caller caller, Codec<K> keys, Codec<V> values) {
-        this(new AsyncCollectionKeys<>(caller, new KeySettings<>(keys, values), ""));
+        this(new AsyncCollectionKeys<>(caller, new KeySettings<>(keys, values), "", false));
     }
 
     private CollectionKeys(AsyncCollectionKeys<K, V> async) {
@@ -55,12 +55,20 @@ public final class CollectionKeys<K, V> {
 
     /**
      * A view for one write, which can be repeated after an unknown outcome and counts once. Make no other write through
-     * it: that can be taken for a repetition, and ignored. Default: a random id for each write.
+     * it: that can be refused. Default: a random id for each write.
      *
      * @param id 1 to 64 printable ASCII characters
      */
     public CollectionKeys<K, V> withRequestId(String id) {
         return new CollectionKeys<>(async.withRequestId(id));
+    }
+
+    /**
+     * A view that repeats the write with this id after an unknown outcome, and marks it as a retry. If this attempt is
+     * not applied, the outcome stays unknown. A refusal says nothing about the earlier attempts.
+     */
+    public CollectionKeys<K, V> asRetryOf(String id) {
+        return new CollectionKeys<>(async.asRetryOf(id));
     }
 
     public StoredSet<V> set(K key) {

@@ -68,8 +68,14 @@ public final class BatchCall<Q extends Message, R, A> {
     private synchronized Call<?, A> pack() {
         return method.pack()
                 .apply(pending.stream()
-                        .map(index -> operations.get(index).request())
+                        .map(index ->
+                                operations.get(index).retry(mayBeApplied(index)).request())
                         .toList());
+    }
+
+    private synchronized boolean mayBeApplied(int index) {
+        CallFailed failure = failures.get(index);
+        return failure != null && failure.verdict() == RetryDecision.UNKNOWN_OUTCOME;
     }
 
     private CompletableFuture<Boolean> attempt(Caller.Attempt attempt) {
@@ -151,7 +157,9 @@ public final class BatchCall<Q extends Message, R, A> {
                     Optional.ofNullable(response),
                     response != null
                             ? Optional.empty()
-                            : Optional.of(failureOf(index, open.contains(index) ? abort : Optional.empty()))));
+                            : Optional.of(operations
+                                    .get(index)
+                                    .told(failureOf(index, open.contains(index) ? abort : Optional.empty())))));
         }
         return ends;
     }

@@ -38,6 +38,9 @@ public final class CallFailed extends Exception {
      */
     private static final String UNKNOWN_POLICY_CHANGE = "a change is empty.";
 
+    /** Follows a sentence that says that an attempt was not applied. */
+    static final String ANOTHER_ATTEMPT = " Another attempt of this write may have been applied.";
+
     private final transient Endpoint endpoint;
     private final Kind kind;
     private final Status.Code code;
@@ -161,12 +164,14 @@ public final class CallFailed extends Exception {
 
     /** The same failure of a write that had an unknown outcome at an earlier try: nothing later makes it known. */
     CallFailed withUnknownOutcome() {
-        return with(RetryDecision.UNKNOWN_OUTCOME, sentence());
+        return verdict == RetryDecision.UNKNOWN_OUTCOME
+                ? this
+                : with(RetryDecision.UNKNOWN_OUTCOME, sentence() + ANOTHER_ATTEMPT);
     }
 
     /** The same failure of a stream that has done some work: it does not tell what became of one write in it. */
     CallFailed ofWholeStream() {
-        return kind == Kind.WRITE && sent ? withUnknownOutcome() : this;
+        return kind == Kind.WRITE && sent ? with(RetryDecision.UNKNOWN_OUTCOME, sentence()) : this;
     }
 
     /** What the user is told. */

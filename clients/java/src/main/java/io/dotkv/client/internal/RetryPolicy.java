@@ -7,7 +7,8 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * Which failures a call outlasts, by the kind of call. All rules of retrying stand here; {@link Attempts} applies them.
  *
- * <p>Every attempt sends the same request, and so the same request id. That makes all attempts of a write one write.
+ * <p>Every attempt has the same request id, which makes all attempts of a write one write. The attempts that follow an
+ * unknown outcome are {@linkplain Call#retry marked as retries}.
  */
 public enum RetryPolicy {
     /** Each endpoint once. A write goes on only if it was surely not applied. */

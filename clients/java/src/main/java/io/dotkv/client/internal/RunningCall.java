@@ -117,7 +117,7 @@ final class RunningCall<T> implements Caller.Attempt {
                 .failed(failure, now)
                 .filter(next -> !attempts().wasEverUnknown() || now - certainUntilNanos < SAME_WRITE_NANOS);
         if (pause.isEmpty() || (caller.retry() == Retry.FAIL_OVER && !hasTimeAfter(pause.get()))) {
-            result.completeExceptionally(attempts().failure().toException(like.requestId()));
+            result.completeExceptionally(like.told(attempts().failure().toException(like.requestId())));
             return;
         }
         if (!pause.get().isZero() && !policy.takesTurns()) {
@@ -149,7 +149,7 @@ final class RunningCall<T> implements Caller.Attempt {
         result.completeExceptionally(
                 mayBeApplied
                         ? new UnknownOutcomeException(sentence, code, reason, null, like.requestId())
-                        : new NotAppliedException(sentence, code, reason, null));
+                        : like.told(new NotAppliedException(sentence, code, reason, null)));
     }
 
     @Override
@@ -163,7 +163,8 @@ final class RunningCall<T> implements Caller.Attempt {
     }
 
     @Override
-    public <Q extends Message, R> CompletableFuture<R> send(Call<Q, R> call) {
+    public <Q extends Message, R> CompletableFuture<R> send(Call<Q, R> asked) {
+        Call<Q, R> call = asked.retry(attempts().wasEverUnknown());
         long timeout = timeoutNanos(call);
         long share = isInRounds(call) ? timeout / (endpoints.size() - index) : timeout;
         Function<Endpoint, ClientInterceptor> interceptor = caller.interceptor();

@@ -30,7 +30,6 @@ import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.PutResponse;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -133,8 +132,8 @@ record Batches<K, V>(Caller caller, KeyRequests<K, V> requests) {
                         }
                         ends.addAll(some);
                         outage(some)
-                                .ifPresent(
-                                        why -> ends.addAll(Collections.nCopies(all.size() - ends.size(), unsent(why))));
+                                .ifPresent(why -> all.subList(ends.size(), all.size())
+                                        .forEach(call -> ends.add(unsent(call, why))));
                         return true;
                     });
                 },
@@ -165,10 +164,11 @@ record Batches<K, V>(Caller caller, KeyRequests<K, V> requests) {
         return isAvailable ? Optional.empty() : ends.get(0).failure();
     }
 
-    private static <R> End<R> unsent(DotKvException why) {
+    private static <R> End<R> unsent(Call<?, R> call, DotKvException why) {
         String sentence = "it was not sent, because all keys of an earlier batch failed: " + why.getMessage();
         return new End<>(
-                Optional.empty(), Optional.of(new NotAppliedException(sentence, why.code(), "NOT_SENT", null)));
+                Optional.empty(),
+                Optional.of(call.told(new NotAppliedException(sentence, why.code(), "NOT_SENT", null))));
     }
 
     private <R, T> List<KeyResult<K, T>> results(List<K> keys, List<End<R>> ends, Function<R, T> decode) {

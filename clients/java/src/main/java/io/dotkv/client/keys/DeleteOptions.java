@@ -24,6 +24,13 @@ public final class DeleteOptions {
     public DeleteOptions withRequestId(String id) {
         return new DeleteOptions(template.toBuilder()
                 .setRequestId(KeySettings.checkedRequestId(id))
+                .clearRetry()
                 .build());
+    }
+
+    /** As {@link PutOptions#asRetryOf}. */
+    public DeleteOptions asRetryOf(String id) {
+        return new DeleteOptions(
+                withRequestId(id).template.toBuilder().setRetry(true).build());
     }
 }

@@ -40,7 +40,8 @@ record KeyRequests<K, V>(KeySettings<K, V> settings, Session session) {
                 .setRequestId(KeySettings.requestId(options.template.getRequestId()));
         settings.sloppy().ifPresent(request::setSloppy);
         return Call.write(ReplicationServiceGrpc.getPutMethod(), request.build(), request.getRequestId())
-                .about(key);
+                .about(key)
+                .retry(options.template.getRetry());
     }
 
     Call<DeleteRequest, DeleteResponse> delete(ByteString key, DeleteOptions options) {
@@ -51,7 +52,8 @@ record KeyRequests<K, V>(KeySettings<K, V> settings, Session session) {
                 .setRequestId(KeySettings.requestId(options.template.getRequestId()));
         settings.sloppy().ifPresent(request::setSloppy);
         return Call.write(ReplicationServiceGrpc.getDeleteMethod(), request.build(), request.getRequestId())
-                .about(key);
+                .about(key)
+                .retry(options.template.getRetry());
     }
 
     Call<ExpireRequest, ExpireResponse> expire(ByteString key, ExpireRequest.Builder request) {

@@ -45,14 +45,24 @@ public final class PutOptions {
 
     /**
      * Names the write, so that it can be repeated after an unknown outcome, for 20 minutes. Use an id for one write
-     * only: another value under the same key and id is ignored. Default: a random id for each write.
+     * only: another value under the same key and id is refused. Default: a random id for each write.
      *
      * @param id 1 to 64 printable ASCII characters
      */
     public PutOptions withRequestId(String id) {
         return new PutOptions(template.toBuilder()
                 .setRequestId(KeySettings.checkedRequestId(id))
+                .clearRetry()
                 .build());
+    }
+
+    /**
+     * Repeats the write with this id after an unknown outcome, and marks it as a retry. If this attempt is not applied,
+     * the outcome stays unknown. A refusal says nothing about the earlier attempts.
+     */
+    public PutOptions asRetryOf(String id) {
+        return new PutOptions(
+                withRequestId(id).template.toBuilder().setRetry(true).build());
     }
 
     /** Writes only if the key has no plain value. */

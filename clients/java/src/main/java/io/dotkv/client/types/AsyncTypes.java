@@ -92,7 +92,8 @@ public final class AsyncTypes<K, V> {
         return Stages.map(
                 caller.call(
                         Call.write(ReplicationServiceGrpc.getUpdateMethod(), request.build(), request.getRequestId())
-                                .about(bytes)),
+                                .about(bytes)
+                                .retry(options.template.getRetry())),
                 answer -> new UpdateResult(
                         List.copyOf(answer.getAcknowledgedByList()),
                         List.copyOf(answer.getFallbacksList()),

@@ -36,13 +36,23 @@ public final class UpdateOptions {
 
     /**
      * Names the write, so that it can be repeated after an unknown outcome, for 20 minutes, and counts once. Use an id
-     * for one write only: another change under the same key and id is ignored. Default: a random id for each write.
+     * for one write only: another change under the same key and id is refused. Default: a random id for each write.
      *
      * @param id 1 to 64 printable ASCII characters
      */
     public UpdateOptions withRequestId(String id) {
         return new UpdateOptions(template.toBuilder()
                 .setRequestId(KeySettings.checkedRequestId(id))
+                .clearRetry()
                 .build());
+    }
+
+    /**
+     * Repeats the write with this id after an unknown outcome, and marks it as a retry. If this attempt is not applied,
+     * the outcome stays unknown. A refusal says nothing about the earlier attempts.
+     */
+    public UpdateOptions asRetryOf(String id) {
+        return new UpdateOptions(
+                withRequestId(id).template.toBuilder().setRetry(true).build());
     }
 }

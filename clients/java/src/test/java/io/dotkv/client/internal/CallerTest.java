@@ -120,6 +120,17 @@ class CallerTest {
         b.close();
         assertThat(storedBy(put)).isEqualTo("a");
         assertThat(a.requestIds()).containsExactly("one");
+        assertThat(b.piped).extracting(PutRequest::getRetry).containsExactly(false);
+        assertThat(a.single).extracting(PutRequest::getRetry).containsExactly(true);
+    }
+
+    @Test
+    void anAttemptAfterOneThatWasNotAppliedIsNoRetry() {
+        connectWithBPreferred();
+        b.answer = Status.RESOURCE_EXHAUSTED;
+
+        assertThat(storedBy(caller.call(put("one", 10)))).isEqualTo("a");
+        assertThat(a.single).extracting(PutRequest::getRetry).containsExactly(false);
     }
 
     @Test
@@ -232,10 +243,13 @@ class CallerTest {
         connect(1, 5_000);
         CompletableFuture<PutResponse> sent = caller.call(put("sent", 10));
         CompletableFuture<PutResponse> waiting = caller.call(put("waiting", 10));
+        CompletableFuture<PutResponse> repeated =
+                caller.call(put("repeated", 10).retry(true));
         Until.isTrue("the first has arrived", () -> !a.piped.isEmpty());
         caller.close();
         assertThatThrownBy(() -> storedBy(sent)).isInstanceOf(UnknownOutcomeException.class);
         assertThatThrownBy(() -> storedBy(waiting)).isInstanceOf(NotAppliedException.class);
+        assertThatThrownBy(() -> storedBy(repeated)).isInstanceOf(UnknownOutcomeException.class);
         assertThatThrownBy(() -> storedBy(caller.call(put("later", 10)))).isInstanceOf(NotAppliedException.class);
     }
 

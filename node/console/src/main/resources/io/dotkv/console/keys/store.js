@@ -4,6 +4,7 @@
 import { toField } from "../api/bytes.js";
 import { get, post } from "../api/client.js";
 import { Problem } from "../api/problem.js";
+import { isRetry } from "../ui/actions.js";
 
 /**
  * A key with the chosen levels.
@@ -63,7 +64,12 @@ export async function exists(key, consistency) {
  * @param {Pick<Target, "key" | "writes">} target
  * @param {string} requestId
  */
-export const writeOf = ({ key, writes }, requestId) => ({ ...toField("key", key), consistency: writes, requestId });
+export const writeOf = ({ key, writes }, requestId) => ({
+  ...toField("key", key),
+  consistency: writes,
+  requestId,
+  retry: isRetry(requestId) || undefined,
+});
 
 /** @param {NonNullable<Body<"/v1/batch/put">["puts"]>[number]} request */
 export async function put(request) {

@@ -25,6 +25,11 @@ const TOO_LATE = "A retry could now apply the change twice. Look at the data, an
 
 let report = (/** @type {Outcome | undefined} */ outcome) => void outcome;
 let confirmed = (/** @type {Question} */ question) => Promise.resolve(!question);
+/** The request ids of the changes that the user has sent again. */
+const retries = /** @type {Set<string>} */ (new Set());
+
+/** @param {string} requestId */
+export const isRetry = (requestId) => retries.has(requestId);
 
 /** @param {Action} action */
 export async function act(action) {
@@ -42,6 +47,7 @@ async function attempt(action, requestId, began, retried = false) {
     return report({ tone: "warn", title: "The outcome is unknown", text: TOO_LATE });
   }
   report(undefined);
+  if (retried) retries.add(requestId);
   try {
     await action.run(requestId);
     if (action.done) report({ tone: "good", title: action.done });

@@ -78,7 +78,7 @@ public final class QueryFields {
 
     private static String value(FieldDescriptor field, String text) {
         return switch (field.getJavaType()) {
-            case BOOLEAN -> flagValue(field, text);
+            case BOOLEAN -> Boolean.toString(isTrue("The parameter " + field.getJsonName(), text));
             case ENUM -> enumValue(field, text);
             case MESSAGE ->
                 field.getMessageType().getName().equals("Duration")
@@ -94,14 +94,16 @@ public final class QueryFields {
         };
     }
 
-    /** As languages print it: True in Python, 1 in PHP. */
-    private static String flagValue(FieldDescriptor field, String text) {
+    /**
+     * Reads a truth value as languages print it: True in Python, 1 in PHP.
+     *
+     * @param subject names the parameter or header in a {@link Problem}
+     */
+    public static boolean isTrue(String subject, String text) {
         return switch (Ascii.toLowerCase(text)) {
-            case "", "true", "1" -> "true";
-            case "false", "0" -> "false";
-            default ->
-                throw Problem.invalid("The parameter " + field.getJsonName() + " is " + Problem.quoted(text)
-                        + ", and must be true or false.");
+            case "", "true", "1" -> true;
+            case "false", "0" -> false;
+            default -> throw Problem.invalid(subject + " is " + Problem.quoted(text) + ", and must be true or false.");
         };
     }
 

@@ -78,6 +78,9 @@ public final class OpenApiDocument {
         if (!route.isRead() && rpc.getInputType().findFieldByName("request_id") != null) {
             parameters.add(component("parameters/idempotencyKey"));
         }
+        if (rpc.getInputType().findFieldByName("retry") != null) {
+            parameters.add(component("parameters/retry"));
+        }
         operation.getAsJsonObject("responses").add("4XX", component("responses/problem"));
         operation.getAsJsonObject("responses").add("5XX", component("responses/problem"));
         // The resource refers to it for siblings.

@@ -36,6 +36,9 @@ public record ApiRoute<Q extends Message, R extends Message>(
     public static final String KEY = "{key}";
     public static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
+    /** Marks a retry. Older nodes ignore a header, but refuse a parameter or a field that they do not know. */
+    public static final String RETRY = "Dotkv-Retry";
+
     /** All routes. A node serves those whose rpc it has. */
     public static List<ApiRoute<?, ?>> all() {
         return Stream.of(KeyRoutes.all(), StrictRoutes.all(), JsonRoutes.all())
@@ -111,6 +114,10 @@ public record ApiRoute<Q extends Message, R extends Message>(
                             ? id.substring(1, id.length() - 1)
                             : id);
         }
+        String retry = request.headers().get(RETRY);
+        if (retry != null && !isRead && QueryFields.isTrue("The header " + RETRY, retry)) {
+            markRetry(message);
+        }
         return mapping.request.apply(request, (Q) message.build());
     }
 
@@ -124,6 +131,21 @@ public record ApiRoute<Q extends Message, R extends Message>(
             throw Problem.invalid("The " + IDEMPOTENCY_KEY + " and the requestId differ. Give one of them.");
         }
         message.setField(field, id);
+    }
+
+    /** A write of strict keys has no field for the mark, because it always finds its earlier attempts. */
+    private static void markRetry(Message.Builder message) {
+        FieldDescriptor id = message.getDescriptorForType().findFieldByName("request_id");
+        if (id == null) {
+            throw Problem.invalid("This route takes no " + RETRY + ". In a batch, set retry in each write.");
+        }
+        if (!message.hasField(id)) {
+            throw Problem.invalid("The header " + RETRY + " needs the " + IDEMPOTENCY_KEY + " of the first attempt.");
+        }
+        FieldDescriptor mark = message.getDescriptorForType().findFieldByName("retry");
+        if (mark != null) {
+            message.setField(mark, true);
+        }
     }
 
     @Override

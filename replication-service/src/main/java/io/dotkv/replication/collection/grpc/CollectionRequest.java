@@ -155,7 +155,8 @@ final class CollectionRequest {
         Command command = new Command(verb, key, arguments);
         // An id that is made here is told to the client, which may repeat the write under it.
         boolean writes = command.verb().writes();
-        RunCommands run = new RunCommands(List.of(command), level, idOf(verb.name()), 0, writes, deadlineNanos);
+        RunCommands run = new RunCommands(List.of(command), level, idOf(verb.name()), 0, writes, deadlineNanos)
+                .retry(field("retry") != null);
         return new Decoded<>(
                 check.passed(run),
                 result -> switch (result.flatMap(List::getFirst)) {

@@ -262,9 +262,11 @@ final class CommandTask implements Task {
         Shard shard = first.shard();
         CommandRunner runner = replica.commands();
         CommandId id = request.id().plus(done.size());
-        Execution earlier = request.mode().mayBeRetry() ? shared.recent.find(id, command) : null;
-        Delta made = earlier == null ? null : earlier.delta();
-        if (earlier != null && made != null && replica.has(made.events().getFirst())) {
+        // Only a client that chooses ids can use one twice, so other commands are spared the hashing.
+        boolean mayBeRetry = request.mode().mayBeRetry();
+        long digest = mayBeRetry ? ArgumentDigest.of(command) : ArgumentDigest.NONE;
+        Execution earlier = mayBeRetry ? earlierAttempt(id, command, digest, replica) : null;
+        if (earlier != null) {
             awaitsBatch = true;
             return earlier;
         }
@@ -282,9 +284,25 @@ final class CommandTask implements Task {
                         wallMillis,
                         mayAdd && shared.caches.admits(command.key())));
         if (execution.delta() != null && request.mode().isRemembered()) {
-            shared.recent.add(id, command, execution);
+            shared.recent.add(id, command, new RecentExecutions.Remembered(execution, digest));
         }
         return execution;
+    }
+
+    /** @throws NotServedException if the id belongs to a command with other arguments */
+    private @Nullable Execution earlierAttempt(CommandId id, Command command, long digest, Replica replica) {
+        RecentExecutions.Remembered earlier = shared.recent.find(id, command);
+        Delta made = earlier == null ? null : earlier.execution().delta();
+        if (earlier == null || made == null || !replica.has(made.events().getFirst())) {
+            return null;
+        }
+        if (earlier.differsFrom(digest)) {
+            throw new NotServedException(
+                    Refusal.Reason.CHANGE_IMPOSSIBLE,
+                    Refusal.Cause.REQUEST_ID_REUSED,
+                    "its request id belongs to another write of the key");
+        }
+        return earlier.execution();
     }
 
     /** Runs a command under the limit of its database, if that has one. */

@@ -15,17 +15,25 @@ final class RecentExecutions {
 
     private record Name(CommandId id, String verb, Key key) {}
 
-    private final LinkedHashMap<Name, Execution> executions = new LinkedHashMap<>();
+    /** @param digest the {@link ArgumentDigest} of its command */
+    record Remembered(Execution execution, long digest) {
+        /** Whether a command with the other digest is certainly another write. */
+        boolean differsFrom(long other) {
+            return digest != ArgumentDigest.NONE && digest != other;
+        }
+    }
+
+    private final LinkedHashMap<Name, Remembered> executions = new LinkedHashMap<>();
     private long bytes;
 
-    synchronized @Nullable Execution find(CommandId id, Command command) {
+    synchronized @Nullable Remembered find(CommandId id, Command command) {
         return executions.get(new Name(id, command.verb().name(), command.key()));
     }
 
-    synchronized void add(CommandId id, Command command, Execution execution) {
+    synchronized void add(CommandId id, Command command, Remembered execution) {
         long weight = weightOf(execution);
         if (weight <= MAX_BYTES / 2) {
-            Execution former = executions.put(new Name(id, command.verb().name(), command.key()), execution);
+            Remembered former = executions.put(new Name(id, command.verb().name(), command.key()), execution);
             bytes += weight - (former == null ? 0 : weightOf(former));
         }
         while (bytes > MAX_BYTES) {
@@ -33,7 +41,7 @@ final class RecentExecutions {
         }
     }
 
-    private static long weightOf(Execution execution) {
-        return ENTRY_BYTES + execution.weightBytes();
+    private static long weightOf(Remembered remembered) {
+        return ENTRY_BYTES + remembered.execution.weightBytes();
     }
 }

@@ -96,7 +96,10 @@ abstract class OnCollection extends ConsoleCommand {
 
         @Override
         final int runWith(DotKv db, Bytes bytes) throws UnknownWrite {
-            return write.write(db, its -> run(options.collections(its).withRequestId(write.requestId()), bytes));
+            return write.write(db, its -> {
+                CollectionKeys<Bytes, Bytes> collections = options.collections(its);
+                return run(write.named(collections::withRequestId, collections::asRetryOf), bytes);
+            });
         }
 
         @Override

@@ -6,20 +6,17 @@ import io.dotkv.client.call.UnknownOutcomeException;
 public final class UnknownWrite extends Exception {
     private final String reason;
 
-    public UnknownWrite(UnknownOutcomeException failure, String requestId) {
-        super(sentence(String.valueOf(failure.getMessage()), requestId), failure);
+    /** @param options those that make a command the same write, such as {@code --request-id 7f3a} */
+    public UnknownWrite(UnknownOutcomeException failure, String options) {
+        super(
+                failure.getMessage() + " The write may take effect; to find out, repeat the command with " + options
+                        + ".",
+                failure);
         this.reason = failure.reason();
     }
 
     /** The stable reason of the error. */
     public String reason() {
         return reason;
-    }
-
-    private static String sentence(String said, String requestId) {
-        return said.contains(requestId)
-                ? said
-                : said + " The write may take effect; to find out, repeat the command with --request-id " + requestId
-                        + ".";
     }
 }

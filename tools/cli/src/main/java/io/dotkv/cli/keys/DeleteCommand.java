@@ -95,7 +95,7 @@ public final class DeleteCommand extends WriteCommand {
             refuse(!context.isEmpty(), "--context applies to one key");
             return new ManyKeys(console, options).delete(items, write);
         }
-        DeleteOptions named = DeleteOptions.DEFAULT.withRequestId(write.requestId());
+        DeleteOptions named = write.named(DeleteOptions.DEFAULT::withRequestId, DeleteOptions.DEFAULT::asRetryOf);
         DeleteOptions asked = context.isEmpty() ? named : named.withContext(Context.parse(context));
         try (DotKv db = options.open()) {
             show(

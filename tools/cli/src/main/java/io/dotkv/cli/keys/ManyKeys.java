@@ -79,7 +79,7 @@ public final class ManyKeys {
                         .putMany(
                                 Maps.transformValues(
                                         batch, index -> items.get(index).value()),
-                                key -> asked.withRequestId(write.requestId() + "/" + batch.get(key))),
+                                key -> write.named("/" + batch.get(key), asked::withRequestId, asked::asRetryOf)),
                 output::put);
     }
 
@@ -90,7 +90,10 @@ public final class ManyKeys {
                 (db, batch) -> options.keys(db, write)
                         .deleteMany(
                                 batch.keySet(),
-                                key -> DeleteOptions.DEFAULT.withRequestId(write.requestId() + "/" + batch.get(key))),
+                                key -> write.named(
+                                        "/" + batch.get(key),
+                                        DeleteOptions.DEFAULT::withRequestId,
+                                        DeleteOptions.DEFAULT::asRetryOf)),
                 output::deleted);
     }
 
@@ -111,7 +114,7 @@ public final class ManyKeys {
                     (db, batch) -> sender.send(write.isRetried() ? db.withRetry(Retry.ROUNDS) : db, batch),
                     show);
         } catch (UnknownOutcomeException failure) {
-            console.say("to resolve unknown outcomes, repeat the same command with --request-id " + id + ".");
+            console.say("to resolve unknown outcomes, repeat the same command with " + write.forRepetition() + ".");
             throw failure;
         }
     }

@@ -97,7 +97,8 @@ public final class PutCommand extends ConditionalCommand {
         }
         Bytes bytes = source.read(words.size() == 2 ? words.get(1) : null, console.in());
         Bytes key = writing.bytes(words.getFirst());
-        PutOptions asked = asked().withRequestId(write.requestId());
+        PutOptions unnamed = asked();
+        PutOptions asked = write.named(unnamed::withRequestId, unnamed::asRetryOf);
         try (DotKv db = options.open()) {
             PutResult<Bytes> result =
                     write.write(db, its -> options.keys(its, write).put(key, bytes, asked));
@@ -141,7 +142,10 @@ public final class PutCommand extends ConditionalCommand {
     }
 
     private int conditionFailed(PutResult<Bytes> result) {
-        console.say("the condition does not hold; nothing was written.");
+        console.say(
+                write.isRetried()
+                        ? "the condition does not hold, perhaps because an earlier attempt of this write was applied."
+                        : "the condition does not hold; nothing was written.");
         if (options.form() == Output.JSON) {
             show(result);
         } else if (options.form() == Output.TABLE && result.current().isPresent()) {

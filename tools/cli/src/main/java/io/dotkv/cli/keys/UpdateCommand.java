@@ -78,7 +78,7 @@ public final class UpdateCommand extends WriteCommand {
     public Integer call() throws UnknownWrite {
         Consumer<Change<Bytes>> change = change();
         Bytes bytes = key.bytes();
-        UpdateOptions named = UpdateOptions.DEFAULT.withRequestId(write.requestId());
+        UpdateOptions named = write.named(UpdateOptions.DEFAULT::withRequestId, UpdateOptions.DEFAULT::asRetryOf);
         UpdateOptions asked = expiry.apply(named::withTtl, named::withExpiresAt).orElse(named);
         try (DotKv db = options.open()) {
             show(write.write(db, its -> options.types(its, write).update(bytes, change, asked)));

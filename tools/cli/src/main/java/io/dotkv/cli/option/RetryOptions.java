@@ -20,8 +20,11 @@ public class RetryOptions {
 
     @Option(
             names = "--retry",
-            description = "Retry as the same write until it succeeds, is refused, or --timeout expires.")
+            description = "Retry as the same write until it succeeds, is refused, or --timeout expires. With "
+                    + "--request-id, also say that an earlier command may have applied this write.")
     private boolean retry;
+
+    private boolean isIdMade;
 
     /** Whether the write is retried until its outcome is known. */
     public boolean isRetried() {
@@ -37,8 +40,25 @@ public class RetryOptions {
     public String requestId() {
         if (requestId.isEmpty()) {
             requestId = UUID.randomUUID().toString();
+            isIdMade = true;
         }
         return requestId;
+    }
+
+    /** Gives the id to the second function if the command repeats an earlier one, and otherwise to the first. */
+    public <T> T named(Function<String, T> asFirst, Function<String, T> asRetry) {
+        return named("", asFirst, asRetry);
+    }
+
+    /** The same for one of several writes, whose id ends with a suffix. */
+    public <T> T named(String suffix, Function<String, T> asFirst, Function<String, T> asRetry) {
+        String id = requestId() + suffix;
+        return (retry && !isIdMade ? asRetry : asFirst).apply(id);
+    }
+
+    /** The options with which a later command repeats this write. */
+    public String forRepetition() {
+        return "--request-id " + requestId() + " --retry";
     }
 
     /** Makes the write through a view of the client that retries as the options say. */
@@ -46,7 +66,7 @@ public class RetryOptions {
         try {
             return write.apply(retry ? db.withRetry(Retry.ROUNDS) : db);
         } catch (UnknownOutcomeException failure) {
-            throw new UnknownWrite(failure, requestId());
+            throw new UnknownWrite(failure, forRepetition());
         }
     }
 }

@@ -62,7 +62,8 @@ abstract class StrictWriteCommand extends ConditionalCommand {
                     .strict(Codec.binary())
                     .batch(batch -> operations.accept(batch.requestId(requestId))));
         } catch (UnknownOutcomeException failure) {
-            throw new UnknownWrite(failure, failure.requestId().orElse(requestId));
+            throw new UnknownWrite(
+                    failure, "--request-id " + failure.requestId().orElse(requestId));
         }
     }
 
