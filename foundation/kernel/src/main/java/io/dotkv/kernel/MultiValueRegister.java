@@ -1,6 +1,8 @@
 package io.dotkv.kernel;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,5 +38,32 @@ public final class MultiValueRegister {
     public static Delta replaceSeen(Key key, Dot dot, HybridTime time, @Nullable Bytes payload, Row row) {
         VersionVector seen = VersionVector.of(row);
         return replaceCovered(key, dot, time, payload, payload == null ? seen : seen.sparingTypes(row.leaves()));
+    }
+
+    /**
+     * The delta of a put or delete, with the leaves that must travel with it.
+     *
+     * <p>Its context covers dead dots of the key's data types too, such as that of an older share of a counter. A
+     * replica that lacks the newer share would then have neither. So the delta brings the leaves that a replica may
+     * lack, and covers all that these have replaced.
+     *
+     * @param exported the row before the write, as its replica exports it
+     * @param everywhere the events that all replicas have durably
+     */
+    public static Delta withSuccessors(Delta write, Row exported, DotSet everywhere) {
+        List<Leaf> kept = exported.leaves().stream()
+                .filter(leaf -> !write.context().contains(leaf.dot()))
+                .toList();
+        List<Leaf> carried =
+                kept.stream().filter(leaf -> !everywhere.contains(leaf.dot())).toList();
+        if (carried.stream().allMatch(leaf -> leaf.path().isEmpty())
+                || exported.dots().union(DotSet.of(write.events())).containsAll(write.context())) {
+            return write;
+        }
+        List<Leaf> leaves = Stream.concat(carried.stream(), write.leaves().stream())
+                .sorted(Comparator.comparing(Leaf::dot))
+                .toList();
+        DotSet seen = exported.context().sparing(Row.dotsOf(kept)).union(Row.dotsOf(carried));
+        return new Delta(write.key(), leaves, write.context().union(seen), write.events());
     }
 }

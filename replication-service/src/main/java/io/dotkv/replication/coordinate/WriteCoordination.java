@@ -1,5 +1,6 @@
 package io.dotkv.replication.coordinate;
 
+import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
@@ -102,10 +103,7 @@ final class WriteCoordination {
         return answer(result.map(copies -> new AppliedWrite(
                 isUpdate
                         ? ContextToken.NONE
-                        : tokens.context(
-                                partition,
-                                shownTo(made),
-                                Leaf.newestTime(made.delta().leaves())),
+                        : contextOf(made),
                 made.replaced(),
                 copies.replicas(),
                 Optional.of(made.delta().events().getFirst()),
@@ -175,9 +173,16 @@ final class WriteCoordination {
         return List.of(new WriteEffect.Mutate(replica));
     }
 
+    /** Each leaf that is left out makes a context longer. One that would be refused covers only the write itself. */
+    private ContextToken contextOf(StampedWrite made) {
+        HybridTime newest = Leaf.newestTime(made.delta().leaves());
+        ContextToken token = tokens.context(partition, shownTo(made), newest);
+        return TokenCodec.isTooLong(token) ? tokens.context(partition, DotSet.of(made.delta().events()), newest) : token;
+    }
+
     /**
-     * What the client is told that it covers. The delta of an earlier try is the whole row of today, and that of an
-     * update may carry leaves of others. These are left out, since the client has not seen them, and the next put with
+     * What the client is told that it covers. The delta of an earlier try is the whole row of today, and any other
+     * may carry leaves of others. These are left out, since the client has not seen them, and the next put with
      * this context must not replace them.
      */
     private static DotSet shownTo(StampedWrite made) {

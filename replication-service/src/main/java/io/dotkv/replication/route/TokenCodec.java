@@ -120,6 +120,11 @@ public final class TokenCodec {
         return new ContextToken(finish(ranged));
     }
 
+    /** Whether a context would be refused for its length. */
+    public static boolean isTooLong(ContextToken context) {
+        return context.text().length() > MAX_CHARACTERS;
+    }
+
     private void writeHead(ByteWriter writer, PartitionId partition, HybridTime newest) {
         writer.writeVarint(partition.number());
         if (writesTimes) {

@@ -2,6 +2,7 @@ package io.dotkv.storage.api;
 
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import java.util.List;
 
@@ -27,5 +28,15 @@ public record StampedWrite(Delta delta, int replaced, boolean repeated) {
                 .distinct()
                 .count();
         return new StampedWrite(delta, (int) replaced, false);
+    }
+
+    /** Whether the delta also brings leaves that other writes have made. */
+    public boolean carriesOthers() {
+        for (Leaf leaf : delta.leaves()) {
+            if (!delta.events().contains(leaf.dot())) {
+                return true;
+            }
+        }
+        return false;
     }
 }

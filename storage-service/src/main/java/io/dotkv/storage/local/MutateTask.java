@@ -48,7 +48,7 @@ final class MutateTask implements Task {
     /**
      * Whether the event goes out only when it is durable. That of an earlier try does, since it goes with its whole
      * row. And an addition does: its share holds the additions before it, whose names would be lost in a crash, so that
-     * their retries would count twice. A restored row does, so that no replica has it unless this one refuses a second
+     * their retries would count twice. So does a put or delete that carries other leaves, which may be such shares. A restored row does, so that no replica has it unless this one refuses a second
      * try.
      */
     private boolean durableFirst;
@@ -108,7 +108,8 @@ final class MutateTask implements Task {
             stamped = known == null
                     ? mutate(name)
                     : replica.localWrites().repeat(known, request.key(), request.mutation());
-            durableFirst = known != null || mustNotRepeat();
+            durableFirst = known != null || mustNotRepeat()
+ || (request.mutation() instanceof Mutation.Replace<DotSet> && stamped.carriesOthers());
             return replica;
         } catch (DamagedRowException e) {
             quarantine.note(e.key());

@@ -102,28 +102,42 @@ public final class LocalWrites {
                         ? given
                         : PlainValue.replacedBy(given, before.fill(rows.clock())));
         Delta delta = context.isPresent()
-                ? MultiValueRegister.replaceCovered(key, dot, time, payload, sparingHeads(context.get(), before))
+                ? MultiValueRegister.replaceCovered(key, dot, time, payload, sparingTypes(context.get(), before))
                 : MultiValueRegister.replaceSeen(key, dot, time, payload, before.fill(rows.clock()));
-        AttemptFacts facts =
-                name == null ? null : attemptOf(write, ranking).of(delta, before, time, HybridTime.ZERO, List.of());
-        return join(delta.expiringAt(write.expiresMillis()).withAttempt(facts), before, now, name);
+        delta = delta.expiringAt(write.expiresMillis());
+        if (hasTypes(before)) {
+            delta = MultiValueRegister.withSuccessors(delta, before.fill(rows.clock()), peers.everywhere(rows.clock()));
+        }
+        AttemptFacts facts = name == null ? null : attemptOf(write, ranking).of(delta, before, time, HybridTime.ZERO, List.of());
+        return join(delta.withAttempt(facts), before, now, name);
     }
 
     private OwnAttempt attemptOf(Mutation<?> mutation, Ranking ranking) {
         return new OwnAttempt(ranking, mutation.digest(), rows.writes().areTriesKept());
     }
 
+    private static boolean hasTypes(Row row) {
+        for (Leaf leaf : row.leaves()) {
+            if (!leaf.path().isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /**
-     * The context of another key of the partition can cover a head. Without a clear mark, its elements would return.
+     * A client's context replaces only the plain value. It covers a leaf of a data type if it was read at a replica
+     * where a newer leaf has replaced that one, or if it belongs to another key of the partition.
      */
-    private static VersionVector sparingHeads(DotSet context, Row row) {
-        if (!LargeCollections.hasHead(row)) {
+    private static VersionVector sparingTypes(DotSet context, Row row) {
+        if (!hasTypes(row)) {
             return new VersionVector(context);
         }
-        List<Leaf> heads = row.leaves().stream()
-                .filter(leaf -> LargeCollections.headOf(leaf) != null)
+        List<Leaf> typed = row.leaves().stream()
+                .filter(PlainLeaves.among(row.leaves()).negate())
+                .filter(leaf -> context.contains(leaf.dot()))
                 .toList();
-        return new VersionVector(context.sparing(Row.dotsOf(heads), row.leaves()));
+        return new VersionVector(typed.isEmpty() ? context : context.sparing(Row.dotsOf(typed), row.leaves()));
     }
 
     /**

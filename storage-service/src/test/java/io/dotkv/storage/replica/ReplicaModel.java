@@ -215,9 +215,9 @@ final class ReplicaModel {
             return;
         }
         boolean deletes = random.nextInt(3) == 0;
-        DotSet spared = deletes ? DotSet.EMPTY : ModelUpdates.typed(peer.present(key));
+        DotSet spared = deletes && context.isEmpty() ? DotSet.EMPTY : ModelUpdates.typed(peer.present(key));
         List<Dot> replaced = context.isPresent()
-                ? history.puts(key, context.get()::contains)
+                ? history.puts(key, dot -> seen.get().context().contains(dot) && !spared.contains(dot))
                 : history.puts(key, dot -> peer.replica.has(dot) && !spared.contains(dot));
         if (deletes && fault == Fault.DELETES_TAKE_NO_DOT) {
             Delta removal =

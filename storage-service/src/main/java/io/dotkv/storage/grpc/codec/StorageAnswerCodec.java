@@ -86,17 +86,19 @@ public final class StorageAnswerCodec {
     /** @param isUpdate whether the mutation is an update of data types */
     public static Assigned encode(StampedWrite assignment, boolean isUpdate) {
         Delta delta = assignment.delta();
+        // Told as a repetition, because that makes a coordinator of any format take the leaves from the answer.
+        boolean isRepeated = assignment.repeated() || (!isUpdate && assignment.carriesOthers());
         Assigned.Builder message = Assigned.newBuilder()
                 .setDot(AlgebraCodec.encode(delta.events().getFirst()))
                 .setReplaced(assignment.replaced())
-                .setRepeated(assignment.repeated())
+                .setRepeated(isRepeated)
                 .setAttempt(AlgebraCodec.encode(AttemptEncoding.encode(delta.attempt())));
         delta.history().ifPresent(record -> message.setHistory(AlgebraCodec.encode(record)));
         delta.parts().forEach(part -> message.addParts(AlgebraCodec.encode(part)));
         if (delta.events().size() > 1) {
             message.setDots(delta.events().size());
         }
-        if (assignment.repeated() || isUpdate || !delta.parts().isEmpty()) {
+        if (isRepeated || isUpdate || !delta.parts().isEmpty()) {
             return message.setRow(AlgebraCodec.encode(new Row(delta.leaves(), delta.context())))
                     .build();
         }
