@@ -113,11 +113,28 @@ final class CommandCoordination {
         return List.of(execute(node, 1, earlier == NotFound.BY_QUORUM && isRetryAt(node, next)));
     }
 
+    /** A {@link CommandEffect.CatchUpExpiry} has ended. */
+    List<CommandEffect> expiryCaughtUp(NodeId node, boolean mayGoOn, long nowNanos) {
+        if (mayGoOn) {
+            route.expirySentTo(node);
+        } else if (!beginsNoMore) {
+            trouble = "too few replicas have answered whether its collection has expired";
+            return List.of(pause());
+        }
+        return step(new ArrayList<>(1), nowNanos);
+    }
+
     /** A call has ended. Changes that come after the answer are still sent to the other replicas. */
     List<CommandEffect> executed(CommandEffect.Execute call, Outcome<List<Execution>> outcome, long nowNanos) {
         List<CommandEffect> effects = new ArrayList<>(2);
         sent = 0;
         trouble = outcome instanceof Outcome.Done ? NO_ANSWER : call.node() + ": " + outcome.trouble();
+        if (outcome instanceof Outcome.Refused<List<Execution>>(Refusal refusal)
+                && refusal.cause() == Refusal.Cause.MAY_LACK_EXPIRY
+                && !beginsNoMore) {
+            return List.of(new CommandEffect.CatchUpExpiry(
+                    call.node(), commands.get(call.from()).key()));
+        }
         CommandRoute.Next then = switch (outcome) {
             case Outcome.Done<List<Execution>>(List<Execution> executions) -> {
                 for (int at = 0; at < executions.size(); at++) {
@@ -201,7 +218,7 @@ final class CommandCoordination {
         } else if (node != null) {
             return needsCatchUp(partition, node, command)
                     ? new CommandEffect.CatchUp(node, command.key(), idToAskFor(command))
-                    : execute(node, runLength(node), false);
+                    : execute(node, route.knowsExpiry(node) ? 1 : runLength(node), false);
         } else if (route.exhausted() == CommandRoute.Next.AFTER_PAUSE) {
             NodeId origin = originOf(command);
             if (origin == null) {
@@ -283,7 +300,13 @@ final class CommandCoordination {
     private CommandEffect execute(NodeId node, int count, boolean hasAsked) {
         sent = count;
         return new CommandEffect.Execute(
-                node, results.size(), count, route.doubtful() > 0, route.acceptsLag(), hasAsked);
+                node,
+                results.size(),
+                count,
+                route.doubtful() > 0,
+                route.acceptsLag(),
+                hasAsked,
+                route.knowsExpiry(node));
     }
 
     private CommandEffect pause() {

@@ -16,8 +16,16 @@ sealed interface CommandEffect {
      * Have a replica run consecutive commands.
      *
      * @param hasAsked whether it is one retry, of which a quorum knows no earlier attempt
+     * @param knowsExpiry whether it is one command that follows a {@link CatchUpExpiry}
      */
-    record Execute(NodeId node, int from, int count, boolean mayHaveRun, boolean acceptsLag, boolean hasAsked)
+    record Execute(
+            NodeId node,
+            int from,
+            int count,
+            boolean mayHaveRun,
+            boolean acceptsLag,
+            boolean hasAsked,
+            boolean knowsExpiry)
             implements CommandEffect, RunningCoordination.Call {}
 
     /**
@@ -26,6 +34,9 @@ sealed interface CommandEffect {
      * @param requestId of a command whose earlier attempts are to be looked for; else empty
      */
     record CatchUp(NodeId node, Key key, String requestId) implements CommandEffect, RunningCoordination.Call {}
+
+    /** Read the expiry of the key's large collections at a quorum, and send it to the replica. */
+    record CatchUpExpiry(NodeId node, Key key) implements CommandEffect, RunningCoordination.Call {}
 
     /** Resume after a time, under the newest layout. */
     record Pause(long nanos) implements CommandEffect, RunningCoordination.Call {}

@@ -28,6 +28,7 @@ final class CommandRoute {
     private boolean acceptsLag;
     private @Nullable NodeId doubted;
     private int doubtful;
+    private @Nullable NodeId knowsExpiry;
 
     /** Whether a replica is not passed over, and cannot apply the command a second time without remedy. */
     boolean mayRunAt(NodeId node, BooleanSupplier isRepeatable) {
@@ -49,11 +50,21 @@ final class CommandRoute {
         return doubtful > 0 && !node.equals(doubted);
     }
 
+    /** Whether a replica was sent the expiry of the large collections of the next command's key. */
+    boolean knowsExpiry(NodeId node) {
+        return node.equals(knowsExpiry);
+    }
+
+    void expirySentTo(NodeId node) {
+        knowsExpiry = node;
+    }
+
     /** So many commands have run. */
     void ran(int commands) {
         doubtful = Math.max(0, doubtful - commands);
         passed.clear();
         acceptsLag = false;
+        knowsExpiry = null;
     }
 
     /** No replica was left. */

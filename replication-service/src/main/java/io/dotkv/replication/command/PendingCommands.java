@@ -92,6 +92,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             when result.isCancelled() -> ended(() -> coordination.notSent(FailureMessages::expired));
             case CommandEffect.Execute call -> execute(call);
             case CommandEffect.CatchUp call -> catchUp(call);
+            case CommandEffect.CatchUpExpiry call -> catchUpExpiry(call);
             case CommandEffect.Pause(long nanos) -> pause(nanos);
             case CommandEffect.Spread spread -> spread(spread);
             case CommandEffect.Stage(StagedWrites.Write write) ->
@@ -129,7 +130,8 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                         call.acceptsLag(),
                         sequence.isDeferred(),
                         topology.isLocal(operation.level()),
-                        call.hasAsked()),
+                        call.hasAsked(),
+                        !call.knowsExpiry() && !targets.isSingleNode()),
                 operation.deadlineNanos());
         if (operation.holder() != 0 && !targets.isSingleNode()) {
             releaseStrays(request, call.node());
@@ -183,6 +185,20 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         Topology topology = targets.topology();
         var _ = KeyCatchUp.of(call.key(), call.requestId(), operation, topology.replica(call.node()), topology, port)
                 .thenAccept(earlier -> ended(() -> coordination.caughtUp(call.node(), earlier)));
+    }
+
+    private void catchUpExpiry(CommandEffect.CatchUpExpiry call) {
+        Topology topology = targets.topology();
+        var _ = KeyCatchUp.ofExpiry(
+                        call.key(),
+                        operation.level(),
+                        false,
+                        operation.deadlineNanos(),
+                        topology.replica(call.node()),
+                        topology,
+                        port)
+                .thenAccept(mayGoOn -> ended(() -> coordination.expiryCaughtUp(
+                        call.node(), mayGoOn, port.clock().monotonicNanos())));
     }
 
     private void pause(long nanos) {

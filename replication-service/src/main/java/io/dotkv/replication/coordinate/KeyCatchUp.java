@@ -5,6 +5,9 @@ import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
@@ -16,6 +19,7 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -37,7 +41,6 @@ public final class KeyCatchUp {
     private final String requestId;
     private final Topology topology;
     private final RequestPorts port;
-    private final CompletableFuture<EarlierAttempt> end = new CompletableFuture<>();
 
     /** @param requestId empty if no earlier attempt is looked for */
     private KeyCatchUp(Key key, String requestId, Topology topology, RequestPorts port) {
@@ -70,34 +73,82 @@ public final class KeyCatchUp {
                 .start(replica, commands.level(), false, commands.deadlineNanos());
     }
 
+    /**
+     * Begins one for a write that the replica has refused, because it would delete a large collection that has expired
+     * there. The expiry stands in the head and in the control row of the collection, so both rows are read.
+     *
+     * @return whether the write may go on: the replica has each expiry that a quorum had, or the level needs no quorum
+     */
+    public static CompletionStage<Boolean> ofExpiry(
+            Key key,
+            Consistency level,
+            boolean isSloppy,
+            long endNanos,
+            ReplicaClient replica,
+            Topology topology,
+            RequestPorts port) {
+        KeyCatchUp catchUp = new KeyCatchUp(key, "", topology, port);
+        boolean needsQuorum = !isSloppy && catchUp.needsQuorum(level);
+        long deadlineNanos = catchUp.deadlineNanos(needsQuorum, endNanos);
+        Function<Key, CompletionStage<Optional<Row>>> copy = row -> catchUp.read(row, level, deadlineNanos)
+                .thenCompose(joined -> joined.isEmpty()
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : catchUp.send(row, joined.get().row(), replica, deadlineNanos)
+                                .thenApply(isTaken -> joined.map(JoinedRow::row).filter(_ -> isTaken)));
+        return copy.apply(key).thenCompose(owner -> {
+            CompletionStage<Boolean> hasAll = CompletableFuture.completedFuture(owner.isPresent());
+            for (Kind kind : ElementRows.kinds()) {
+                if (!LargeCollections.heads(owner.orElse(Row.EMPTY), kind).isEmpty()) {
+                    hasAll = hasAll.thenCombine(
+                            copy.apply(new ElementRows(key, kind).control()),
+                            (others, control) -> others && control.isPresent());
+                }
+            }
+            return hasAll.thenApply(isDone -> isDone || !needsQuorum);
+        });
+    }
+
     private CompletionStage<EarlierAttempt> start(
             ReplicaClient replica, Consistency level, boolean isSloppy, long endNanos) {
         boolean needsQuorum = !isSloppy && needsQuorum(level);
-        long nowNanos = port.clock().monotonicNanos();
-        long deadlineNanos = needsQuorum ? endNanos : nowNanos + (endNanos - nowNanos) / 2;
+        long deadlineNanos = deadlineNanos(needsQuorum, endNanos);
         EarlierAttempt unanswered = needsQuorum && !requestId.isEmpty() ? NotFound.UNANSWERED : NotFound.UNCHECKED;
+        return read(key, level, deadlineNanos).thenCompose(joined -> {
+            if (joined.isEmpty()) {
+                return CompletableFuture.completedFuture(unanswered);
+            }
+            CompletionStage<EarlierAttempt> found = ask(joined.get().answeredBy(), replica.node(), deadlineNanos)
+                    .thenApply(earlier -> earlier == NotFound.UNANSWERED ? unanswered : earlier);
+            return send(key, joined.get().row(), replica, deadlineNanos).thenCompose(_ -> found);
+        });
+    }
+
+    private long deadlineNanos(boolean needsQuorum, long endNanos) {
+        long nowNanos = port.clock().monotonicNanos();
+        return needsQuorum ? endNanos : nowNanos + (endNanos - nowNanos) / 2;
+    }
+
+    /** Gives nothing if no quorum has answered. */
+    private CompletionStage<Optional<JoinedRow>> read(Key row, Consistency level, long deadlineNanos) {
         if (!port.admission().enter(0)) {
-            return CompletableFuture.completedFuture(unanswered);
+            return CompletableFuture.completedFuture(Optional.empty());
         }
         Operation.Read read = new Operation.Read(
-                key, topology.isLocal(level) ? Consistency.LOCAL_QUORUM : Consistency.QUORUM, deadlineNanos);
-        var _ = new PendingRead(read, DotSet.EMPTY, topology, port)
+                row, topology.isLocal(level) ? Consistency.LOCAL_QUORUM : Consistency.QUORUM, deadlineNanos);
+        return new PendingRead(read, DotSet.EMPTY, topology, port)
                 .start(Function.identity())
-                .thenAccept(result -> {
-                    if (result instanceof Result.Done<JoinedRow>(JoinedRow(Row row, List<NodeId> quorum))) {
-                        CompletionStage<EarlierAttempt> found = ask(quorum, replica.node(), deadlineNanos)
-                                .thenApply(earlier -> earlier == NotFound.UNANSWERED ? unanswered : earlier);
-                        replica.apply(
-                                new Requests.Apply(
-                                        topology.placement(), ReadCoordination.repair(key, row), "", deadlineNanos),
-                                _ -> {
-                                    var _ = found.thenAccept(end::complete);
-                                });
-                    } else {
-                        end.complete(unanswered);
-                    }
-                });
-        return end;
+                .thenApply(result -> result instanceof Result.Done<JoinedRow>(JoinedRow joined)
+                        ? Optional.of(joined)
+                        : Optional.empty());
+    }
+
+    /** Gives whether the replica has taken the row. */
+    private CompletionStage<Boolean> send(Key row, Row joined, ReplicaClient replica, long deadlineNanos) {
+        CompletableFuture<Boolean> isTaken = new CompletableFuture<>();
+        replica.apply(
+                new Requests.Apply(topology.placement(), ReadCoordination.repair(row, joined), "", deadlineNanos),
+                outcome -> isTaken.complete(outcome instanceof Outcome.Done));
+        return isTaken;
     }
 
     private boolean needsQuorum(Consistency level) {

@@ -38,6 +38,9 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     private volatile @Nullable PendingSpread spread;
     private volatile Ranking ranking;
     private volatile int coordinator;
+    /** The replica that was sent the expiry of the key's large collections; negative for none. */
+    private volatile int knowsExpiry = -1;
+
     private volatile boolean givenUp;
     private volatile @Nullable NodeId onlyCoordinator;
 
@@ -113,6 +116,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     protected void carryOut(WriteEffect effect) {
         switch (effect) {
             case WriteEffect.Mutate(int replica) -> mutate(replica);
+            case WriteEffect.CatchUpExpiry(int replica) -> catchUpExpiry(replica);
             case WriteEffect.Spread(StampedWrite made, int origin, long reachable) -> spread(made, origin, reachable);
             case WriteEffect.Answer(Result<AppliedWrite> answer) -> answer(answer);
         }
@@ -144,8 +148,25 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
                                 write.requestId(),
                                 write.deadlineNanos(),
                                 topology.isLocal(write.level()),
-                                ranking),
+                                ranking,
+                                replica != knowsExpiry),
                         this);
+    }
+
+    private void catchUpExpiry(int replica) {
+        var _ = KeyCatchUp.ofExpiry(
+                        write.key(),
+                        write.level(),
+                        write.isSloppy(),
+                        write.deadlineNanos(),
+                        replicas.get(replica),
+                        topology,
+                        port)
+                .thenAccept(mayGoOn -> {
+                    knowsExpiry = replica;
+                    decide(() -> coordination.expiryCaughtUp(mayGoOn));
+                    closed();
+                });
     }
 
     /** Begins a write that has no dot again, under a newer layout. */

@@ -1,9 +1,9 @@
 package io.dotkv.replication.coordinate;
 
-import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Renewal;
@@ -83,6 +83,9 @@ final class WriteCoordination {
     /** The coordinating replica has finished with the mutation, and has told no dot. */
     List<WriteEffect> ended(Outcome<Confirmation> outcome) {
         return switch (outcome) {
+            case Outcome.Refused<Confirmation>(Refusal refusal)
+            when refusal.cause() == Refusal.Cause.MAY_LACK_EXPIRY ->
+                answered ? List.of() : List.of(new WriteEffect.CatchUpExpiry(coordinator));
             case Outcome.Refused<Confirmation>(Refusal refusal) -> coordinatorRefused(refusal);
             case Outcome.Unknown<Confirmation>(String reason) ->
                 unknown(FailureMessages.unknown(
@@ -96,14 +99,26 @@ final class WriteCoordination {
         };
     }
 
+    /** A {@link WriteEffect.CatchUpExpiry} has ended. */
+    List<WriteEffect> expiryCaughtUp(boolean mayGoOn) {
+        if (answered) {
+            return List.of();
+        }
+        return mayGoOn
+                ? askToCoordinate(coordinator)
+                : notApplied(
+                        new Failure(
+                                Failure.Reason.TOO_FEW_REPLICAS,
+                                subject()
+                                        + " was not done: too few replicas have answered whether its collection has expired. Retry."));
+    }
+
     /** The delta has reached its level, or has failed to. */
     List<WriteEffect> spread(Result<Copies> result) {
         StampedWrite made = Objects.requireNonNull(assignment);
         boolean isUpdate = write.mutation() instanceof Mutation.Typed;
         return answer(result.map(copies -> new AppliedWrite(
-                isUpdate
-                        ? ContextToken.NONE
-                        : contextOf(made),
+                isUpdate ? ContextToken.NONE : contextOf(made),
                 made.replaced(),
                 copies.replicas(),
                 Optional.of(made.delta().events().getFirst()),
@@ -177,7 +192,9 @@ final class WriteCoordination {
     private ContextToken contextOf(StampedWrite made) {
         HybridTime newest = Leaf.newestTime(made.delta().leaves());
         ContextToken token = tokens.context(partition, shownTo(made), newest);
-        return TokenCodec.isTooLong(token) ? tokens.context(partition, DotSet.of(made.delta().events()), newest) : token;
+        return TokenCodec.isTooLong(token)
+                ? tokens.context(partition, DotSet.of(made.delta().events()), newest)
+                : token;
     }
 
     /**

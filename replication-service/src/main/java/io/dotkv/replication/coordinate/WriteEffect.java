@@ -10,6 +10,9 @@ sealed interface WriteEffect {
     /** Have the replica coordinate the mutation. */
     record Mutate(int replica) implements WriteEffect, RunningCoordination.Call {}
 
+    /** Read the expiry of the key's large collections at a quorum, and send it to the replica. */
+    record CatchUpExpiry(int replica) implements WriteEffect, RunningCoordination.Call {}
+
     /** Send the delta, which this replica is making durable, to the other replicas that can be reached. */
     record Spread(StampedWrite write, int origin, long reachable) implements WriteEffect {}
 

@@ -120,7 +120,7 @@ class CommandCoordinationTest {
         CommandCoordination run = lostAtA("incr a");
 
         assertThat(run.proceed(targets, 0)).containsExactly(new CatchUp(B, Key.of("a"), ID.toString()));
-        assertThat(run.caughtUp(B, NotFound.BY_QUORUM)).containsExactly(new Execute(B, 0, 1, true, false, true));
+        assertThat(run.caughtUp(B, NotFound.BY_QUORUM)).containsExactly(new Execute(B, 0, 1, true, false, true, false));
     }
 
     @Test
@@ -128,7 +128,8 @@ class CommandCoordinationTest {
         CommandCoordination run = lostAtA("incr a");
         run.proceed(targets, 0);
 
-        assertThat(run.caughtUp(B, NotFound.UNANSWERED)).containsExactly(new Execute(B, 0, 1, true, false, false));
+        assertThat(run.caughtUp(B, NotFound.UNANSWERED))
+                .containsExactly(new Execute(B, 0, 1, true, false, false, false));
     }
 
     @Test
@@ -136,7 +137,8 @@ class CommandCoordinationTest {
         CommandCoordination run = lostAtA("incr a");
         run.proceed(targets, 0);
 
-        assertThat(run.caughtUp(B, new EarlierAttempt.At(C))).containsExactly(new Execute(C, 0, 1, true, false, false));
+        assertThat(run.caughtUp(B, new EarlierAttempt.At(C)))
+                .containsExactly(new Execute(C, 0, 1, true, false, false, false));
     }
 
     @Test
@@ -270,7 +272,7 @@ class CommandCoordinationTest {
     }
 
     private static Execute call(NodeId node, int from, int count) {
-        return new Execute(node, from, count, false, false, false);
+        return new Execute(node, from, count, false, false, false, false);
     }
 
     private static Outcome<List<Execution>> done(Execution... executions) {

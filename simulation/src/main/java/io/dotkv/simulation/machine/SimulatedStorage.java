@@ -169,7 +169,8 @@ final class SimulatedStorage implements Storage {
                     request.requestId(),
                     call.deadlineNanos(),
                     request.isLocal(),
-                    request.ranking());
+                    request.ranking(),
+                    request.doubtsDeadlines());
             call.storage().mutate(there, new Answering(call, what, listener));
         });
     }

@@ -33,6 +33,9 @@ public record Refusal(Reason reason, long placement, String detail, Cause cause)
         ALREADY_APPLIED,
         /** {@code NOT_VOTING}: the replica votes, but may lack elements of this large collection. */
         MAY_LACK_ELEMENTS,
+
+        /** {@code NOT_VOTING}: a large collection has expired at the replica, which may have missed a later expiry. */
+        MAY_LACK_EXPIRY,
         /** {@code CHANGE_IMPOSSIBLE}: the strict group holds as many receipts as it may. */
         TOO_MANY_REQUEST_IDS,
         /** {@code CHANGE_IMPOSSIBLE}: another write of the key has the same request id. */

@@ -59,6 +59,8 @@ public final class Requests {
      *
      * @param requestId names the mutation: the same id within 20 minutes gives the same dots again
      * @param isLocal as for a {@link Read}
+     * @param doubtsDeadlines whether the replica refuses with {@link Refusal.Cause#MAY_LACK_EXPIRY} instead of deleting
+     *     a large collection that has expired
      */
     public record Mutate(
             long placement,
@@ -67,10 +69,11 @@ public final class Requests {
             String requestId,
             long deadlineNanos,
             boolean isLocal,
-            Ranking ranking) {
+            Ranking ranking,
+            boolean doubtsDeadlines) {
         /** A change that needs the full vote. */
         public Mutate(long placement, Key key, Mutation<DotSet> mutation, String requestId, long deadlineNanos) {
-            this(placement, key, mutation, requestId, deadlineNanos, false, Ranking.BY_REPLACED);
+            this(placement, key, mutation, requestId, deadlineNanos, false, Ranking.BY_REPLACED, false);
         }
 
         /** A put of a plain value, or a deletion. */
@@ -314,11 +317,18 @@ public final class Requests {
          *     be sent to other replicas until they are {@linkplain Execution#confirmationOf confirmed}
          * @param isLocal whether the commands need only see the writes of the replica's own region
          * @param hasAsked see {@link Ranking#hasAsked}
+         * @param doubtsDeadlines as for a {@link Mutate}
          */
-        public record Mode(Retries retries, boolean acceptsLag, boolean isDeferred, boolean isLocal, boolean hasAsked) {
+        public record Mode(
+                Retries retries,
+                boolean acceptsLag,
+                boolean isDeferred,
+                boolean isLocal,
+                boolean hasAsked,
+                boolean doubtsDeadlines) {
             /** For commands that no quorum was asked for. */
             public Mode(Retries retries, boolean acceptsLag, boolean isDeferred, boolean isLocal) {
-                this(retries, acceptsLag, isDeferred, isLocal, false);
+                this(retries, acceptsLag, isDeferred, isLocal, false, false);
             }
 
             /** For commands that are ordered with those of all regions. */

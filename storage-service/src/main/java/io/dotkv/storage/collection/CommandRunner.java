@@ -332,7 +332,12 @@ public final class CommandRunner {
         private @Nullable Delta planned() {
             KeyWrite write = new KeyWrite(
                     ports,
-                    new KeyWrite.Writer(attempt.own, attempt.time.get(), attempt.nowMillis, ownAttempt()),
+                    new KeyWrite.Writer(
+                            attempt.own,
+                            attempt.time.get(),
+                            attempt.nowMillis,
+                            ownAttempt(),
+                            attempt.mode.doubtsDeadlines()),
                     key,
                     state.row());
             new EditPlanner(state, edit, write, ports.peers()).plan();

@@ -18,6 +18,7 @@ import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.RowEdit;
 import io.dotkv.storage.api.KeyLimits;
+import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.replica.retry.OwnAttempt;
 import java.util.ArrayList;
@@ -36,8 +37,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyWrite {
 
-    /** Who writes, and when. */
-    record Writer(Actor own, HybridTime time, long nowMillis, OwnAttempt attempt) {}
+    /**
+     * Who writes, and when.
+     *
+     * @param doubtsDeadlines whether a quorum must be asked before an expired collection is deleted
+     */
+    record Writer(Actor own, HybridTime time, long nowMillis, OwnAttempt attempt, boolean doubtsDeadlines) {}
 
     private record Part(Key key, Row before, RowEdit edit) {}
 
@@ -138,7 +143,11 @@ final class KeyWrite {
         return new Part(key, ports.row(key), new RowEdit());
     }
 
-    /** A collection whose time has passed is deleted first. */
+    /**
+     * A collection whose time has passed is deleted first.
+     *
+     * @throws NotServedException if the writer doubts that time
+     */
     private Touched touch(Kind kind) {
         return touched.computeIfAbsent(kind, _ -> {
             ElementIndex index = ports.indexes().of(new ElementRows(main.key, kind));
@@ -146,6 +155,12 @@ final class KeyWrite {
             List<Leaf> heads = LargeCollections.heads(main.before, kind);
             collection.isCleared = LargeCollections.isPastDeadline(collection.control.before, writer.nowMillis)
                     || (!heads.isEmpty() && heads.stream().allMatch(head -> head.isExpiredAt(writer.nowMillis)));
+            if (collection.isCleared && writer.doubtsDeadlines) {
+                throw new NotServedException(
+                        Refusal.Reason.NOT_VOTING,
+                        Refusal.Cause.MAY_LACK_EXPIRY,
+                        "the replica may have missed a later expiry of the key");
+            }
             collection.expiresMillis =
                     collection.isCleared ? 0 : LargeCollections.deadlineMillis(collection.control.before);
             return collection;

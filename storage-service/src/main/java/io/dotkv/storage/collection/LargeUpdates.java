@@ -33,7 +33,8 @@ public final class LargeUpdates {
     private final KeyLimits limits;
 
     /** A write that begins at this replica. */
-    public record Origin(Actor own, HybridTime time, long nowMillis, String requestId, Ranking ranking) {}
+    public record Origin(
+            Actor own, HybridTime time, long nowMillis, String requestId, Ranking ranking, boolean doubtsDeadlines) {}
 
     public LargeUpdates(CollectionPorts ports, KeyLimits limits) {
         this.ports = ports;
@@ -160,6 +161,9 @@ public final class LargeUpdates {
     private KeyWrite begin(Key key, Row before, Origin origin, OwnAttempt attempt) {
         ports.indexes().trim();
         return new KeyWrite(
-                ports, new KeyWrite.Writer(origin.own, origin.time, origin.nowMillis, attempt), key, before);
+                ports,
+                new KeyWrite.Writer(origin.own, origin.time, origin.nowMillis, attempt, origin.doubtsDeadlines),
+                key,
+                before);
     }
 }

@@ -48,8 +48,8 @@ final class MutateTask implements Task {
     /**
      * Whether the event goes out only when it is durable. That of an earlier try does, since it goes with its whole
      * row. And an addition does: its share holds the additions before it, whose names would be lost in a crash, so that
-     * their retries would count twice. So does a put or delete that carries other leaves, which may be such shares. A restored row does, so that no replica has it unless this one refuses a second
-     * try.
+     * their retries would count twice. So does a put or delete that carries other leaves, which may be such shares. A
+     * restored row does, so that no replica has it unless this one refuses a second try.
      */
     private boolean durableFirst;
 
@@ -108,15 +108,20 @@ final class MutateTask implements Task {
             stamped = known == null
                     ? mutate(name)
                     : replica.localWrites().repeat(known, request.key(), request.mutation());
-            durableFirst = known != null || mustNotRepeat()
- || (request.mutation() instanceof Mutation.Replace<DotSet> && stamped.carriesOthers());
+            durableFirst = known != null
+                    || mustNotRepeat()
+                    || (request.mutation() instanceof Mutation.Replace<DotSet> && stamped.carriesOthers());
             return replica;
         } catch (DamagedRowException e) {
             quarantine.note(e.key());
             return refused(state.damaged(e));
         } catch (NotServedException e) {
             e.damaged().ifPresent(quarantine::note);
-            return refused(state.damaged(e));
+            return refused(
+                    e.damaged().isPresent()
+                            ? state.damaged(e)
+                            : state.refuseHere(e.reason(), String.valueOf(e.getMessage()))
+                                    .because(e.refusalCause()));
         } catch (ImpossibleChangeException e) {
             return refused(state.refuse(Refusal.Reason.CHANGE_IMPOSSIBLE, String.valueOf(e.getMessage())));
         }
@@ -149,7 +154,8 @@ final class MutateTask implements Task {
                                         time,
                                         shard.clock().wallMillis(),
                                         request.requestId(),
-                                        request.ranking()));
+                                        request.ranking(),
+                                        request.doubtsDeadlines()));
         return large != null
                 ? large
                 : switch (request.mutation()) {

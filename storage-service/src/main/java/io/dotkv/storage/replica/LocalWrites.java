@@ -108,7 +108,8 @@ public final class LocalWrites {
         if (hasTypes(before)) {
             delta = MultiValueRegister.withSuccessors(delta, before.fill(rows.clock()), peers.everywhere(rows.clock()));
         }
-        AttemptFacts facts = name == null ? null : attemptOf(write, ranking).of(delta, before, time, HybridTime.ZERO, List.of());
+        AttemptFacts facts =
+                name == null ? null : attemptOf(write, ranking).of(delta, before, time, HybridTime.ZERO, List.of());
         return join(delta.withAttempt(facts), before, now, name);
     }
 
@@ -183,7 +184,7 @@ public final class LocalWrites {
      * Stages a delete or an update that concerns element rows, or needs them because the key's row is full. Returns
      * null for any other mutation.
      *
-     * @throws NotServedException when one of those rows is damaged
+     * @throws NotServedException when one of those rows is damaged, or a deadline has passed that the origin doubts
      */
     public @Nullable StampedWrite mutateLarge(Key key, Mutation<DotSet> mutation, LargeUpdates.Origin origin)
             throws DamagedRowException, ImpossibleChangeException {

@@ -38,6 +38,7 @@ public final class CommandCodec {
                 .setDeferred(request.mode().isDeferred())
                 .setLocal(request.mode().isLocal())
                 .setHasAsked(request.mode().hasAsked())
+                .setDoubtsDeadlines(request.mode().doubtsDeadlines())
                 .setTakesPayloadArguments(true)
                 .setTimeoutMicros(TimeLimits.microsLeft(request.deadlineNanos(), nowNanos));
         for (Command command : request.commands()) {
@@ -64,7 +65,8 @@ public final class CommandCodec {
                         request.getAcceptsLag(),
                         request.getDeferred(),
                         request.getLocal(),
-                        request.getHasAsked()),
+                        request.getHasAsked(),
+                        request.getDoubtsDeadlines()),
                 deadlineNanos);
     }
 

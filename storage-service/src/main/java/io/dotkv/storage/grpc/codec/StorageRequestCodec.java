@@ -70,7 +70,7 @@ public final class StorageRequestCodec {
                 .setKey(AlgebraCodec.encode(request.key().bytes()))
                 .setRequestId(request.requestId())
                 .setTimeoutMicros(TimeLimits.microsLeft(request.deadlineNanos(), nowNanos));
-        message.setHasAsked(request.ranking().hasAsked());
+        message.setHasAsked(request.ranking().hasAsked()).setDoubtsDeadlines(request.doubtsDeadlines());
         request.ranking().readTime().ifPresent(time -> message.setReadTime(time.packed()));
         switch (request.mutation()) {
             case Mutation.Typed<DotSet>(Update update) -> message.setUpdate(StorageUpdateCodec.encode(update));
@@ -102,7 +102,8 @@ public final class StorageRequestCodec {
                 request.getLocal(),
                 new Ranking(
                         request.hasReadTime() ? Optional.of(new HybridTime(request.getReadTime())) : Optional.empty(),
-                        request.getHasAsked()));
+                        request.getHasAsked()),
+                request.getDoubtsDeadlines());
     }
 
     public static FindWriteRequest encode(Requests.FindWrite request) {
