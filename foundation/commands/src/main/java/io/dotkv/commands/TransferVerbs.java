@@ -1,5 +1,6 @@
 package io.dotkv.commands;
 
+import static io.dotkv.commands.Behavior.CHANGES;
 import static io.dotkv.commands.Behavior.FEEDS;
 import static io.dotkv.commands.Behavior.POPS;
 import static io.dotkv.commands.Verb.reader;
@@ -7,11 +8,14 @@ import static io.dotkv.commands.Verb.writer;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Feature;
+import io.dotkv.kernel.collections.CopyContext;
+import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.collections.Scores;
 import io.dotkv.kernel.collections.StreamRecords;
+import io.dotkv.kernel.encoding.MalformedException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -29,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * .page KIND CURSOR COUNT [option...]      next cursor, size, expiry, elements. The first and last cursor are empty
  * .pop KIND COUNT [REV]                    the elements of a first page, which it removes
  * .load KIND REPLACE EXPIRY element...     the new size. REPLACE is 0 or 1; EXPIRY is a time, 0 for none, -1 to keep it
+ * .pagetomove KIND CURSOR COUNT CONTEXT    a page, and the context of all pages so far. The first CONTEXT is empty
+ * .delmoved KIND CONTEXT                   whether the key existed. It deletes what those pages have read
  * </pre>
  *
  * <p>The size of a stream counts all its records, and {@code .describe} adds the number of its entries.
@@ -42,7 +48,10 @@ final class TransferVerbs {
             reader(".describe", -2, TransferVerbs::describe),
             reader(".page", -5, TransferVerbs::page),
             writer(".pop", -4, POPS, Verb.Events.NONE, TransferVerbs::pop),
-            writer(".load", -5, FEEDS, TransferVerbs::eventsOfLoad, TransferVerbs::load));
+            writer(".load", -5, FEEDS, TransferVerbs::eventsOfLoad, TransferVerbs::load),
+            reader(".pagetomove", 6, TransferVerbs::pageToMove).needing(Feature.COPY_CONTEXTS),
+            writer(".delmoved", 4, CHANGES, Verb.Events.DELETION, TransferVerbs::deleteMoved)
+                    .needing(Feature.COPY_CONTEXTS));
 
     private record Part(List<Element> elements, Bytes next) {
 
@@ -117,10 +126,9 @@ final class TransferVerbs {
     }
 
     private static Reply describe(List<Bytes> words, Slot slot) {
-        CommandException.unless(
-                words.size() < 2
-                        || Stream.of(Kind.values()).filter(slot.state()::has).count() < 2,
-                CommandException.SEVERAL_KINDS);
+        if (words.size() >= 2) {
+            requireOneKind(slot);
+        }
         Kind kind = words.isEmpty() ? slot.state().kind() : kindOf(words.getFirst());
         if (kind == null || !slot.holds(kind)) {
             return Reply.array(List.of(Reply.NIL, Reply.of(0), Reply.of(0)));
@@ -135,7 +143,47 @@ final class TransferVerbs {
         return Reply.array(facts);
     }
 
+    private static void requireOneKind(Slot slot) {
+        CommandException.unless(
+                Stream.of(Kind.values()).filter(slot.state()::has).count() < 2, CommandException.SEVERAL_KINDS);
+    }
+
+    /** After a fault, another replica reads the next pages. So the context has only what each of them had. */
+    private static Reply pageToMove(List<Bytes> words, Slot slot) {
+        Kind kind = kindOf(words.getFirst());
+        CopyContext context = slot.holds(kind) ? slot.state().copyContext(kind) : CopyContext.NONE;
+        if (words.getLast().isEmpty()) {
+            requireOneKind(slot);
+        } else {
+            context = context.intersect(contextOf(words.getLast()));
+        }
+        List<Reply> parts = new ArrayList<>(partsOfPage(words.subList(0, 3), slot));
+        parts.add(Reply.of(context.encode()));
+        return Reply.array(parts);
+    }
+
+    private static Reply deleteMoved(List<Bytes> words, Slot slot) {
+        Edit.Moved moved = new Edit.Moved(kindOf(words.getFirst()), contextOf(words.getLast()));
+        boolean exists = slot.exists();
+        if (exists) {
+            slot.edit().clear(moved);
+        }
+        return Reply.of(exists);
+    }
+
+    private static CopyContext contextOf(Bytes word) {
+        try {
+            return CopyContext.decode(word);
+        } catch (MalformedException _) {
+            throw CommandException.syntax();
+        }
+    }
+
     private static Reply page(List<Bytes> words, Slot slot) {
+        return Reply.array(partsOfPage(words, slot));
+    }
+
+    private static List<Reply> partsOfPage(List<Bytes> words, Slot slot) {
         Kind kind = kindOf(words.get(0));
         long count = countOf(words.get(2));
         Walk walk = Walk.parse(words.subList(3, words.size()));
@@ -148,8 +196,8 @@ final class TransferVerbs {
         } else {
             part = byHash(new SlotElements(slot, kind), words.get(1), count);
         }
-        return Reply.array(List.of(
-                Reply.of(part.next()), sizeOf(kind, slot), Reply.of(slot.state().expiresMillis()), part.triples()));
+        return List.of(
+                Reply.of(part.next()), sizeOf(kind, slot), Reply.of(slot.state().expiresMillis()), part.triples());
     }
 
     private static Reply pop(List<Bytes> words, Slot slot) {

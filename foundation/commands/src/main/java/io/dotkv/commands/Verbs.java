@@ -96,6 +96,7 @@ public final class Verbs {
 
     // The verbs of which other modules make commands.
     public static final Verb DEL = named("del");
+    public static final Verb DELETE_MOVED = named(".delmoved");
     public static final Verb DESCRIBE = named(".describe");
     public static final Verb EXISTS = named("exists");
     public static final Verb GEORADIUS_RO = named("georadius_ro");
@@ -118,6 +119,7 @@ public final class Verbs {
     public static final Verb LPOP = named("lpop");
     public static final Verb LPUSH = named("lpush");
     public static final Verb PAGE = named(".page");
+    public static final Verb PAGE_TO_MOVE = named(".pagetomove");
     public static final Verb PERSIST = named("persist");
     public static final Verb PEXPIREAT = named("pexpireat");
     public static final Verb PFGET = named(".pfget");

@@ -36,7 +36,10 @@ public enum Feature {
     /**
      * A replica can be asked for the name of a write, contexts tell a time, and counters have spans and cancels.
      */
-    RANKED_ATTEMPTS(6);
+    RANKED_ATTEMPTS(6),
+
+    /** A move deletes its source with the context that its copy has read. */
+    COPY_CONTEXTS(6);
 
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 6;

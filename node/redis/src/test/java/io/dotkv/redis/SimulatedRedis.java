@@ -10,10 +10,13 @@ import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Feature;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
+import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.database.AgreedSettings;
 import io.dotkv.redis.database.DatabaseSettings;
@@ -29,6 +32,7 @@ import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
@@ -139,6 +143,20 @@ public final class SimulatedRedis implements AutoCloseable {
     /** From now on, a call with such a command has an unknown outcome. */
     public void loseCommands(Predicate<Command> chosen) {
         isLost = chosen;
+    }
+
+    /** Puts a plain value as a gRPC client does, which waits for no latch. No time passes. */
+    public void beginPut(String key, String value) {
+        var _ = replicas.api(0)
+                .execute(
+                        new RequestContext(Principal.ANONYMOUS, () -> "client", "grpc", "grpc", TraceContext.NONE),
+                        new Operation.Write(
+                                Key.of(key),
+                                Optional.of(Bytes.utf8(value)),
+                                Optional.empty(),
+                                Consistency.ALL,
+                                value,
+                                time.monotonicNanos() + SECOND));
     }
 
     /** Lets virtual time pass. */

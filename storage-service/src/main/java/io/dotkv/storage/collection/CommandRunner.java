@@ -185,7 +185,11 @@ public final class CommandRunner {
     }
 
     private StoredKey open(Key key, Attempt attempt) {
-        return new StoredKey(() -> rowOf(key, attempt), kind -> large(key, kind, attempt), attempt.nowMillis);
+        return new StoredKey(
+                () -> rowOf(key, attempt),
+                kind -> large(key, kind, attempt),
+                ports.rows().clock(),
+                attempt.nowMillis);
     }
 
     private Row rowOf(Key key, Attempt attempt) {

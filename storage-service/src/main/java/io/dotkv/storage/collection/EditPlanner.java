@@ -76,6 +76,11 @@ final class EditPlanner {
     }
 
     void plan() {
+        Edit.Moved moved = edit.moved();
+        if (moved != null) {
+            write.deleteMoved(moved.kind(), moved.context());
+            return;
+        }
         Bytes string = edit.string();
         BigDecimal decimal = edit.decimalAmount() != null && hasDecimalShares() ? edit.decimalAmount() : null;
         boolean isPut = string != null && edit.amount().isEmpty() && decimal == null;

@@ -10,6 +10,7 @@ import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.CopyContext;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
@@ -52,6 +53,11 @@ final class KeyWrite {
         final ElementIndex index;
         final Part control;
         boolean isCleared;
+
+        /** The leaves that it deletes, if these need not be all. */
+        @Nullable
+        DotSet moved;
+
         long expiresMillis;
 
         Touched(ElementIndex index, Part control) {
@@ -104,6 +110,19 @@ final class KeyWrite {
         if (!LargeCollections.heads(main.before, kind).isEmpty()) {
             touch(kind).isCleared = true;
             touch(kind).expiresMillis = 0;
+        }
+    }
+
+    /** Deletes the leaves that the copy of a move has read. Those that stay keep their expiry. */
+    void deleteMoved(Kind kind, CopyContext copied) {
+        Predicate<Leaf> isCopied =
+                leaf -> LargeCollections.headOf(leaf) == null && copied.events().contains(leaf.dot());
+        if (main.before.leaves().stream().anyMatch(isCopied)) {
+            main.edit.remove(isCopied);
+        }
+        if (copied.hasElementRows()
+                && !LargeCollections.heads(main.before, kind).isEmpty()) {
+            touch(kind).moved = copied.events().intersect(ports.rows().clock());
         }
     }
 
@@ -217,6 +236,8 @@ final class KeyWrite {
         Row before = collection.control.before;
         if (collection.isCleared) {
             collection.control.edit.clearMark(ports.rows().clock().union(LargeCollections.cleared(before)));
+        } else if (collection.moved != null) {
+            collection.control.edit.partialClearMark(collection.moved.union(LargeCollections.cleared(before)));
         }
         if (collection.expiresMillis != (collection.isCleared ? 0 : LargeCollections.deadlineMillis(before))) {
             collection.control.edit.deadline(collection.expiresMillis);

@@ -2,8 +2,10 @@ package io.dotkv.storage.collection;
 
 import com.google.common.collect.Iterators;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.CopyContext;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.GroupIndex;
 import io.dotkv.kernel.collections.KeyState;
@@ -27,13 +29,18 @@ public final class StoredKey implements KeyState, AutoCloseable {
 
     private final Supplier<Row> source;
     private final Function<Kind, @Nullable LargeCollection> rows;
+    private final DotSet clock;
     private final long nowMillis;
     private @Nullable Row stored;
     private @Nullable Row live;
     private @Nullable EnumMap<Kind, StoredCollection> collections;
 
-    /** @param rows opens the element rows of a kind that has a head; null if their deadline has passed */
-    StoredKey(Supplier<Row> source, Function<Kind, @Nullable LargeCollection> rows, long nowMillis) {
+    /**
+     * @param rows opens the element rows of a kind that has a head; null if their deadline has passed
+     * @param clock the events whose effects the rows have
+     */
+    StoredKey(Supplier<Row> source, Function<Kind, @Nullable LargeCollection> rows, DotSet clock, long nowMillis) {
+        this.clock = clock;
         this.source = source;
         this.rows = rows;
         this.nowMillis = nowMillis;
@@ -41,7 +48,7 @@ public final class StoredKey implements KeyState, AutoCloseable {
 
     /** A key whose row has no head. Any one thread. */
     public static StoredKey ofSmall(Row row, long nowMillis) {
-        return new StoredKey(() -> row, _ -> null, nowMillis);
+        return new StoredKey(() -> row, _ -> null, row.context(), nowMillis);
     }
 
     boolean isRead() {
@@ -166,6 +173,11 @@ public final class StoredKey implements KeyState, AutoCloseable {
     @Override
     public @Nullable GroupIndex groupIndex() {
         return collection(Kind.STREAM).groupIndex();
+    }
+
+    @Override
+    public CopyContext copyContext(Kind kind) {
+        return new CopyContext(clock, collection(kind).isLarge());
     }
 
     /** A change writes or removes a leaf, or renews one. That of an element row writes the head. */

@@ -55,9 +55,13 @@ public final class Edit {
     /** Removes an element that is there. */
     public record Remove() implements Change {}
 
+    /** The value of one kind that a move has copied. */
+    public record Moved(Kind kind, CopyContext context) {}
+
     private static final Remove REMOVE = new Remove();
 
     private boolean clears;
+    private @Nullable Moved moved;
     private boolean changesElements;
     private @Nullable Kind kind;
     private @Nullable Bytes string;
@@ -69,6 +73,12 @@ public final class Edit {
     /** Deletes everything under the key, with its expiry. */
     public void clear() {
         clears = true;
+    }
+
+    /** The same as a whole edit, but a store with concurrent writers deletes only what the move has copied. */
+    public void clear(Moved copied) {
+        clears = true;
+        moved = copied;
     }
 
     public void putString(Bytes value) {
@@ -148,6 +158,11 @@ public final class Edit {
 
     public boolean clears() {
         return clears;
+    }
+
+    /** To what its clearing is limited, if to anything. */
+    public @Nullable Moved moved() {
+        return moved;
     }
 
     /** The kind that it writes, if any. */

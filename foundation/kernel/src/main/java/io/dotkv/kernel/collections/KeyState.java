@@ -54,6 +54,11 @@ public interface KeyState {
         return null;
     }
 
+    /** What a copy of this kind would read. A store without concurrent writers has no use for it. */
+    default CopyContext copyContext(Kind kind) {
+        return CopyContext.NONE;
+    }
+
     /** Bytes that differ after each change of the key. An absent key has none. */
     Bytes version();
 }

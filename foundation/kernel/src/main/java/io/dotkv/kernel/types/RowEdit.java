@@ -147,6 +147,13 @@ public final class RowEdit {
         add(0, draft -> draft.write(LargeCollections.CLEAR_MARK, payload, ExactContext.seen(_ -> true)));
     }
 
+    /** The same, but the deadline stays for the elements that the mark does not cover. */
+    public void partialClearMark(DotSet cleared) {
+        Bytes payload = LargeCollections.encode(cleared);
+        ExactContext marks = ExactContext.seen(leaf -> !leaf.path().equals(LargeCollections.DEADLINE));
+        add(0, draft -> draft.write(LargeCollections.CLEAR_MARK, payload, marks));
+    }
+
     public void sweptMark(DotSet clock) {
         Bytes path = LargeCollections.SWEPT_MARK;
         add(0, draft -> draft.write(path, LargeCollections.encode(clock), shownAt(path)));

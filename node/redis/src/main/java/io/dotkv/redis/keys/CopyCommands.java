@@ -10,6 +10,7 @@ import io.dotkv.commands.KeyEvent;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
@@ -90,7 +91,7 @@ final class CopyCommands {
     }
 
     private static StepEvents fromAndTo(String name) {
-        return (step, executed) -> step.verb().equals(Verbs.DEL)
+        return (step, executed) -> step.verb().equals(Verbs.DEL) || step.verb().equals(Verbs.DELETE_MOVED)
                 ? List.of(new KeyEvent(EventClass.GENERIC, name + "_from"))
                 : StepEvents.storing(EventClass.GENERIC, name + "_to").of(step, executed);
     }
@@ -112,9 +113,8 @@ final class CopyCommands {
             }
             return requireOneKind(source, keyspace)
                     .thenCompose(_ ->
-                            copyAll(session, source, keyspace, both.getLast().key(), keyspace))
-                    .thenCompose(_ -> keyspace.barrier())
-                    .thenCompose(_ -> keyspace.require(Command.of(Verbs.DEL, source.key())))
+                            copyToMove(session, source, keyspace, both.getLast().key(), keyspace))
+                    .thenCompose(delete -> keyspace.barrier().thenCompose(_ -> keyspace.require(delete)))
                     .thenApply(_ -> Reply.of(1));
         });
     }
@@ -213,6 +213,21 @@ final class CopyCommands {
                         page -> destination.write(
                                 dropsExpiries ? Lists.transform(page, field -> field.expiring(0)) : page))
                 .thenCompose(_ -> destination.finish(List.of()));
+    }
+
+    /**
+     * Copies a key, and gives the command that deletes the source. A fault can end the latch of the source, so that
+     * command spares what was written after the copy. Older nodes can only delete the whole key.
+     */
+    static CompletionStage<Command> copyToMove(
+            Session session, Described source, Keyspace from, Key target, Keyspace keyspace) {
+        if (session.databases().lacks(Feature.COPY_CONTEXTS)) {
+            return copyAll(session, source, from, target, keyspace).thenApply(_ -> Command.of(Verbs.DEL, source.key()));
+        }
+        Destination destination =
+                new Destination(keyspace, target, Objects.requireNonNull(source.kind()), source.expiresMillis());
+        return source.readToMove(from, destination::write)
+                .thenCompose(delete -> destination.finish(List.of()).thenApply(_ -> delete));
     }
 
     private static CompletionStage<Reply> moveMember(List<Bytes> words, Keyspace keyspace) {

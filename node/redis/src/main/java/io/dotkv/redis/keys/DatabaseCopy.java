@@ -13,8 +13,10 @@ import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.session.Session;
 import io.dotkv.replication.api.Access;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One {@code COPY} or {@code MOVE} between two databases, as a program within a program. The outer one latches its key
@@ -39,6 +41,9 @@ final class DatabaseCopy {
     private final Location target;
     private final Mode mode;
     private boolean hasWritten;
+
+    /** Deletes the source of a move, once that is copied. */
+    private @Nullable Command delete;
 
     DatabaseCopy(Session session, Location source, Location target, Mode mode) {
         this.session = session;
@@ -88,7 +93,11 @@ final class DatabaseCopy {
                             : CompletableFuture.completedFuture(null);
                     return checked.thenCompose(_ -> {
                                 hasWritten = true;
-                                return CopyCommands.copyAll(session, original, from, target.key, to);
+                                return mode == Mode.MOVE
+                                        ? CopyCommands.copyToMove(session, original, from, target.key, to)
+                                                .thenAccept(command -> delete = command)
+                                        : CopyCommands.copyAll(session, original, from, target.key, to)
+                                                .thenAccept(_ -> {});
                             })
                             .thenCompose(_ -> to.settle())
                             .thenApply(_ -> DONE);
@@ -101,7 +110,7 @@ final class DatabaseCopy {
 
     private CompletionStage<Reply> finish(Reply copied, Keyspace from) {
         return mode == Mode.MOVE && copied.equals(DONE)
-                ? from.require(Command.of(Verbs.DEL, source.key)).thenApply(_ -> DONE)
+                ? from.require(Objects.requireNonNull(delete)).thenApply(_ -> DONE)
                 : CompletableFuture.completedFuture(copied);
     }
 }

@@ -15,6 +15,7 @@ import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Requester;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -54,20 +55,38 @@ record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
             return CompletableFuture.completedFuture(null);
         }
         Bytes name = Bytes.utf8(kind.name());
+        return readPages(
+                cursor -> keyspace.require(Command.of(Verbs.PAGE, key, name, cursor, Argument.of(PAGE_ELEMENTS))),
+                reader);
+    }
+
+    /** Hands out all elements of a key that exists, and gives the command that deletes only what was handed out. */
+    CompletionStage<Command> readToMove(Keyspace keyspace, Function<List<Element>, CompletionStage<Boolean>> reader) {
+        Bytes name = Bytes.utf8(Objects.requireNonNull(kind).name());
+        Bytes[] context = {Bytes.EMPTY};
+        Function<Bytes, CompletionStage<Reply>> pageAt = cursor -> keyspace.require(
+                        Command.of(Verbs.PAGE_TO_MOVE, key, name, cursor, Argument.of(PAGE_ELEMENTS), context[0]))
+                .thenApply(reply -> {
+                    context[0] = ReplyParts.bytes(ReplyParts.items(reply).getLast());
+                    return reply;
+                });
+        return readPages(pageAt, reader).thenApply(_ -> Command.of(Verbs.DELETE_MOVED, key, name, context[0]));
+    }
+
+    private static CompletionStage<Void> readPages(
+            Function<Bytes, CompletionStage<Reply>> pageAt, Function<List<Element>, CompletionStage<Boolean>> reader) {
         Bytes[] cursor = {Bytes.EMPTY};
-        return Requester.repeat(() -> keyspace.require(
-                        Command.of(Verbs.PAGE, key, name, cursor[0], Argument.of(PAGE_ELEMENTS)))
-                .thenCompose(reply -> {
-                    List<Reply> parts = ReplyParts.items(reply);
-                    cursor[0] = ReplyParts.bytes(parts.getFirst());
-                    List<Element> page = Lists.partition(ReplyParts.items(parts.get(3)), 3).stream()
-                            .map(three -> new Element(
-                                    ReplyParts.bytes(three.get(0)),
-                                    ReplyParts.bytes(three.get(1)),
-                                    ReplyParts.bytes(three.get(2))))
-                            .toList();
-                    return reader.apply(page).thenApply(more -> more && !cursor[0].isEmpty());
-                }));
+        return Requester.repeat(() -> pageAt.apply(cursor[0]).thenCompose(reply -> {
+            List<Reply> parts = ReplyParts.items(reply);
+            cursor[0] = ReplyParts.bytes(parts.getFirst());
+            List<Element> page = Lists.partition(ReplyParts.items(parts.get(3)), 3).stream()
+                    .map(three -> new Element(
+                            ReplyParts.bytes(three.get(0)),
+                            ReplyParts.bytes(three.get(1)),
+                            ReplyParts.bytes(three.get(2))))
+                    .toList();
+            return reader.apply(page).thenApply(more -> more && !cursor[0].isEmpty());
+        }));
     }
 
     /** The scores of some names in a set or sorted set: 1 in a set, and NaN for one that is absent. */

@@ -1,11 +1,13 @@
 package io.dotkv.redis.keys;
 
+import io.dotkv.commands.Verbs;
 import io.dotkv.redis.SessionClient;
 import io.dotkv.redis.SimulatedRedis;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands on several keys, in both databases. */
@@ -75,5 +77,23 @@ class SeveralKeysTest {
         client.expect("EXISTS {large}a > 0");
         client.expect("SINTERCARD 2 {large}b {large}b > 1050");
         client.expect("PERSIST {large}b > 1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RENAME source target, OK, 0, target", "MOVE source 2, 1, 2, source", "MOVE source 1, 1, 1, source"})
+    void aMoveLeavesWhatIsWrittenToItsSourceAfterTheCopy(String move, String reply, int database, String target) {
+        SessionClient client = redis.client();
+        client.expect("SET source copied > OK");
+        redis.loseCommands(command -> {
+            if (command.verb().equals(Verbs.DEL) || command.verb().equals(Verbs.DELETE_MOVED)) {
+                redis.beginPut("source", "later");
+            }
+            return false;
+        });
+
+        client.expect(move + " > " + reply);
+
+        client.expect("GET source > later");
+        redis.client(1, database).expect("GET " + target + " > copied");
     }
 }
