@@ -9,6 +9,7 @@ import static io.dotkv.commands.Verb.reader;
 import static io.dotkv.commands.Verb.writer;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
@@ -25,6 +26,8 @@ final class ListVerbs {
             push("rpushx", true, false),
             pop("lpop", false),
             pop("rpop", true),
+            popMoved("lpop", false),
+            popMoved("rpop", true),
             reader("llen", 2, (_, slot) -> Reply.of(list(slot).size())),
             reader("lindex", 3, ListVerbs::get),
             writer("lset", 4, CHANGES, LIST.event("lset"), ListVerbs::set),
@@ -75,6 +78,23 @@ final class ListVerbs {
                     return list.exists() ? values(popped) : Reply.NIL_ARRAY;
                 })
                 .removing(Kind.LIST);
+    }
+
+    /**
+     * The pop with which a move ends. It takes an element only if that has the given value, and replies nil otherwise.
+     */
+    private static Verb popMoved(String pop, boolean isAtTail) {
+        return writer("." + pop + "moved", 3, POPS, LIST.event(pop), (words, slot) -> {
+                    SlotElements list = list(slot);
+                    Element end = list.end(isAtTail);
+                    if (end == null || !end.value().equals(words.getFirst())) {
+                        return Reply.NIL;
+                    }
+                    list.remove(end);
+                    return Reply.of(end.value());
+                })
+                .removing(Kind.LIST)
+                .needing(Feature.COPY_CONTEXTS);
     }
 
     private static @Nullable Element at(SlotElements list, Bytes word) {

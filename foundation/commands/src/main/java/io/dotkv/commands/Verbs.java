@@ -117,6 +117,7 @@ public final class Verbs {
     public static final Verb LLEN = named("llen");
     public static final Verb LOAD = named(".load");
     public static final Verb LPOP = named("lpop");
+    public static final Verb LPOP_MOVED = named(".lpopmoved");
     public static final Verb LPUSH = named("lpush");
     public static final Verb PAGE = named(".page");
     public static final Verb PAGE_TO_MOVE = named(".pagetomove");
@@ -127,6 +128,7 @@ public final class Verbs {
     public static final Verb POP = named(".pop");
     public static final Verb REMOVE = named(".remove");
     public static final Verb RPOP = named("rpop");
+    public static final Verb RPOP_MOVED = named(".rpopmoved");
     public static final Verb RPUSH = named("rpush");
     public static final Verb SADD = named("sadd");
     public static final Verb SCARD = named("scard");

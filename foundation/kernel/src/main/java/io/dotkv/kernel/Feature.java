@@ -38,7 +38,7 @@ public enum Feature {
      */
     RANKED_ATTEMPTS(6),
 
-    /** A move deletes its source with the context that its copy has read. */
+    /** A move deletes from its source only what its copy has read. */
     COPY_CONTEXTS(6);
 
     /** The format of this build. No feature and no data folder has a later one. */

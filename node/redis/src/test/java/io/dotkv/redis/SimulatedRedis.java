@@ -8,15 +8,13 @@ import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
-import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Feature;
-import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
-import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.database.AgreedSettings;
 import io.dotkv.redis.database.DatabaseSettings;
@@ -32,7 +30,6 @@ import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
@@ -61,6 +58,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Three nodes with Redis sessions, buses, coordinators and storages, on one thread and on virtual time. There are no
@@ -80,6 +78,8 @@ public final class SimulatedRedis implements AutoCloseable {
     private boolean isUpgrading;
     private boolean lacksFormats;
     private Predicate<Command> isLost = _ -> false;
+    private Predicate<Command> isIntruded = _ -> false;
+    private @Nullable Command intruder;
     private KeyspaceSettings settings = KeyspaceSettings.DEFAULT;
 
     public SimulatedRedis() {
@@ -145,18 +145,10 @@ public final class SimulatedRedis implements AutoCloseable {
         isLost = chosen;
     }
 
-    /** Puts a plain value as a gRPC client does, which waits for no latch. No time passes. */
-    public void beginPut(String key, String value) {
-        var _ = replicas.api(0)
-                .execute(
-                        new RequestContext(Principal.ANONYMOUS, () -> "client", "grpc", "grpc", TraceContext.NONE),
-                        new Operation.Write(
-                                Key.of(key),
-                                Optional.of(Bytes.utf8(value)),
-                                Optional.empty(),
-                                Consistency.ALL,
-                                value,
-                                time.monotonicNanos() + SECOND));
+    /** Runs a command before the next call with a chosen one, as if a fault had ended the latches of that call. */
+    public void intrude(Command command, Predicate<Command> chosen) {
+        intruder = command;
+        isIntruded = chosen;
     }
 
     /** Lets virtual time pass. */
@@ -183,6 +175,14 @@ public final class SimulatedRedis implements AutoCloseable {
         return new ClientApi() {
             @Override
             public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
+                Command first = intruder;
+                if (first != null
+                        && operation instanceof RunCommands run
+                        && run.commands().stream().anyMatch(isIntruded)) {
+                    intruder = null;
+                    return api.execute(context, run.with(List.of(first), new CommandId(1, 1), run.holder()))
+                            .thenCompose(_ -> execute(context, operation));
+                }
                 return operation instanceof RunCommands run
                                 && run.commands().stream().anyMatch(isLost)
                         ? CompletableFuture.completedFuture(

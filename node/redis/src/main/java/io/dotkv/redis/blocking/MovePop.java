@@ -5,6 +5,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.blocking.EndPop.End;
 import io.dotkv.redis.database.KeyNames;
@@ -52,13 +53,19 @@ record MovePop(Key source, Key target, End from, End to) implements Pop {
                 .thenCompose(_ ->
                         keyspace.require(Command.of(Verbs.LINDEX, source, Argument.of(from == End.LEFT ? 0 : -1))))
                 .thenCompose(seen -> seen instanceof Reply.Bulk(Bytes element)
-                        ? move(element, keyspace).thenApply(_ -> seen)
+                        ? move(element, popOf(element, session), keyspace).thenApply(_ -> seen)
                         : CompletableFuture.completedFuture(Reply.NIL));
     }
 
-    /** If a fault has ended the latch, the pop can find another element. That one goes back. */
-    private CompletionStage<Reply> move(Bytes element, Keyspace keyspace) {
-        Command pop = Command.of(from.pop, source);
+    /** If a fault has ended the latch, another element can be at the end. Older nodes cannot leave it there. */
+    private Command popOf(Bytes element, Session session) {
+        return session.databases().lacks(Feature.COPY_CONTEXTS)
+                ? Command.of(from.pop, source)
+                : Command.of(from == End.LEFT ? Verbs.LPOP_MOVED : Verbs.RPOP_MOVED, source, element);
+    }
+
+    /** If the pop takes another element, that one goes back. */
+    private CompletionStage<Reply> move(Bytes element, Command pop, Keyspace keyspace) {
         return keyspace.require(Command.of(to.push(), target, element))
                 .thenCompose(_ -> source.equals(target) ? keyspace.barrier() : keyspace.barrierBefore(pop))
                 .thenCompose(_ -> keyspace.require(pop))

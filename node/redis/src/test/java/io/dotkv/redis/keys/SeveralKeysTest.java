@@ -1,11 +1,16 @@
 package io.dotkv.redis.keys;
 
+import io.dotkv.commands.Command;
 import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
 import io.dotkv.redis.SessionClient;
 import io.dotkv.redis.SimulatedRedis;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -84,16 +89,33 @@ class SeveralKeysTest {
     void aMoveLeavesWhatIsWrittenToItsSourceAfterTheCopy(String move, String reply, int database, String target) {
         SessionClient client = redis.client();
         client.expect("SET source copied > OK");
-        redis.loseCommands(command -> {
-            if (command.verb().equals(Verbs.DEL) || command.verb().equals(Verbs.DELETE_MOVED)) {
-                redis.beginPut("source", "later");
-            }
-            return false;
-        });
+        redis.intrude(onSource("set", "later"), SeveralKeysTest::removes);
 
         client.expect(move + " > " + reply);
 
         client.expect("GET source > later");
         redis.client(1, database).expect("GET " + target + " > copied");
+    }
+
+    @Test
+    void aMoveBetweenListsNeverHoldsAnElementThatItHasNotCopied() {
+        SessionClient client = redis.client();
+        client.expect("RPUSH source copied > 1");
+        redis.intrude(onSource("lpush", "later"), SeveralKeysTest::removes);
+        redis.loseCommands(command -> command.verb().equals(Verbs.LPUSH));
+
+        client.call("LMOVE source target LEFT RIGHT");
+
+        client.expect("LRANGE source 0 -1 > [later, copied]");
+        client.expect("LRANGE target 0 -1 > [copied]");
+    }
+
+    private static Command onSource(String verb, String word) {
+        return Command.of(verb, Key.of("source"), Bytes.utf8(word));
+    }
+
+    private static boolean removes(Command command) {
+        return List.of(Verbs.DEL, Verbs.DELETE_MOVED, Verbs.LPOP, Verbs.LPOP_MOVED)
+                .contains(command.verb());
     }
 }
