@@ -62,7 +62,7 @@ class FailOverTest extends RealNodeTest {
     @Test
     void anUnknownOutcomeIsNotTriedElsewhereAndNamesTheRequestId() {
         cluster.node(1).failWith(Fault.APPLIED_BUT_UNKNOWN);
-        assertThat(expect(5, "put k v --request-id my-write").err()).contains("--request-id my-write --retry");
+        assertThat(expect(5, "put k v --request-id my-write").err()).contains("--request-id my-write --repeated");
         assertThat(cluster.putIds()).containsExactly("my-write");
         assertThat(SharedNode.keys()).hasSize(1);
     }
@@ -86,11 +86,12 @@ class FailOverTest extends RealNodeTest {
         cluster.node(1).atOperation = sent::add;
         cluster.failWith(Fault.UNAVAILABLE);
 
-        String said =
-                expect(5, line + " --request-id again --retry --timeout=400ms").err();
+        String said = expect(5, line + " --request-id again --repeated").err();
 
-        assertThat(said).contains("may have been applied", "--request-id again --retry");
+        assertThat(said).contains("may have been applied", "--request-id again --repeated");
         assertThat(sent).isNotEmpty().allMatch(write -> write.toString().contains("retry: true"));
+        expect(4, line + " --request-id first --retry --timeout=400ms");
+        assertThat(expect(2, line + " --repeated").err()).contains("needs the --request-id");
     }
 
     @Test

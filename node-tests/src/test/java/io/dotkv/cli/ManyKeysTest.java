@@ -69,7 +69,7 @@ class ManyKeysTest extends RealNodeTest {
         Run put = expect(5, "put a 1 b 2 c 3 --request-id mine");
 
         assertThat(put.out()).contains("a  (failed: ", "b  (unknown outcome: ", "c  stored");
-        assertThat(put.err()).contains("1 succeeded, 2 failed", "--request-id mine --retry.");
+        assertThat(put.err()).contains("1 succeeded, 2 failed", "--request-id mine --repeated.");
         expect(6, "put a 1 c 3");
         expect(0, "put b 2 c 3 --retry");
         cluster.node(2).failWith(Fault.INVALID);

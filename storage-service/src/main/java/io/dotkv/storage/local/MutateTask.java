@@ -94,16 +94,9 @@ final class MutateTask implements Task {
                 // Nothing is staged yet, so another replica can take the write.
                 return refused(state.damaged(e));
             }
-            if (known != null && isAnotherWrite(known.facts())) {
-                return refused(state.refuse(
-                                Refusal.Reason.CHANGE_IMPOSSIBLE, "its request id belongs to another write of the key")
-                        .because(Refusal.Cause.REQUEST_ID_REUSED));
-            }
-            if (known == null
-                    && request.mutation() instanceof Mutation.Replace<DotSet> put
-                    && !replica.localWrites()
-                            .meets(request.key(), put, shard.clock().wallMillis())) {
-                return refused(state.refuse(Refusal.Reason.CONDITION_FAILED, "its condition does not hold"));
+            refusal = known == null ? checkContent() : checkIsSame(known.facts());
+            if (refusal != null) {
+                return refused(refusal);
             }
             stamped = known == null
                     ? mutate(name)
@@ -127,10 +120,14 @@ final class MutateTask implements Task {
         }
     }
 
-    private boolean isAnotherWrite(@Nullable AttemptFacts earlier) {
-        return earlier != null
-                && earlier.digest() != 0
-                && earlier.digest() != request.mutation().digest();
+    /** Refuses a write that has the request id of another one. */
+    private @Nullable Refusal checkIsSame(@Nullable AttemptFacts earlier) {
+        return earlier == null
+                        || earlier.digest() == 0
+                        || earlier.digest() == request.mutation().digest()
+                ? null
+                : state.refuse(Refusal.Reason.CHANGE_IMPOSSIBLE, "its request id belongs to another write of the key")
+                        .because(Refusal.Cause.REQUEST_ID_REUSED);
     }
 
     private boolean mustNotRepeat() {
@@ -179,7 +176,7 @@ final class MutateTask implements Task {
         return null;
     }
 
-    private @Nullable Refusal check() throws DamagedRowException {
+    private @Nullable Refusal check() {
         if (shard.isExpired(request.deadlineNanos())) {
             return state.expired();
         }
@@ -203,6 +200,11 @@ final class MutateTask implements Task {
                             + " has not issued: it comes from a lost state. Read the key again and use the new "
                             + "context");
         }
+        return null;
+    }
+
+    /** Why the write cannot run for the first time; null if it can. */
+    private @Nullable Refusal checkContent() throws DamagedRowException {
         // Without a context it replaces what is there, and cannot add to it.
         if (request.payload().isPresent() && request.context().isPresent()) {
             String tooMuch = replica.localWrites()
@@ -215,7 +217,11 @@ final class MutateTask implements Task {
                 return state.refuse(Refusal.Reason.TOO_MANY_SIBLINGS, tooMuch);
             }
         }
-        return null;
+        return request.mutation() instanceof Mutation.Replace<DotSet> put
+                        && !replica.localWrites()
+                                .meets(request.key(), put, shard.clock().wallMillis())
+                ? state.refuse(Refusal.Reason.CONDITION_FAILED, "its condition does not hold")
+                : null;
     }
 
     @Override

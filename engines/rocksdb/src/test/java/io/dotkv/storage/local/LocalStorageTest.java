@@ -202,10 +202,13 @@ class LocalStorageTest {
     }
 
     @Test
-    void aPutThatWouldAddTooManySiblingsIsRefusedAndAMergeIsNot() {
+    void aPutThatWouldAddTooManySiblingsIsRefusedAndARetryOrAMergeIsNot() {
         for (int sibling = 0; sibling < 5; sibling++) {
-            ann.done(putting("cart", "v" + sibling, Optional.of(DotSet.EMPTY), ""));
+            ann.done(putting("cart", "v" + sibling, Optional.of(DotSet.EMPTY), "request " + sibling));
         }
+        assertThat(ann.done(putting("cart", "v4", Optional.of(DotSet.EMPTY), "request 4"))
+                        .repeated())
+                .isTrue();
         ann.assertRefuses(
                 putting("cart", "one more", Optional.of(DotSet.EMPTY), ""),
                 Refusal.Reason.TOO_MANY_SIBLINGS,

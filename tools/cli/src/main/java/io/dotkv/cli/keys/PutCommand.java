@@ -143,7 +143,7 @@ public final class PutCommand extends ConditionalCommand {
 
     private int conditionFailed(PutResult<Bytes> result) {
         console.say(
-                write.isRetried()
+                write.mayHaveAttempts()
                         ? "the condition does not hold, perhaps because an earlier attempt of this write was applied."
                         : "the condition does not hold; nothing was written.");
         if (options.form() == Output.JSON) {

@@ -1,5 +1,7 @@
 package io.dotkv.cli.option;
 
+import static io.dotkv.cli.api.UsageException.refuse;
+
 import io.dotkv.cli.format.UnknownWrite;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.call.Retry;
@@ -20,15 +22,23 @@ public class RetryOptions {
 
     @Option(
             names = "--retry",
-            description = "Retry as the same write until it succeeds, is refused, or --timeout expires. With "
-                    + "--request-id, also say that an earlier command may have applied this write.")
+            description = "Retry as the same write until it succeeds, is refused, or --timeout expires.")
     private boolean retry;
 
-    private boolean isIdMade;
+    @Option(
+            names = "--repeated",
+            description =
+                    "An earlier command with this --request-id may have applied the write. Ask a quorum for it first.")
+    private boolean isRepeated;
 
     /** Whether the write is retried until its outcome is known. */
     public boolean isRetried() {
         return retry;
+    }
+
+    /** Whether the write can have several attempts. */
+    public boolean mayHaveAttempts() {
+        return retry || isRepeated;
     }
 
     /** Whether the write has its name: given on the command line, or made for its first call. */
@@ -39,8 +49,8 @@ public class RetryOptions {
     /** The id of this write, the same at each call. */
     public String requestId() {
         if (requestId.isEmpty()) {
+            refuse(isRepeated, "--repeated needs the --request-id of the earlier command.");
             requestId = UUID.randomUUID().toString();
-            isIdMade = true;
         }
         return requestId;
     }
@@ -53,12 +63,12 @@ public class RetryOptions {
     /** The same for one of several writes, whose id ends with a suffix. */
     public <T> T named(String suffix, Function<String, T> asFirst, Function<String, T> asRetry) {
         String id = requestId() + suffix;
-        return (retry && !isIdMade ? asRetry : asFirst).apply(id);
+        return (isRepeated ? asRetry : asFirst).apply(id);
     }
 
     /** The options with which a later command repeats this write. */
     public String forRepetition() {
-        return "--request-id " + requestId() + " --retry";
+        return "--request-id " + requestId() + " --repeated";
     }
 
     /** Makes the write through a view of the client that retries as the options say. */
