@@ -14,6 +14,7 @@ import io.dotkv.cluster.api.state.AcceptorId;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.LayoutChange;
 import io.dotkv.cluster.api.state.LayoutPlan;
+import io.dotkv.cluster.api.state.MemberChange;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.kernel.Bytes;
@@ -202,6 +203,15 @@ class AgreementTest {
         }
     }
 
+    /** Does for a member what its replication layer does when the storage has handed its partitions over. */
+    private static void handOver(SimulatedCluster cluster, SimulatedNode node) {
+        untilAllKnow(cluster, 5);
+        ClusterState state = stateAt(node);
+        RegisteredMember member = state.member(node.id()).orElseThrow();
+        StateChange end = new MemberChange.SetFallback(member.node(), member.instance(), member.fallback(), false);
+        done(cluster, 5, node.cluster().agreeOn(state.clusterId(), end));
+    }
+
     @Test
     void whoLeavesForGoodGoesWhenItsPartitionsHaveMovedAndStops() {
         SimulatedCluster cluster = formed(4, 3);
@@ -212,6 +222,9 @@ class AgreementTest {
         assertThat(leaver.isUp()).as("it holds partitions").isTrue();
         assertThat(acceptors(cluster.node(1))).contains("a");
         movePartitions(cluster, cluster.node(1));
+        cluster.run(15);
+        assertThat(leaver.isUp()).as("it has yet to hand them over").isTrue();
+        handOver(cluster, leaver);
         cluster.until("it has stopped", 10, () -> !leaver.isUp());
         assertThat(leaver.fatal().getLast()).contains("left the cluster permanently");
         untilAllKnow(cluster, 5);
@@ -224,6 +237,7 @@ class AgreementTest {
         SimulatedCluster cluster = formed(2, 3);
         done(cluster, 5, cluster.node(0).cluster().leaveForGood(false));
         movePartitions(cluster, cluster.node(1));
+        handOver(cluster, cluster.node(0));
         cluster.until("it has stopped", 20, () -> !cluster.node(0).isUp());
         assertThat(boot(cluster, cluster.node(1), 5)).isEqualTo(new AgreedBoot(1, 0));
     }

@@ -267,9 +267,10 @@ final class OwnStorage implements RowCheck.Mender {
             repairer.tick();
             scrubber.tick();
             handoff.tick();
-            hints.tick(bootstrap.boot());
+            boolean isHandedOver = handoff.isDone() && topology != null && bootstrap.isAssignedUnder(topology.placement());
+            hints.tick(bootstrap.boot(), isHandedOver);
             // What is not handed over yet may be of an earlier boot of this node.
-            retirements.tick(handoff.isDone(), bootstrap.boot());
+            retirements.tick(isHandedOver, bootstrap.boot());
             rebalance.tick();
         }
         ports.scheduler().schedule(this::tick, Convergence.TICK_NANOS);

@@ -9,6 +9,7 @@ import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirement;
 import io.dotkv.kernel.Retirements;
 import io.dotkv.storage.api.Assignment;
@@ -22,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +66,7 @@ public final class StorageBootstrap {
     private boolean isRecorded = true;
     private List<Long> lives = List.of();
     private final Set<ReleasedPartition> handedOver = new LinkedHashSet<>();
+    private Set<PartitionId> released = Set.of();
     private boolean isToldOfHandOver = true;
     private long retryNanos = FIRST_RETRY_NANOS;
     private String problem = "";
@@ -93,6 +96,11 @@ public final class StorageBootstrap {
     /** Whether the storage has its assignment. */
     boolean isAssigned() {
         return placement > 0;
+    }
+
+    /** Whether the storage has acknowledged this version of the layout, and so has told what it releases under it. */
+    boolean isAssignedUnder(long layoutVersion) {
+        return placement == layoutVersion;
     }
 
     /** The boot that the storage has in this process; 0 before it has one that the register has recorded. */
@@ -158,6 +166,7 @@ public final class StorageBootstrap {
 
     private List<Effect> acknowledged(AssignmentAck ack, long nowNanos) {
         handedOver.retainAll(new LinkedHashSet<>(ack.released()));
+        released = ack.released().stream().map(ReleasedPartition::partition).collect(Collectors.toSet());
         placement = newPlacement;
         known = newRetirements;
         format = newFormat;
@@ -349,14 +358,14 @@ public final class StorageBootstrap {
         return view != null && !member.node().equals(view.self()) && member.health() == Health.ALIVE;
     }
 
-    /** What was agreed on about retired actors, with the ends of the partitions that a node holds. */
-    private static Retirements retirements(Agreement agreement, NodeId node) {
+    /** What was agreed on about retired actors, with the ends of the partitions that a node holds or has released. */
+    private Retirements retirements(Agreement agreement, NodeId node) {
         int number = agreement.numberOf(node).orElseThrow();
         Retirements told = agreement.state().retirements();
         for (Retirement pending : told.pending().values()) {
             told = told.with(pending.within(pending.ends().keySet().stream()
-                    .filter(partition ->
-                            agreement.layout().placementOf(partition).isHeldBy(number))
+                    .filter(partition -> released.contains(partition)
+                            || agreement.layout().placementOf(partition).isHeldBy(number))
                     .toList()));
         }
         return told;

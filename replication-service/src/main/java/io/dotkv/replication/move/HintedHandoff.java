@@ -7,6 +7,8 @@ import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.Retirement;
+import io.dotkv.kernel.Retirements;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.route.GatheredAnswers;
@@ -33,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * Delivers the writes that the own storage keeps for replicas on other members, as soon as these can be reached.
  *
  * <p>It also keeps this node registered as a fallback, because the register may have no majority when one is needed.
- * A node that leaves, or has a replica of every partition, ends its registration when no write is left.
+ * A node that leaves, or has a replica of every partition, ends its registration when no write is left, and all
+ * partitions that it has lost are handed over. Until then it cannot leave.
  *
  * <p>On the scheduler of the layer only.
  */
@@ -93,8 +96,9 @@ public final class HintedHandoff {
      * Called several times a second.
      *
      * @param boot the recorded boot of the own storage in this process; 0 before it has one
+     * @param isHandedOver whether the own storage has handed over all that it does not hold in the newest topology
      */
-    public void tick(int boot) {
+    public void tick(int boot, boolean isHandedOver) {
         Topology current = topology;
         if (isBusy || boot == 0 || current == null || nowNanos() - nextNanos < 0) {
             return;
@@ -119,7 +123,7 @@ public final class HintedHandoff {
         } else if (self.get().fallback() <= closed && standsBy) {
             register(current, self.get(), true);
         } else if (self.get().isFallback()) {
-            lookAfterRegistration(current, self.get());
+            lookAfterRegistration(current, self.get(), isHandedOver);
         }
     }
 
@@ -131,8 +135,8 @@ public final class HintedHandoff {
                 .orElse(0);
     }
 
-    private void lookAfterRegistration(Topology current, RegisteredMember self) {
-        if (kept.isEmpty() && self.fallback() <= told) {
+    private void lookAfterRegistration(Topology current, RegisteredMember self, boolean isHandedOver) {
+        if (kept.isEmpty() && self.fallback() <= told && isHandedOver) {
             register(current, self, false);
             return;
         }
@@ -245,11 +249,14 @@ public final class HintedHandoff {
         }
 
         private boolean isOver(Dot event) {
+            Retirements retirements = current.agreement().state().retirements();
+            int writer = event.actor().node();
             return event.actor().boot()
-                    < current.agreement()
-                            .state()
-                            .retirements()
-                            .floorOf(event.actor().node());
+                    < retirements
+                            .of(writer)
+                            .filter(Retirement::isCommitted)
+                            .map(committed -> committed.first().boot())
+                            .orElse(retirements.floorOf(writer));
         }
 
         private void ended(Hint hint, boolean isDelivered) {

@@ -14,11 +14,14 @@ import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.StorageCall;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Retires actors in the background: the shell of {@link RetirementDecision}. It asks all replicas for their
  * clocks, and has the step agreed on that follows; when nothing follows, it asks less and less often. Before the first
- * step it fences the fallbacks, which may keep writes that no replica has.
+ * step and the last it asks the fallbacks, which may keep writes that no replica has: as hints, or in partitions that
+ * they have yet to hand over. A storage deletes such a partition if actors are retired without it.
  *
  * <p>On the scheduler of the layer only.
  */
@@ -110,41 +114,56 @@ public final class RetirementWork {
         if (change.isEmpty()) {
             end(false);
         } else if (change.get() instanceof RetirementChange.Open open) {
-            fenceFallbacks(open);
+            afterFallbacks(target, fenced -> new RetirementChange.Open(open.retirement(), open.layout(), fenced));
+        } else if (change.get() instanceof RetirementChange.RaiseFloor raise) {
+            afterFallbacks(target, _ -> raise);
         } else {
             propose(agreement.get(), change.get());
         }
     }
 
-    /** Opens a retirement if no fallback has a write of its actors, or can still get one. */
-    private void fenceFallbacks(RetirementChange.Open open) {
+    /**
+     * Proposes a step if no fallback keeps a write, or can still get one of the target's actors. The clocks come first:
+     * a storage that does not know yet that it has lost a partition does not count it among what it keeps.
+     *
+     * @param step makes the step of the version of the state whose fallbacks were asked
+     */
+    private void afterFallbacks(RetirementDecision.Target target, LongFunction<RetirementChange> step) {
         Topology current = Objects.requireNonNull(topology);
         if (!current.keepers().isEmpty() && !current.supports(Feature.FENCED_HINTS)) {
             end(false);
             return;
         }
         Agreement agreement = current.agreement();
+        Runnable fence = () -> askFallbacks(
+                current,
+                new Requests.FenceHints(target.first()),
+                (_, kept) -> kept == 0,
+                () -> propose(agreement, step.apply(agreement.state().version())));
+        askFallbacks(
+                current,
+                new Requests.Clocks(target.replicas().keySet()),
+                (node, clocks) -> clocks.stream()
+                        .allMatch(
+                                clock -> agreement.membersOf(clock.partition()).contains(node)),
+                fence);
+    }
+
+    /** Goes on if each fallback gives a good answer, and ends the round otherwise. */
+    private <T> void askFallbacks(Topology current, StorageCall<T> call, BiPredicate<NodeId, T> isGood, Runnable next) {
         long roundNanos = askedNanos;
-        GatheredAnswers.ask(
-                current.keepers(),
-                surroundings.scheduler(),
-                GatheredAnswers.calling(
-                        new Requests.FenceHints(open.retirement().first())),
-                answers -> {
-                    if (!isAsking || askedNanos != roundNanos) {
-                        return;
-                    }
-                    if (answers.values().stream().allMatch(Outcome.done(0L)::equals)) {
-                        propose(
-                                agreement,
-                                new RetirementChange.Open(
-                                        open.retirement(),
-                                        open.layout(),
-                                        agreement.state().version()));
-                    } else {
-                        end(false);
-                    }
-                });
+        GatheredAnswers.ask(current.keepers(), surroundings.scheduler(), GatheredAnswers.calling(call), answers -> {
+            if (!isAsking || askedNanos != roundNanos) {
+                return;
+            }
+            Map<NodeId, T> done = GatheredAnswers.done(answers);
+            if (done.size() == answers.size()
+                    && done.entrySet().stream().allMatch(answer -> isGood.test(answer.getKey(), answer.getValue()))) {
+                next.run();
+            } else {
+                end(false);
+            }
+        });
     }
 
     private void propose(Agreement agreement, RetirementChange change) {

@@ -1,5 +1,6 @@
 package io.dotkv.simulation.scenario;
 
+import static io.dotkv.replication.api.Consistency.ALL;
 import static io.dotkv.replication.api.Consistency.ONE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,7 +15,10 @@ import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.SimulatedCluster.Setup;
 import io.dotkv.simulation.machine.FaultHooks;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes join and leave, and partitions move to others meanwhile. */
 class MovingPartitionsTest {
@@ -77,6 +81,52 @@ class MovingPartitionsTest {
             c.passUntil(() -> leaving.machine().departure().isPresent());
 
             assertThat(c.node("n1").get("k")).containsExactly("only here");
+        }
+    }
+
+    /** Leaves n4 cut off and leaving, with a write that only it has, after its partitions have moved. */
+    private static ScriptedNode leaveAlone(SimulatedCluster c, Consumer<ScriptedNode> afterWrite) {
+        ScriptedNode leaving = c.node("n4");
+        leaving.start();
+        c.passUntil(() -> c.holdersOf("k").contains("n4"));
+        c.awaitMoves();
+        for (ScriptedNode node : c.nodes()) {
+            node.at(ALL).put("k", "old");
+        }
+        c.await(leaving.machine().endpoint().services().members().leaveForGood(false));
+        c.pass(5 * SimulatedCluster.SECOND);
+        c.cut("n4", "n1", "n2", "n3");
+        leaving.at(ONE).put("k", "only here");
+        afterWrite.accept(leaving);
+        c.passUntil(() -> c.layout().heldBy(leaving.id()).isEmpty());
+        return leaving;
+    }
+
+    /** The restarts leave actors to retire, of which the leaving node has events. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLeavingNodeThatIsAwayForLongStaysUntilItHasHandedOver(boolean isKilled) {
+        try (SimulatedCluster c = SimulatedCluster.of(Setup.of(3).withLateNodes(1))) {
+            ScriptedNode leaving = leaveAlone(c, isKilled ? ScriptedNode::kill : _ -> {});
+            c.nodes().subList(0, 3).forEach(node -> node.restart(_ -> {}));
+            c.pass(30 * SimulatedCluster.SECOND);
+            c.heal();
+            leaving.start();
+            c.passUntil(() -> leaving.machine().departure().isPresent());
+
+            assertThat(c.node("n1").get("k")).containsExactly("only here");
+        }
+    }
+
+    @Test
+    void removingALeavingNodeGivesItsWritesUp() {
+        try (SimulatedCluster c =
+                SimulatedCluster.of(Setup.of(3).withLateNodes(1).withDataLoss())) {
+            ScriptedNode leaving = leaveAlone(c, ScriptedNode::kill);
+            c.node("n1").remove(leaving);
+            c.passUntil(() -> leaving.machine().departure().isPresent());
+
+            assertThat(c.node("n1").get("k")).containsExactly("old");
         }
     }
 

@@ -257,7 +257,7 @@ public final class Requests {
 
     /**
      * If no write is kept for another node, none with an event of these actors is taken any more. The answer is how
-     * many are kept.
+     * many are kept, plus the number of partitions that the storage has yet to hand over.
      *
      * @param first the actors are the earlier boots of its node
      */

@@ -161,6 +161,11 @@ final class AssignedReplicas {
         return !released.isEmpty();
     }
 
+    /** How many such partitions there are. Any thread. */
+    int releasing() {
+        return released.partitions().size();
+    }
+
     /**
      * Releases partitions that the storage holds no longer, and deletes those that were handed over. Called several
      * times a second.

@@ -174,7 +174,8 @@ public final class LocalStorage implements Storage {
             case Requests.KeepHint it -> it.answeredBy(byReader(state -> hintCalls.keep(state, it)));
             case Requests.NextHints it -> it.answeredBy(byReader(state -> hintCalls.next(state, it)));
             case Requests.NoteIsolation it -> it.answeredBy(answer(state -> done(state.note(it.isolation()))));
-            case Requests.FenceHints it -> it.answeredBy(byReader(_ -> Outcome.done(hints.fence(it.first()))));
+            case Requests.FenceHints it ->
+                it.answeredBy(byReader(_ -> Outcome.done(hints.fence(it.first()) + assigned.releasing())));
             case Requests.Fullness it ->
                 it.answeredBy(byReader(_ -> Outcome.done(new StorageFullness(room.fullness(), caches.sizes()))));
             case Requests.ChooseVictims it ->

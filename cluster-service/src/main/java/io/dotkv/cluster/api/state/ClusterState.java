@@ -283,7 +283,7 @@ public record ClusterState(
                 clusterId,
                 clusterKey,
                 nextNumber,
-                members,
+                layout.version() == this.layout.version() ? members : membersUnder(layout, version),
                 departures,
                 layout,
                 acceptors,
@@ -292,6 +292,24 @@ public record ClusterState(
                 access,
                 settings,
                 regions);
+    }
+
+    /**
+     * The members after a change of the layout. One that loses a partition may have writes that the remaining replicas
+     * lack, so it gets a new registration as a fallback. It ends that itself, when it has handed the partition over.
+     */
+    private List<RegisteredMember> membersUnder(NumberedLayout next, long nextVersion) {
+        BitSet losing = new BitSet();
+        for (int partition = 0; partition < layout.partitions(); partition++) {
+            for (int holder : layout.placementOf(partition).holders()) {
+                if (!next.placementOf(partition).isHeldBy(holder)) {
+                    losing.set(holder);
+                }
+            }
+        }
+        return members.stream()
+                .map(member -> losing.get(member.number()) ? member.withFallback(nextVersion) : member)
+                .toList();
     }
 
     ClusterState with(Acceptors newAcceptors) {

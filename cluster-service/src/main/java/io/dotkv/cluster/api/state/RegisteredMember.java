@@ -15,8 +15,8 @@ import io.dotkv.kernel.NodeId;
  * @param storageId the id of the engine files that the boot was taken for, empty before the first
  * @param role what it is to hold of the data
  * @param configured the zone and capacity that its options had last; the role differs if an operator has set another
- * @param fallback the version of the state since which it may keep writes for replicas on other members; 0 when it does
- *     not
+ * @param fallback the version of the state since which it may keep writes for replicas on other members, as hints or
+ *     in partitions that it has yet to hand over; 0 when it does not
  * @param reserve the boots that it can take without the register
  */
 public record RegisteredMember(

@@ -44,6 +44,14 @@ class LayoutChangeTest {
                 .isEqualTo(paused);
     }
 
+    @Test
+    void aMemberThatLosesAPartitionIsAFallbackUntilItEndsThatItself() {
+        assertThat(LEAVING.hasFallbacks()).isFalse();
+        assertThat(MOVED_ON.members())
+                .extracting(RegisteredMember::fallback)
+                .containsExactly(MOVED_ON.version(), 0L, 0L, 0L);
+    }
+
     private static StateChange advance(long after, PartitionId... partitions) {
         return new LayoutChange.Advance(after, List.of(partitions));
     }

@@ -30,6 +30,9 @@ record ClusterStatusTable(ClusterStatus status, SecurityReport security, RegionO
         regions.notes().forEach(out::println);
         status.mismatches().stream().map(this::sentence).forEach(out::println);
         tellMoves(out);
+        status.views().getFirst().members().stream()
+                .flatMap(member -> LeaveReport.sentence(member).stream())
+                .forEach(out::println);
         // A new replica lacks old writes until it has copied them.
         if (status.moves().layout().partitions().stream()
                 .noneMatch(each -> each.phase() == PartitionLayout.Phase.JOINING)) {

@@ -59,7 +59,8 @@ final class DepartureWatch {
         }
         wasLeaving = member.isLeaving();
         String state = member.node() + " holds " + DisplayText.count(member.partitions(), "partition", "partitions")
-                + (member.health() == MemberInfo.Health.ALIVE ? "." : ", and does not answer.");
+                + (member.health() == MemberInfo.Health.ALIVE ? "." : ", and does not answer.")
+                + LeaveReport.sentence(member).map(" "::concat).orElse("");
         if (!state.equals(told)) {
             console.say(state);
             told = state;
