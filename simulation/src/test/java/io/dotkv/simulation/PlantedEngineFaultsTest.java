@@ -62,8 +62,10 @@ class PlantedEngineFaultsTest {
             IntStream.range(0, 8).forEach(_ -> c.node("n1").machine().disk().loseJournalTail());
             c.node("n1").start();
             c.node("n2").start();
-            c.pass(10 * SimulatedCluster.SECOND);
+            // Longer than a replica waits that knows only of a loss of power.
+            c.pass(45 * SimulatedCluster.SECOND);
             c.node("n3").start();
+            c.pass(5 * SimulatedCluster.SECOND);
             c.settle();
             IntStream.range(0, 8).forEach(number -> c.assertEverywhere("k" + number, "v"));
         }

@@ -21,6 +21,7 @@ import io.dotkv.simulation.SimulatedCluster.Setup;
 import io.dotkv.simulation.machine.SimulatedDisk;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.strict.KeySpace;
@@ -28,6 +29,7 @@ import io.dotkv.storage.api.strict.PartitionBallot;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.local.StorageSettings;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,12 +70,22 @@ class RegionBootsTest {
                 != Confirmation.UNKNOWN_FENCE;
     }
 
+    private static boolean votesLocally(SimulatedCluster c, ScriptedNode node) {
+        return call(c, node, new Requests.Clocks(Set.of())).stream().allMatch(PartitionClock::votesLocally);
+    }
+
     private static long nanosToFirstWrite(SimulatedCluster c, String key) {
         ScriptedRegion us = c.region("us");
         us.losePower();
         long beganNanos = c.nowNanos();
         us.start();
         c.awaitReady();
+        while (!us.nodes().stream().allMatch(node -> votesLocally(c, node))) {
+            assertThat(c.nowNanos() - beganNanos)
+                    .as("the time until the region votes")
+                    .isLessThan(20 * SECOND);
+            c.pass(SECOND / 10);
+        }
         assertThat(c.node("us1")
                         .locally()
                         .put(key, "v")
@@ -106,8 +118,10 @@ class RegionBootsTest {
 
             c.heal();
             c.passUntil(() -> registered(c, us1).boot() == 4);
-            c.pass(SECOND);
+            c.pass(5 * SECOND);
             assertThat(takesPartInStrictKeys(c, us1)).isTrue();
+            // Its peers have caught up from it with unrecorded boots.
+            c.pass(120 * SECOND);
             assertThat(knowsItsFence(c, us1)).isTrue();
             c.settle();
             assertThat(us1.agreed().retirements().floorOf(registered(c, us1).number()))

@@ -96,6 +96,7 @@ class StrictKeysTest {
                     new PartitionBallot(low.epoch(), low.round() + 1, 1, low.placement()),
                     new PaxosCall.Prepare());
             acceptor.restart(SimulatedDisk::losePower);
+            c.passUntil(acceptor.machine()::isWhole);
             assertThat(call(c, acceptor, low, new PaxosCall.Accept(Row.EMPTY, 0)))
                     .as("promised")
                     .isInstanceOf(PaxosReply.Rejected.class);

@@ -18,7 +18,7 @@ import java.util.List;
  *     {@value #MOST_LIVES}: if the one that has the boot is not among them, another disk of the node was newer than
  *     this one
  * @param storageId random, made with the engine's files and also kept in them: tells whether both belong together
- * @param machineBoot which boot of the machine the process ran in
+ * @param machineBoot which boot of the machine the process ran in; empty after a clean stop
  * @param mayLoseTail whether a loss of power would lose acknowledged writes: so while running without sync
  * @param behind whether replicas may lack acknowledged writes and are not all marked so yet: a start that ends before
  *     it has marked them must not be forgotten
@@ -123,7 +123,12 @@ public record Identity(
 
     /** The same after everything was synced and nothing will be written any more. */
     public Identity cleanlyStopped() {
-        return new Identity(owner, boot, lives, storageId, machineBoot, false, behind, age);
+        return new Identity(owner, boot, lives, storageId, "", false, behind, age);
+    }
+
+    /** Whether the machine, which is now in this boot, went down after a process that did not stop cleanly. */
+    public boolean hasLostPower(String presentBoot) {
+        return !machineBoot.isEmpty() && !machineBoot.equals(presentBoot);
     }
 
     /** Whether a process with this life had this disk, as far as it remembers; none has life 0. */

@@ -200,7 +200,8 @@ final class AssignedReplicas {
         if (losesVotes) {
             List<Replica> voting = before.held().stream()
                     .filter(replica ->
-                            replica.reading().voting() && replica.catchUp().hasDonors())
+                            (replica.reading().voting() || replica.catchUp().hasOnlyLostPower())
+                                    && replica.catchUp().hasDonors())
                     .toList();
             voting.forEach(replica -> change(before, replica, replica.catchUp()::lose));
             if (!voting.isEmpty()) {
@@ -247,7 +248,7 @@ final class AssignedReplicas {
     }
 
     /** Changes a replica when the turn comes at its shard. */
-    private static void change(StorageState current, Replica replica, Runnable change) {
+    static void change(StorageState current, Replica replica, Runnable change) {
         StorageState.Found found = current.found(replica);
         found.shard()
                 .submit(ShardCall.changing(

@@ -26,6 +26,7 @@ final class PeriodicWork {
     private final AssignedReplicas assigned;
     private final PossibleLoss loss;
     private final ReadWorkers readers;
+    private final PowerLossWait powerLoss = new PowerLossWait();
     private volatile boolean stopped;
 
     PeriodicWork(
@@ -95,6 +96,7 @@ final class PeriodicWork {
         StorageState state = assigned.state();
         if (state != null) {
             loss.look(state);
+            powerLoss.look(state);
             for (Replica replica : state.held()) {
                 replica.maintenance().peers().sample(replica.reading().clock(), nowNanos);
             }

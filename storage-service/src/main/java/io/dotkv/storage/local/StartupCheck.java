@@ -1,18 +1,23 @@
 package io.dotkv.storage.local;
 
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.api.engine.RebuildKeys;
 import io.dotkv.storage.identity.Identity;
 import io.dotkv.storage.identity.IdentityStore;
 import io.dotkv.storage.identity.Owner;
 import io.dotkv.storage.ports.StoragePorts;
+import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.store.StorageRecord;
 import io.dotkv.storage.shard.EngineHealth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts a storage and determines the state of its disk: unchanged, new, lost, missing the end of its log, or belonging
@@ -24,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * ages.
  */
 final class StartupCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(StartupCheck.class);
+
     private final Engine engine;
     private final IdentityStore identities;
     private final StorageSettings settings;
@@ -100,8 +107,34 @@ final class StartupCheck {
         }
         Optional<PossibleLoss.Cause> cause =
                 identities.isAccepted() ? Optional.empty() : cause(before, record, assignment);
+        if (cause.isEmpty()
+                && !identities.isAccepted()
+                && before.filter(identity -> identity.hasLostPower(environment.machineBoot()))
+                        .isPresent()) {
+            markLostPower(assignment);
+        }
         return new Result(
                 begin(before, assignment, record, cause.isPresent()), "", cause, before.isEmpty() && record.isEmpty());
+    }
+
+    /**
+     * Damage to the last synced writes before a loss of power looks as if they had never been made. So the replicas
+     * that voted catch up first. They are marked before the identity names the new boot of the machine.
+     */
+    private void markLostPower(Assignment assignment) {
+        Engine.Batch marks = new Engine.Batch();
+        for (int number = 0; number < assignment.partitions(); number++) {
+            PartitionStore store = new PartitionStore(new PartitionId(number));
+            if (store.replicaId(engine) != null && engine.get(store.keys().catchingUp()) == null) {
+                marks.put(store.keys().catchingUp(), RebuildKeys.lostPower());
+            }
+        }
+        engine.write(marks, true);
+        if (assignment.hasDonors()) {
+            LOG.info(
+                    "The machine of node {} went down, so its partitions catch up before they vote.",
+                    assignment.node());
+        }
     }
 
     /** Why acknowledged writes may be missing. */

@@ -32,7 +32,8 @@ public record ReplicaStart(
         if (known == null) {
             batch.put(store.keys().replica(), id.getBytes(StandardCharsets.US_ASCII));
         }
-        VoteMark mark = VoteMark.read(engine, store.keys(), known == null);
+        VoteMark found = VoteMark.read(engine, store.keys(), known == null);
+        VoteMark mark = losesVote ? found.withLoss() : found;
         String name = id + "/" + life;
         boolean mustCatchUp = mark.isLeftOut() || (!isAccepted && (losesVote || mark.isPresent()));
         CatchUp catchUp = new CatchUp(name, mark, mustCatchUp, donors);
@@ -42,7 +43,7 @@ public record ReplicaStart(
         Replica replica = new Replica(store, engine, new Replica.Life(name, catchUp, numbers), settings);
         if (!catchUp.isVoting()) {
             batch.put(store.keys().catchingUp(), mark.bytes());
-        } else if ((isAccepted && !mark.isLeftOut()) || mark.hasLostJournal()) {
+        } else if ((isAccepted && !mark.isLeftOut()) || mark.hasLostJournal() || found.hasLostPower()) {
             batch.delete(store.keys().catchingUp());
         }
         return replica;

@@ -70,6 +70,11 @@ public class RebuildKeys {
         return new byte[] {3};
     }
 
+    /** The value under {@link #catchingUp} of a replica that synced its writes, and whose machine has lost power. */
+    public static byte[] lostPower() {
+        return new byte[] {4};
+    }
+
     /**
      * Partition and kind of a key as one number. A short key is filled with zeros: a greater key has no smaller one.
      */

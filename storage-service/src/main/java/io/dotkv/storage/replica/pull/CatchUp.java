@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * So does a replica on disk while its partition moves to the survivors of a region that was given up.
  * One whose others have gone for good votes with what it has.
  *
+ * <p>A replica that has {@linkplain VoteMark#hasLostPower only lost power} is most likely whole, and all the others may
+ * be in the same state. So it also votes when it has pulled from all the others, or is told to {@link #stopWaiting}.
+ *
  * <p>With regions, a local write is on a majority of one region only. So the same rule is applied to the replica's own
  * region, and alone gives the {@linkplain Vote#LOCAL local vote}; the full vote needs both. If too many of a region
  * have lost data at once, those that have kept their disks vote locally with what all of the region have together. The
@@ -42,7 +45,10 @@ public final class CatchUp {
     private final Set<Integer> asked = new HashSet<>();
     private final Set<Integer> localDonors = new HashSet<>();
     private final Set<Integer> locallyAsked = new HashSet<>();
+    private final Set<Integer> answered = new HashSet<>();
     private volatile boolean incomplete;
+    private volatile boolean hasOnlyLostPower;
+    private volatile long progress;
     private boolean votesLocally;
     private boolean regainsLocally;
     private boolean voting;
@@ -85,6 +91,7 @@ public final class CatchUp {
         this.asker = asker;
         this.mark = mark;
         this.voting = !catchingUp || needed.voters() == 0;
+        this.hasOnlyLostPower = !voting && mark.hasLostPower();
         this.needed = needed;
     }
 
@@ -122,6 +129,32 @@ public final class CatchUp {
         locallyAsked.clear();
     }
 
+    /** Whether it lacks the vote for no other reason than a loss of power. Any thread. */
+    public boolean hasOnlyLostPower() {
+        return hasOnlyLostPower;
+    }
+
+    /**
+     * Grows while the first answer to a pull comes in, and with each further replica that answers. The writes of
+     * clients do not keep it growing. Any thread.
+     */
+    public long progress() {
+        return progress;
+    }
+
+    /** Rows of an answer have come in. */
+    @SuppressWarnings("NonAtomicVolatileUpdate")
+    void tookRows() {
+        if (hasOnlyLostPower && answered.isEmpty()) {
+            progress++;
+        }
+    }
+
+    /** The missing replicas do not answer: if it has only lost power, it votes with the next write. */
+    public void stopWaiting() {
+        regains |= hasOnlyLostPower && !loses;
+    }
+
     /** Whether the vote is lost or comes back with the next write. */
     public boolean isVoteChanging() {
         return regains || regainsLocally || loses || isLeftAlone();
@@ -135,18 +168,22 @@ public final class CatchUp {
     public void addTo(Engine.Batch batch, EngineKeys keys) {
         if (!regains && isLeftAlone()) {
             regains = true;
-            incomplete = true;
+            incomplete = !hasOnlyLostPower;
         }
         if (regains) {
             batch.delete(keys.catchingUp());
         }
         if (loses) {
-            batch.put(keys.catchingUp(), mark.bytes());
+            batch.put(keys.catchingUp(), mark.withLoss().bytes());
         }
     }
 
     /** An answer has ended, and this is the clock then. It counts when it was to this life of the replica. */
+    @SuppressWarnings("NonAtomicVolatileUpdate")
     void ended(PullMessage.End end, DotSet clock) {
+        if (hasOnlyLostPower && answered.add(end.node())) {
+            progress++;
+        }
         Donors wanted = needed;
         boolean isRecorded = end.asker().equals(asker);
         if (!(isRecorded || end.asker().equals(asker + UNRECORDED))
@@ -170,8 +207,9 @@ public final class CatchUp {
             donors.retainAll(wanted.nodes());
         }
         boolean isWhole = donors.size() >= wanted.voters();
-        regains = hasLocalWrites && (isWhole || (wanted.others() > 0 && asked.size() >= wanted.others()));
-        incomplete = regains && !isWhole;
+        int others = hasOnlyLostPower ? wanted.nodes().size() : wanted.others();
+        regains = hasLocalWrites && (isWhole || (others > 0 && asked.size() >= others));
+        incomplete = regains && !isWhole && !hasOnlyLostPower;
     }
 
     /**
@@ -201,6 +239,9 @@ public final class CatchUp {
     public void written() {
         voting = (voting || regains) && !loses;
         votesLocally = (votesLocally || regainsLocally) && !loses;
+        if (regains || loses) {
+            hasOnlyLostPower = false;
+        }
         regainsLocally = false;
         regains = false;
         loses = false;

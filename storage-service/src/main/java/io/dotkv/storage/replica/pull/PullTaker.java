@@ -63,6 +63,7 @@ public final class PullTaker {
      * @throws DamagedRowException when an own row is damaged; the others are staged
      */
     public int takeRange(PullMessage.Rows rows, Set<Key> present) throws DamagedRowException {
+        catchUp.tookRows();
         Joining joining = new Joining(rows.bare());
         DotSet before = log.clock();
         PullMessage.KeyRange range = rows.whole().orElseThrow();
@@ -85,6 +86,7 @@ public final class PullTaker {
      * @throws DamagedRowException when an own row is damaged; the others are staged
      */
     public int takeRows(PullMessage.Rows rows, Consumer<PullMessage.Rows> later) throws DamagedRowException {
+        catchUp.tookRows();
         Joining joining = new Joining(rows.bare());
         List<Delta> deltas = rows.deltas();
         long mostBytes = applier.stagedBytes() + STAGED_BYTES;

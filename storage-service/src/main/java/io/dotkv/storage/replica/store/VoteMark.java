@@ -41,6 +41,16 @@ public final class VoteMark {
         return Arrays.equals(found, RebuildKeys.lostJournal());
     }
 
+    /** Whether nothing is known to be missing, but a loss of power may hide damage to the last synced writes. */
+    public boolean hasLostPower() {
+        return Arrays.equals(found, RebuildKeys.lostPower());
+    }
+
+    /** The mark when the replica may lack writes for another reason than a loss of power. */
+    public VoteMark withLoss() {
+        return hasLostPower() ? new VoteMark(new byte[0], fresh) : this;
+    }
+
     /** Whether the replica began empty and has not caught up since: all that it has was fetched from others. */
     public boolean isFetched() {
         return fresh || isLeftOut() || Arrays.equals(found, FETCHED);
@@ -48,6 +58,9 @@ public final class VoteMark {
 
     /** The mark to write while the replica does not vote. */
     public byte[] bytes() {
+        if (hasLostPower()) {
+            return RebuildKeys.lostPower();
+        }
         return isLeftOut() ? LEFT_OUT.clone() : isFetched() ? FETCHED.clone() : new byte[0];
     }
 }

@@ -163,7 +163,7 @@ final class LaneRecovery {
         deleteJournals(count);
     }
 
-    /** In order, the keys of the marks for the replicas of these lanes that still vote. */
+    /** In order, the keys of the marks for the replicas of these lanes that are not known to lack writes yet. */
     private List<byte[]> missingMarks(BitSet damaged) {
         List<byte[]> marks = new ArrayList<>();
         try (Cursor cursor = behind.scan(new byte[0], RebuildKeys.startOfStorage())) {
@@ -172,7 +172,7 @@ final class LaneRecovery {
                 RebuildKeys keys = new RebuildKeys(new PartitionId(partition));
                 if (damaged.get(partition % lanes.size())
                         && behind.get(keys.replica()) != null
-                        && behind.get(keys.catchingUp()) == null) {
+                        && !isKnownToLackWrites(keys)) {
                     marks.add(keys.catchingUp());
                 }
                 isAtKey = partition + 1 < PartitionId.MAX_PARTITIONS
@@ -180,6 +180,11 @@ final class LaneRecovery {
             }
         }
         return marks;
+    }
+
+    private boolean isKnownToLackWrites(RebuildKeys keys) {
+        byte[] mark = behind.get(keys.catchingUp());
+        return mark != null && !Arrays.equals(mark, RebuildKeys.lostPower());
     }
 
     private void begin(int count) throws IOException {

@@ -169,6 +169,17 @@ class LaneRecoveryTest {
     }
 
     @Test
+    void aMissingJournalOverridesTheMarkOfALossOfPower() throws IOException {
+        write(rig.stored, true, batch -> batch.put(keys(0).catchingUp(), RebuildKeys.lostPower()));
+        Disk folder = rig.disk.folder("journal").folder("0");
+        for (String name : folder.list()) {
+            folder.delete(name);
+        }
+
+        assertThat(rig.open(2, MEMORY).get(keys(0).catchingUp())).isEqualTo(RebuildKeys.lostJournal());
+    }
+
+    @Test
     void dataWithoutAJournalIsWholeAfterALossOfPowerAtAnyPointOfItsFirstStart() {
         boolean isKilled = true;
         for (int operations = 0; isKilled; operations++) {
