@@ -16,8 +16,10 @@ import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Requests;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -150,7 +152,22 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
                         new Requests.Apply(topology.placement(), delta, "", deadlineNanos),
                         outcome -> settled(replica, outcome));
             case ReadEffect.Repair(int replica, Delta delta) -> repair(replica, delta);
+            case ReadEffect.Verify(int replica) -> verify(replicas[replica]);
+            case ReadEffect.Suspect() -> port.onSuspect().accept(key);
         }
+    }
+
+    private void verify(ReplicaClient replica) {
+        ReplicaClient.onEnd(replica.storage().call(new Requests.Clocks(Set.of(topology.partitionOf(key)))), told -> {
+            DotSet clock =
+                    told instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks) && !clocks.isEmpty()
+                            ? clocks.getFirst().clock()
+                            : DotSet.EMPTY;
+            replica.read(new Requests.Read(topology.placement(), key, deadlineNanos, held, isLocal), afterwards -> {
+                decide(() -> coordination.verified(clock, afterwards));
+                closed();
+            });
+        });
     }
 
     private void repair(int replica, Delta delta) {

@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  * is a courtesy: convergence would do the same, later. So it may be lost, is never waited for, and is not sent for
  * {@link YoungWrites}.
  *
+ * <p>A replica that has lost a row by silent damage reports it as deleted. So a repair that only removes values is
+ * never sent: a pull brings a real delete, and the key is checked in the background. The answer waits for a
+ * {@link DoubtfulAbsence} to be judged, and a row that is found damaged counts as a refusal.
+ *
  * <p>The repair names the dots of the joined leaves as its events, which is sound because a live leaf is the whole
  * effect of its event on this key.
  *
@@ -46,6 +50,15 @@ final class ReadCoordination {
     private Row joined = Row.EMPTY;
     private Row settled = Row.EMPTY;
     private @Nullable BlockingReadRepair blockingRepair;
+    private @Nullable DoubtfulAbsence doubt;
+    private boolean haveRowsDiffered;
+
+    /** A bit for each replica that was asked about a doubted value, without a finding. */
+    private long verified;
+
+    /** A bit for each replica whose row was found damaged. */
+    private long damaged;
+
     private int nextToAsk;
     private int unanswered;
     private boolean finished;
@@ -127,6 +140,48 @@ final class ReadCoordination {
         };
     }
 
+    /** The holder of a doubted value has told its clock, which is empty if it has not, and then its row. */
+    List<ReadEffect> verified(DotSet clock, Outcome<Row> afterwards) {
+        DoubtfulAbsence judged = doubt;
+        doubt = null;
+        if (judged == null || finished) {
+            return List.of();
+        }
+        if (!(afterwards instanceof Outcome.Done<Row>(Row row) && judged.isDamage(clock, row))) {
+            verified |= 1L << judged.holder();
+            return proceed();
+        }
+        discard(judged.lacking());
+        List<ReadEffect> effects = new ArrayList<>(
+                answers.state() == State.SATISFIED
+                        ? proceed()
+                        : lost(judged.lacking(), "it lacks a value that no write has replaced, so a disk is damaged"));
+        suspect(row, effects);
+        return effects;
+    }
+
+    private void discard(int replica) {
+        damaged |= 1L << replica;
+        rows[replica] = null;
+        answers.retract(replica);
+        joined = Row.EMPTY;
+        for (Row row : rows) {
+            if (row != null) {
+                joined = joined.join(row);
+            }
+        }
+    }
+
+    /**
+     * The check writes values again as plain ones, which internal keys do not have. And it would take a value for lost
+     * that has expired at a replica before its renewal came.
+     */
+    private void suspect(Row held, List<ReadEffect> effects) {
+        if (!read.key().isInternal() && held.leaves().stream().allMatch(leaf -> leaf.renewal() == null)) {
+            effects.add(new ReadEffect.Suspect());
+        }
+    }
+
     /** There is no memory for the row of a replica that has answered. */
     List<ReadEffect> overloaded() {
         return finished ? List.of() : fail(FailureMessages.overloaded(subject(), "too many bytes of values"));
@@ -140,20 +195,32 @@ final class ReadCoordination {
         return fail(
                 blockingRepair != null
                         ? FailureMessages.notSettledInTime(subject(), candidates)
-                        : answers.state() == State.SATISFIED
+                        : answers.state() == State.SATISFIED && doubt == null
                                 ? FailureMessages.sessionNotReached(subject(), candidates)
                                 : FailureMessages.readExpired(subject(), candidates, answers));
     }
 
     private List<ReadEffect> took(int replica, Row row) {
+        if ((damaged >>> replica & 1) != 0) {
+            return List.of();
+        }
         rows[replica] = row;
         joined = joinedWith(row);
         if (finished) {
             return repairs(new ArrayList<>(1), replica, replica + 1);
         }
         answers.done(replica);
-        if (blockingRepair != null || answers.state() != State.SATISFIED) {
+        return proceed();
+    }
+
+    private List<ReadEffect> proceed() {
+        if (blockingRepair != null || doubt != null || answers.state() != State.SATISFIED) {
             return List.of();
+        }
+        // A monotonic read sends its answer to the replicas, whatever it removes.
+        doubt = haveRowsDiffered ? DoubtfulAbsence.among(rows, verified, read.monotonic(), young.wallMillis()) : null;
+        if (doubt != null) {
+            return List.of(new ReadEffect.Verify(doubt.holder()));
         }
         if (!joined.context().containsAll(session)) {
             List<ReadEffect> effects = new ArrayList<>(1);
@@ -176,6 +243,7 @@ final class ReadCoordination {
                 return row;
             }
         }
+        haveRowsDiffered = true;
         return joined.join(row);
     }
 
@@ -246,7 +314,12 @@ final class ReadCoordination {
         Delta delta = null;
         for (int replica = from; replica < to; replica++) {
             Row row = rows[replica];
-            if (row != null && !row.hasLeavesOf(joined) && !young.areAllMissingIn(row, joined)) {
+            if (row == null || row.hasLeavesOf(joined) || young.areAllMissingIn(row, joined)) {
+                continue;
+            }
+            if (DoubtfulAbsence.onlyRemoves(joined, row, young.wallMillis())) {
+                suspect(row, effects);
+            } else {
                 delta = delta == null ? repair() : delta;
                 effects.add(new ReadEffect.Repair(replica, delta));
             }

@@ -21,6 +21,12 @@ sealed interface ReadEffect {
     /** Bring the replica up to date before the answer, and tell how that ended. */
     record Settle(int replica, Delta delta) implements ReadEffect, RunningCoordination.Call {}
 
+    /** Ask the replica for its clock, and then for the row again. */
+    record Verify(int replica) implements ReadEffect, RunningCoordination.Call {}
+
+    /** Have the key checked for silent damage; nobody waits for it. */
+    record Suspect() implements ReadEffect {}
+
     /** Bring the replica up to date; nobody waits for it. */
     record Repair(int replica, Delta delta) implements ReadEffect, RunningCoordination.Call {}
 }

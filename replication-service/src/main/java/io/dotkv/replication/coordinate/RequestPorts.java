@@ -1,5 +1,6 @@
 package io.dotkv.replication.coordinate;
 
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.ReplicationSettings;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param admission what the request was admitted by
  * @param topology the newest; null while no cluster has formed
  * @param onUnconfirmed is told which replica did not confirm a write that was assigned
+ * @param onSuspect is told of a key whose row a replica may have lost
  * @param far sends a delta to these replicas in other regions, a bit for each
  * @param kind what the admission counts, for messages
  */
@@ -31,10 +33,12 @@ public record RequestPorts(
         ReplicationSettings settings,
         Supplier<@Nullable Topology> topology,
         Consumer<ReplicaClient> onUnconfirmed,
+        Consumer<Key> onSuspect,
         ObjLongConsumer<FarWrite> far,
         String kind) {
     public RequestPorts admittedBy(RequestAdmission other, String otherKind) {
-        return new RequestPorts(clock, timers, other, counters, settings, topology, onUnconfirmed, far, otherKind);
+        return new RequestPorts(
+                clock, timers, other, counters, settings, topology, onUnconfirmed, onSuspect, far, otherKind);
     }
 
     /** Admits a request to a cluster and returns null; or returns why not, as the failure for a subject. */

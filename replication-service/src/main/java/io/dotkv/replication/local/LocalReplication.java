@@ -6,6 +6,7 @@ import io.dotkv.commands.Executed;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Feature;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Subscription;
 import io.dotkv.replication.api.AppliedWrite;
@@ -117,6 +118,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
                 settings,
                 () -> topology,
                 this::unconfirmed,
+                this::suspect,
                 links::send,
                 "requests");
         this.scans = requests.admittedBy(new RequestAdmission(limits.maxScans(), limits.maxScanBytes()), "scans");
@@ -145,6 +147,12 @@ public final class LocalReplication implements Replication, AutoCloseable {
 
     private void unconfirmed(ReplicaClient replica) {
         admin.unconfirmed(replica);
+    }
+
+    private void suspect(Key key) {
+        if (own != null) {
+            own.suspect(key);
+        }
     }
 
     private void lacksFarWrite() {

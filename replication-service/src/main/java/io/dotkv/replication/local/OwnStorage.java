@@ -134,6 +134,11 @@ final class OwnStorage implements RowCheck.Mender {
         convergence.hint();
     }
 
+    /** A read has found that a replica may have lost the row of a key. Any thread. */
+    void suspect(Key key) {
+        scrubber.suspect(key);
+    }
+
     /** The own storage lacks a write of another region. */
     void hintFar() {
         convergence.hintFar();
@@ -267,7 +272,8 @@ final class OwnStorage implements RowCheck.Mender {
             repairer.tick();
             scrubber.tick();
             handoff.tick();
-            boolean isHandedOver = handoff.isDone() && topology != null && bootstrap.isAssignedUnder(topology.placement());
+            boolean isHandedOver =
+                    handoff.isDone() && topology != null && bootstrap.isAssignedUnder(topology.placement());
             hints.tick(bootstrap.boot(), isHandedOver);
             // What is not handed over yet may be of an earlier boot of this node.
             retirements.tick(isHandedOver, bootstrap.boot());

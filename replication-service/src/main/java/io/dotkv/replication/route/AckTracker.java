@@ -5,7 +5,8 @@ package io.dotkv.replication.route;
  * are numbered in the order in which the request names them. Answers count once: a replica's first one stands. Those of
  * replicas that do not count for the level change nothing.
  *
- * <p>Legal transitions: {@code PENDING → SATISFIED} or {@code PENDING → IMPOSSIBLE}; both are final.
+ * <p>Legal transitions: {@code PENDING → SATISFIED} or {@code PENDING → IMPOSSIBLE}; both are final, unless an answer
+ * is {@linkplain #retract retracted}.
  *
  * <p>One thread at a time.
  */
@@ -35,6 +36,12 @@ public final class AckTracker {
     /** The replica did not, or did not say so. */
     public void failed(int replica) {
         failed |= bit(replica) & ~done;
+    }
+
+    /** The answer of the replica has turned out to be wrong: it counts as failed. */
+    public void retract(int replica) {
+        done &= ~bit(replica);
+        failed |= bit(replica);
     }
 
     public boolean isDone(int replica) {

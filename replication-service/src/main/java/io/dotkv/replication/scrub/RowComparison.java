@@ -71,8 +71,9 @@ record RowComparison(boolean isDecided, Map<Dot, Set<Bytes>> unexplained) {
 
     /** Whether what the earlier row says of the leaves of the later one can be judged. */
     private static boolean judge(Row earlier, DotSet applied, Row later, Map<Dot, Set<Bytes>> unexplained) {
-        boolean hasSeenAll =
-                applied.containsAll(earlier.context()) && later.context().containsAll(earlier.context());
+        boolean hasSeenAll = applied.containsAll(earlier.context())
+                && later.context().containsAll(earlier.context())
+                && !hasFloorOver(applied, earlier.context());
         boolean isDecided = true;
         for (Leaf leaf : later.leaves()) {
             boolean isSaidToBeReplaced =
@@ -85,6 +86,11 @@ record RowComparison(boolean isDecided, Map<Dot, Set<Bytes>> unexplained) {
             isDecided &= canBeJudged || !isSaidToBeReplaced;
         }
         return isDecided;
+    }
+
+    /** A floor also covers discarded events. A replica with the effect of one restates it before it takes the floor. */
+    private static boolean hasFloorOver(DotSet applied, DotSet seen) {
+        return seen.actors().stream().anyMatch(actor -> actor.boot() < applied.floorOf(actor.node()));
     }
 
     private static void differentContents(Map<NodeId, Row> rows, Map<Dot, Set<Bytes>> unexplained) {

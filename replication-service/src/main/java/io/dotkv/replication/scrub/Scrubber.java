@@ -1,5 +1,6 @@
 package io.dotkv.replication.scrub;
 
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.RequestCounters;
@@ -17,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Scrubs the node's replicas: in the background as {@link ScrubSchedule} decides, and on request. One background scrub
- * and one ordered one at a time.
+ * and one ordered one at a time. It also checks the keys that reads suspect, one with each tick.
  *
  * <p>On the scheduler of the layer only.
  */
@@ -35,11 +37,14 @@ public final class Scrubber {
     private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long READ_NANOS = Duration.ofSeconds(5).toNanos();
     private static final int LOOKS = 90;
+    private static final int CHECKS_AT_ONCE = 4;
 
     private final ReplicationPorts surroundings;
     private final RequestCounters counters;
     private final RowCheck.Mender mender;
     private final ScrubSchedule schedule;
+    private final SuspectKeys suspects = new SuspectKeys();
+    private int checks;
     private @Nullable Topology topology;
     private boolean isBackgroundRunning;
     private boolean isOrderRunning;
@@ -69,9 +74,32 @@ public final class Scrubber {
         stopped = true;
     }
 
-    /** Begins with the next partition when its time has come. */
+    /** Has a key checked soon, of which a replica may have lost the row. Any thread. */
+    public void suspect(Key key) {
+        suspects.note(key);
+    }
+
+    /** Compares the replicas of the own region. */
+    private void check(Topology current, Key key) {
+        PartitionId partition = current.partitionOf(key);
+        List<ReplicaClient> near = Arrays.stream(current.preferred(partition))
+                .filter(replica -> replica.isReachable() && !replica.isFar())
+                .toList();
+        ScrubRun run = new ScrubRun(current, surroundings, mender, 0, () -> !stopped, true, new ScrubTally(0));
+        checks++;
+        new RowCheck(run, partition, key, near, () -> {
+                    checks--;
+                    counters.scrubDifferences.add(run.tally().report().differences());
+                })
+                .start();
+    }
+
+    /** Begins with the next suspect key, and with the next partition when its time has come. */
     public void tick() {
         Topology current = topology;
+        if (current != null && checks < CHECKS_AT_ONCE) {
+            suspects.take().ifPresent(key -> check(current, key));
+        }
         if (current == null || isBackgroundRunning) {
             return;
         }

@@ -66,6 +66,7 @@ class LayoutRetryTest {
                                 ReplicationSettings.DEFAULTS,
                                 () -> known,
                                 replica -> {},
+                                key -> {},
                                 (_, _) -> {},
                                 "requests"),
                         result)

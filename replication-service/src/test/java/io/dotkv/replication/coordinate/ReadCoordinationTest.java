@@ -23,6 +23,8 @@ import io.dotkv.replication.coordinate.ReadEffect.Ask;
 import io.dotkv.replication.coordinate.ReadEffect.Fail;
 import io.dotkv.replication.coordinate.ReadEffect.Repair;
 import io.dotkv.replication.coordinate.ReadEffect.Settle;
+import io.dotkv.replication.coordinate.ReadEffect.Suspect;
+import io.dotkv.replication.coordinate.ReadEffect.Verify;
 import io.dotkv.replication.route.Candidates;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
@@ -43,6 +45,7 @@ class ReadCoordinationTest {
     private static final Dot NEW = new Dot(new Actor(1, 1), 2);
     private static final Row STALE = row(OLD, DotSet.of(OLD));
     private static final Row FRESH = row(NEW, DotSet.upTo(new Actor(1, 1), 2));
+    private static final Row ABSENT = new Row(List.of(), FRESH.context());
     private static final Delta REPAIR = new Delta(KEY, FRESH.leaves(), FRESH.context(), List.of(NEW));
     private static final Outcome<Row> REFUSED =
             Outcome.refused(new Refusal(Refusal.Reason.NOT_VOTING, 1, "does not vote"));
@@ -71,14 +74,64 @@ class ReadCoordinationTest {
     }
 
     @Test
-    void aReplicaThatMissedADeleteIsRepairedToo() {
-        Row deleted = new Row(List.of(), DotSet.upTo(new Actor(1, 1), 2));
+    void aDeleteThatAReplicaHasMissedIsAnsweredAtOnceAndLeftToThePulls() {
+        Row deleted = new Row(List.of(), DotSet.upTo(new Actor(1, 1), 3));
         ReadCoordination read = started(Consistency.QUORUM);
         read.answered(0, Outcome.done(FRESH));
         assertThat(read.answered(1, Outcome.done(deleted)))
-                .containsExactly(
-                        new Answer(new Row(List.of(), deleted.context()), List.of(A, B)),
-                        new Repair(0, new Delta(KEY, List.of(), deleted.context(), List.of())));
+                .containsExactly(new Answer(new Row(List.of(), deleted.context()), List.of(A, B)), new Suspect());
+    }
+
+    /** Replica b has lost the row that a has. */
+    private static ReadCoordination doubting(Consistency level) {
+        ReadCoordination read = started(level);
+        if (level == Consistency.ALL) {
+            read.answered(2, Outcome.done(FRESH));
+        }
+        read.answered(0, Outcome.done(FRESH));
+        assertThat(read.answered(1, Outcome.done(ABSENT))).containsExactly(new Verify(0));
+        return read;
+    }
+
+    @Test
+    void anAbsenceThatNoEventExplainsCountsAsARefusal() {
+        ReadCoordination read = doubting(Consistency.QUORUM);
+        assertThat(read.verified(FRESH.context(), Outcome.done(FRESH))).containsExactly(new Ask(2), new Suspect());
+        assertThat(read.answered(2, Outcome.done(FRESH))).containsExactly(new Answer(FRESH, List.of(A, C)));
+
+        Fail fail = (Fail) doubting(Consistency.ALL)
+                .verified(FRESH.context(), Outcome.done(FRESH))
+                .getFirst();
+        assertThat(fail.failure().message()).contains("b: it lacks a value that no write has replaced");
+    }
+
+    @Test
+    void anAbsenceStandsUnlessTheHolderHasAppliedEverythingAndStillHasTheValue() {
+        Answer absent = new Answer(ABSENT, List.of(A, B));
+        assertThat(doubting(Consistency.QUORUM).verified(DotSet.of(NEW), Outcome.done(FRESH)))
+                .as("its row covers an event that never came")
+                .startsWith(absent);
+        assertThat(doubting(Consistency.QUORUM).verified(FRESH.context(), Outcome.done(ABSENT)))
+                .as("the event has come meanwhile")
+                .startsWith(absent);
+        assertThat(doubting(Consistency.QUORUM).verified(DotSet.EMPTY, LOST)).startsWith(absent);
+    }
+
+    @Test
+    void anExpiryExplainsAnAbsence() {
+        Row expired = new Row(List.of(FRESH.leaves().getFirst().expiring(NOW_MILLIS, null)), FRESH.context());
+        ReadCoordination read = started(Consistency.QUORUM);
+        read.answered(0, Outcome.done(expired));
+        assertThat(read.answered(1, Outcome.done(ABSENT))).startsWith(new Answer(ABSENT, List.of(A, B)));
+    }
+
+    @Test
+    void aMonotonicReadDoubtsAnAbsenceAlsoBesideEventsThatMayBeOfOtherKeys() {
+        DotSet more = DotSet.upTo(NEW.actor(), 3);
+        ReadCoordination read = started(Consistency.QUORUM, DotSet.EMPTY, true);
+        read.answered(0, Outcome.done(FRESH));
+        assertThat(read.answered(1, Outcome.done(new Row(List.of(), more)))).containsExactly(new Verify(0));
+        assertThat(read.verified(more, Outcome.done(FRESH))).containsExactly(new Ask(2), new Suspect());
     }
 
     @ParameterizedTest
@@ -132,7 +185,8 @@ class ReadCoordinationTest {
     private static boolean repairs(Row behind, Row ahead) {
         ReadCoordination read = started(Consistency.QUORUM);
         read.answered(0, Outcome.done(behind));
-        return read.answered(1, Outcome.done(ahead)).stream().anyMatch(Repair.class::isInstance);
+        return read.answered(1, Outcome.done(ahead)).stream()
+                .anyMatch(effect -> effect instanceof Repair || effect instanceof Suspect);
     }
 
     private static Leaf leaf(Dot dot, long ageMillis) {

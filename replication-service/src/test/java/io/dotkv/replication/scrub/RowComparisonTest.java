@@ -50,6 +50,14 @@ class RowComparisonTest {
         assertThat(compare(rows, rows, 0)).isEqualTo(new RowComparison(true, Map.of()));
     }
 
+    /** Ben has the effect of a delete that was lost with its actor, and has yet to restate it. */
+    @Test
+    void aFloorDoesNotShowThatADiscardedEventWasApplied() {
+        DotSet retired = clock(3, 0).union(DotSet.allBelow(new Actor(2, 2)));
+        Map<NodeId, Row> rows = rows(row(retired, leaf(A, 3, "v")), row(clock(3, 1)));
+        assertThat(compare(rows, rows, 0)).isEqualTo(new RowComparison(false, Map.of()));
+    }
+
     @Test
     void aValueThatOnlyOneHasYetIsNews() {
         Map<NodeId, Row> rows = rows(row(clock(3, 2), leaf(A, 3, "v")), row(clock(2, 2)));

@@ -348,7 +348,7 @@ class DamagedDisksTest {
                                 .contains("there is no partition 77; they are 0 to 3"));
     }
 
-    /** Planted: a damaged row passes for an absent one. */
+    /** Planted: a damaged row passes for an absent one. The read notices. */
     @Test
     void aReplicaThatTakesADamagedRowForAnAbsentOneIsCaught() {
         start();
@@ -364,7 +364,7 @@ class DamagedDisksTest {
         overwrite(c.node("n3"), new byte[] {7});
         assertThatThrownBy(() -> c.node("n3").at(ALL).read(CART))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("QuorumReadsSeeAcknowledgedWrites");
+                .hasMessageContaining("n3: it lacks a value that no write has replaced");
     }
 
     private DotSet clockOf(ScriptedNode node) {
