@@ -7,6 +7,7 @@ import io.dotkv.simulation.invariant.Invariant;
 import io.dotkv.simulation.invariant.LocalRequestsStayLocal;
 import io.dotkv.simulation.invariant.RequestsEnd;
 import io.dotkv.simulation.invariant.data.AcknowledgedWritesSurvive;
+import io.dotkv.simulation.invariant.data.ConfirmedWritesDoNotRunAgain;
 import io.dotkv.simulation.invariant.data.DeletesStay;
 import io.dotkv.simulation.invariant.data.DigestsAreEqual;
 import io.dotkv.simulation.invariant.data.DotsAreIssuedOnce;
@@ -15,10 +16,12 @@ import io.dotkv.simulation.invariant.data.MonotonicReadsGoForward;
 import io.dotkv.simulation.invariant.data.NotAppliedNeverAppears;
 import io.dotkv.simulation.invariant.data.QuorumReadsSeeAcknowledgedWrites;
 import io.dotkv.simulation.invariant.data.QuorumsIntersect;
+import io.dotkv.simulation.invariant.data.ReplacedWritesStayAway;
 import io.dotkv.simulation.invariant.data.ReplicasAreEqual;
 import io.dotkv.simulation.invariant.data.RowsFollowFromEvents;
 import io.dotkv.simulation.invariant.data.SessionsGoForward;
 import io.dotkv.simulation.invariant.data.SiblingsAreExplained;
+import io.dotkv.simulation.invariant.data.ValuesHaveSuccessors;
 import io.dotkv.simulation.invariant.data.WritesCountOnce;
 import io.dotkv.simulation.invariant.member.ActorsAreGivenOnce;
 import io.dotkv.simulation.invariant.member.AgreementsAreEqual;
@@ -46,12 +49,15 @@ final class InvariantMonitor {
         this.invariants = List.of(
                 new DotsAreIssuedOnce(history),
                 new AcknowledgedWritesSurvive(history),
+                new ValuesHaveSuccessors(history),
                 new SiblingsAreExplained(history),
                 new DeletesStay(history),
                 new ReplicasAreEqual(),
                 new DigestsAreEqual(),
                 new RowsFollowFromEvents(history),
-                new WritesCountOnce(history),
+                new WritesCountOnce(history, history.excuses()),
+                new ReplacedWritesStayAway(history, history.excuses()),
+                new ConfirmedWritesDoNotRunAgain(),
                 new NotAppliedNeverAppears(history),
                 new QuorumReadsSeeAcknowledgedWrites(history, replicas),
                 new QuorumsIntersect(history, replicas),

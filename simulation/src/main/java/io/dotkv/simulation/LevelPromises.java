@@ -3,6 +3,9 @@ package io.dotkv.simulation;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.simulation.history.ReceivedAttempt;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,13 +26,8 @@ record LevelPromises(RunProfile shape, Optional<ClusterState> agreed) {
         return level.required(Math.min(shape.replicas(), shape.nodes()));
     }
 
-    /**
-     * On how many disks a write is that a node of this region has acknowledged. Those of a lost region count as one.
-     */
-    int copies(Consistency level, String region, AppliedWrite write) {
-        if (shape.regions().mayLose(region) && !isMajorityOfAll(level)) {
-            return 1;
-        }
+    /** On how many disks an acknowledged write is. */
+    int copies(Consistency level, AppliedWrite write) {
         return hasRegions() && isLocal(level)
                 ? write.acknowledgedBy().size() + write.fallbacks().size()
                 : required(level);
@@ -52,9 +50,31 @@ record LevelPromises(RunProfile shape, Optional<ClusterState> agreed) {
         return hasRegions() && isLocal(level) && survivesLosses(region) ? Optional.of(region) : Optional.empty();
     }
 
+    /** The quorums that have a write which a node of this region has acknowledged. */
+    List<String> confirmedBy(Consistency level, String region, AppliedWrite write) {
+        List<String> quorums = new ArrayList<>(seenIn(level, region, write));
+        if (isMajorityOfAll(level) && write.fallbacks().isEmpty()) {
+            quorums.add(ReceivedAttempt.ALL);
+        }
+        return quorums;
+    }
+
+    /** The quorum that a node of this region has to ask before it runs a write, if any. */
+    Optional<String> askedFor(Operation.Write write, String region) {
+        if (!write.isRetry() || write.isSloppy()) {
+            return Optional.empty();
+        }
+        return isMajorityOfAll(write.level()) ? Optional.of(ReceivedAttempt.ALL) : readIn(write.level(), region);
+    }
+
+    boolean isGivenUp(String region) {
+        return agreed.filter(state -> state.regions().givenUp().contains(region))
+                .isPresent();
+    }
+
     /** A region with one replica has nothing left after the loss of a disk. */
     private boolean survivesLosses(String region) {
-        if (shape.regions().mayLose(region)) {
+        if (isGivenUp(region)) {
             return false;
         }
         return shape.losses() == 0

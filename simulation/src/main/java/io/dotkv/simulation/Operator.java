@@ -82,6 +82,9 @@ final class Operator {
             boolean isForced = world.shape().members().mayLoseData() && leaves++ % 2 == 0 && mayForce(node);
             begin(node, isForced ? "is to leave for good at once" : "is to leave for good");
             isForcing = isForced;
+            if (isForced) {
+                node.giveUp();
+            }
             askToLeave(node, isForced);
         }
     }
@@ -98,6 +101,7 @@ final class Operator {
     void remove(SimulatedNode node) {
         if (isFree(node)) {
             begin(node, "is to be removed");
+            node.giveUp();
             node.withhold();
             if (random.nextInt(2) == 0) {
                 node.kill();

@@ -20,6 +20,7 @@ import io.dotkv.simulation.workload.StrictClients;
 import io.dotkv.storage.api.feed.FeedFilter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -118,7 +119,17 @@ public final class Run {
     public static RunResult givenUp(long seed, RunOptions options, long tasks, String how) {
         String shape = RunProfile.draw(new SeededRandom(seed).fork(), options).toString();
         return new RunResult(
-                seed, shape, List.of(Violation.standsStill(how)), 0, 0, tasks, 0, 0, 0, RunResult.Retried.NONE);
+                seed,
+                shape,
+                List.of(Violation.standsStill(how)),
+                0,
+                0,
+                tasks,
+                0,
+                0,
+                0,
+                RunResult.Retried.NONE,
+                Map.of());
     }
 
     private RunResult run() {
@@ -142,7 +153,8 @@ public final class Run {
                 world.time().monotonicNanos(),
                 clients.stream().mapToLong(SimulatedClient::acknowledged).sum(),
                 clients.stream().mapToLong(SimulatedClient::answered).sum(),
-                world.retries().count(world.history().doubled()));
+                world.retries().count(world.history().doubled()),
+                world.history().excuses().counts());
     }
 
     private void begin() {

@@ -1,7 +1,9 @@
 package io.dotkv.simulation;
 
+import io.dotkv.simulation.history.Excuse;
 import io.dotkv.simulation.history.Violation;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The result of a run.
@@ -15,6 +17,7 @@ import java.util.List;
  * @param writes how many writes were acknowledged
  * @param reads how many reads were answered
  * @param retried how often writes were tried again
+ * @param excuses how often each was used
  */
 public record RunResult(
         long seed,
@@ -26,7 +29,8 @@ public record RunResult(
         long virtualNanos,
         long writes,
         long reads,
-        Retried retried) {
+        Retried retried,
+        Map<Excuse, Integer> excuses) {
     /**
      * How often writes were tried again under their request ids.
      *

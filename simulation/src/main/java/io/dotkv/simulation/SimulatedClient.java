@@ -44,6 +44,8 @@ final class SimulatedClient {
     /** The region through whose nodes it sends most requests; empty without regions. */
     private final String home;
 
+    private final boolean marksRetries;
+
     private String region = "";
     private int requests;
     private int reads;
@@ -57,6 +59,7 @@ final class SimulatedClient {
         this.name = name;
         this.world = world;
         this.random = world.random().fork();
+        this.marksRetries = random.nextInt(4) > 0;
         this.typed = new TypedClient(this);
         this.endpoint = world.outsider(name, random);
         this.home =
@@ -77,6 +80,11 @@ final class SimulatedClient {
 
     NodeProcess endpoint() {
         return endpoint;
+    }
+
+    /** Whether it marks its retries. A client of an older release does not. */
+    boolean marksRetries() {
+        return marksRetries;
     }
 
     void begin() {
@@ -228,7 +236,7 @@ final class SimulatedClient {
                     if (result instanceof Result.Done<PlainValues>(PlainValues plain)) {
                         // The writes of a region that is given up may never reach another.
                         List<Dot> seen = session.filter(earlier -> earlier.region.equals(region)
-                                        || !world.shape().regions().mayLose(earlier.region))
+                                        || !world.promises().isGivenUp(earlier.region))
                                 .map(Session::seen)
                                 .orElse(List.of());
                         saw(key, level, beganNanos, seen, monotonic, plain.values(), plain.context());

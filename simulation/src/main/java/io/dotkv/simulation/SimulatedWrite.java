@@ -19,6 +19,9 @@ final class SimulatedWrite {
     private static final int MOST_TRIES = 4;
     private static final int MOST_TRIES_OF_UPDATE = 8;
 
+    /** Of so many answers one is lost on its way, so that confirmed writes are retried too. */
+    private static final int ANSWERS_PER_LOSS = 25;
+
     private final SimulatedClient client;
     private final String id;
     private final Key key;
@@ -41,17 +44,18 @@ final class SimulatedWrite {
             client.world().retries().made(id);
         }
 
-        String what = TraceText.of(key, body) + " at " + level + " as " + id;
+        boolean isMarked = tries > 1 && client.marksRetries();
+        String what = TraceText.of(key, body) + " at " + level + (isMarked ? " again as " : " as ") + id;
         client.call(
                         what,
                         client.timeoutNanos(),
-                        (node, deadlineNanos) ->
-                                node.write(new Operation.Write(key, body, level, id, deadlineNanos, isSloppy())))
+                        (node, deadlineNanos) -> node.write(
+                                new Operation.Write(key, body, level, id, deadlineNanos, isSloppy(), isMarked)))
                 .whenComplete(this::ended);
     }
 
     private void ended(@Nullable Result<AppliedWrite> result, @Nullable Throwable failure) {
-        switch (result) {
+        switch (client.random().nextInt(ANSWERS_PER_LOSS) == 0 ? null : result) {
             case Result.Done<AppliedWrite>(AppliedWrite applied) -> {
                 client.wrote(key, applied.context(), applied.dot());
                 // What others keep for a replica counts for the level, and is no promise for reads.
@@ -107,8 +111,8 @@ final class SimulatedWrite {
                 key,
                 body,
                 required,
-                applied.map(write -> promises.copies(level, client.region(), write))
-                        .orElse(required),
+                applied.map(write -> promises.copies(level, write)).orElse(required),
+                applied.map(AppliedWrite::acknowledgedBy).orElse(List.of()),
                 applied.map(write -> promises.seenIn(level, client.region(), write))
                         .orElse(List.of()),
                 world.time().monotonicNanos(),

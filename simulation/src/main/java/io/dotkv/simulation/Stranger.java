@@ -12,6 +12,7 @@ import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
+import io.dotkv.simulation.history.Attempts;
 import io.dotkv.simulation.history.DepartedNodes;
 import io.dotkv.simulation.history.Trace;
 import io.dotkv.simulation.machine.FaultHooks;
@@ -36,6 +37,7 @@ final class Stranger implements SimulationContext {
     private final World world;
     private final Trace trace;
     private final DepartedNodes departures = new DepartedNodes();
+    private final Attempts attempts = new Attempts(() -> 0);
     private final SimulatedNode node;
     private int writes;
 
@@ -148,6 +150,11 @@ final class Stranger implements SimulationContext {
 
     @Override
     public void issued(SimulatedNode issuer, Requests.Mutate request, StampedWrite write) {}
+
+    @Override
+    public Attempts attempts() {
+        return attempts;
+    }
 
     @Override
     public void late(String request) {}

@@ -14,13 +14,18 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
+import io.dotkv.replication.api.AppliedWrite;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.history.AnsweredRequest;
+import io.dotkv.simulation.history.Attempts;
 import io.dotkv.simulation.history.ClientRead;
 import io.dotkv.simulation.history.ClientWrite;
 import io.dotkv.simulation.history.DepartedNodes;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.history.History;
 import io.dotkv.simulation.history.IssuedDot;
+import io.dotkv.simulation.history.ReceivedAttempt;
 import io.dotkv.simulation.history.Trace;
 import io.dotkv.simulation.history.TraceText;
 import io.dotkv.simulation.history.Violation;
@@ -42,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** All objects of one run: time, network, nodes, history, and invariants. One thread. */
@@ -64,6 +70,7 @@ public final class World implements SimulationContext {
     private final DepartedNodes departures = new DepartedNodes();
     private final Optional<Operator> operator;
     private boolean faulty = true;
+    private long receivedAttempts;
     private @Nullable ClusterState newest;
 
     World(long seed, RandomSource random, RunProfile shape, RunOptions options) {
@@ -73,7 +80,7 @@ public final class World implements SimulationContext {
         this.fittings = options.fittings();
         this.trace = new Trace(time, options.trace());
         this.network = new NodeNetwork(time, random.fork(), trace, shape.weather());
-        this.history = new History(shape.partitions(), shape.losses());
+        this.history = new History(shape.partitions(), shape.losses(), time::monotonicNanos);
         this.invariants = new InvariantMonitor(history, shape, trace);
         addNodes(options.engine());
         lateNodes().forEach(SimulatedNode::withhold);
@@ -288,9 +295,33 @@ public final class World implements SimulationContext {
                 history.partitionOf(request.key()),
                 assignment.delta(),
                 request.requestId(),
-                node.id().name());
+                node.id().name(),
+                time.monotonicNanos(),
+                basisOf(request));
         invariants.tell((invariant, verdict) -> invariant.issued(issue, verdict));
         history.add(issue);
+    }
+
+    private static IssuedDot.Basis basisOf(Requests.Mutate request) {
+        if (request.context().isPresent()) {
+            return IssuedDot.Basis.CONTEXT;
+        }
+        return request.ranking().hasAsked() ? IssuedDot.Basis.ASKED : IssuedDot.Basis.BLIND;
+    }
+
+    @Override
+    public Consumer<Result<AppliedWrite>> received(SimulatedNode node, Operation.Write write) {
+        ReceivedAttempt attempt = new ReceivedAttempt(
+                ++receivedAttempts, write.requestId(), promises().askedFor(write, node.region()));
+        invariants.tell((invariant, _) -> invariant.received(attempt));
+        return result -> {
+            if (!(result instanceof Result.Unknown)) {
+                List<String> quorums = result instanceof Result.Done<AppliedWrite>(AppliedWrite applied)
+                        ? promises().confirmedBy(write.level(), node.region(), applied)
+                        : List.of();
+                invariants.tell((invariant, _) -> invariant.decided(attempt, quorums));
+            }
+        };
     }
 
     void wrote(ClientWrite write) {
@@ -304,11 +335,8 @@ public final class World implements SimulationContext {
     }
 
     @Override
-    public void attempted(Actor actor, Requests.Execute request) {
-        for (int at = 0; at < request.commands().size(); at++) {
-            history.commandAttempts()
-                    .add(actor.node(), request.id().plus(at), request.commands().get(at));
-        }
+    public Attempts attempts() {
+        return history.attempts();
     }
 
     @Override
@@ -336,9 +364,14 @@ public final class World implements SimulationContext {
             boolean isMove =
                     newest != null && layout.version() > newest.layout().version();
             newest = state;
+            state.regions().givenUp().stream()
+                    .flatMap(region -> nodesIn(region).stream())
+                    .forEach(node -> {
+                        node.giveUp();
+                        history.givenUpWithRegion(node.id());
+                    });
             if (isMove) {
-                history.partitionsMove(layout.which(Placement::isMoving));
-                history.commandAttempts().placed(layout);
+                history.partitionsMove();
                 trace.event("", layout + ": " + layout.which(Placement::isMoving) + " move, " + layout.placementOf(0));
             }
         }

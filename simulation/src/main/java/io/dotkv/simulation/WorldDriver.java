@@ -2,9 +2,12 @@ package io.dotkv.simulation;
 
 import io.dotkv.cluster.api.state.AcceptorReplacement;
 import io.dotkv.replication.api.ReplicationStatus;
+import io.dotkv.simulation.history.Excuse;
+import io.dotkv.simulation.history.Excuses;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.history.Violation;
 import io.dotkv.simulation.invariant.Invariant;
+import io.dotkv.simulation.invariant.data.ReplacedWritesStayAway;
 import io.dotkv.simulation.invariant.data.ReplicasAreEqual;
 import io.dotkv.simulation.invariant.data.WritesCountOnce;
 import io.dotkv.simulation.invariant.member.AgreementsAreEqual;
@@ -23,7 +26,7 @@ final class WorldDriver {
     private static final long REST_NANOS = 240 * World.SECOND;
     private static final int MOST_RESTARTS = 10;
 
-    /** After so long, several tries of a write are settled if they ever are. */
+    /** After so long, a name that no disk has told is lost. */
     private static final long TRIES_SETTLE_NANOS = 40 * World.SECOND;
     /** What was begun while there were faults, such as the wait for a probe that was lost, is over after this. */
     private static final long SETTLE_NANOS = 5 * World.SECOND;
@@ -127,9 +130,12 @@ final class WorldDriver {
                 return false;
             }
         }
-        boolean areTriesSettled = world.time().monotonicNanos() >= triesAreSettledNanos;
-        (areTriesSettled ? new WritesCountOnce(world.history()) : WritesCountOnce.withoutExcuse(world.history()))
-                .rested(rest, note);
+        Excuses used = new Excuses();
+        new WritesCountOnce(world.history(), used).rested(rest, note);
+        new ReplacedWritesStayAway(world.history(), used).rested(rest, note);
+        if (used.counts().containsKey(Excuse.LOST_NAME) && world.time().monotonicNanos() < triesAreSettledNanos) {
+            return false;
+        }
         return !found[0] && haveSettled(world.nodes()) && acceptorsAreInOrder(rest);
     }
 

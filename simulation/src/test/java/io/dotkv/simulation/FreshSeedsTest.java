@@ -30,21 +30,23 @@ class FreshSeedsTest {
         long first = new SplittableRandom().nextLong(1L << 40);
         AtomicLong next = new AtomicLong(first);
         Queue<String> failures = new ConcurrentLinkedQueue<>();
+        ExcuseTally excuses = new ExcuseTally();
 
         IntStream.range(0, Runtime.getRuntime().availableProcessors())
                 .parallel()
                 .forEach(_ -> {
                     do {
-                        run(next.getAndIncrement(), failures);
+                        excuses.add(run(next.getAndIncrement(), failures));
                     } while (System.nanoTime() < end);
                 });
 
         System.out.printf(
-                "%d seeds from %d on have run, and %d have failed%n", next.get() - first, first, failures.size());
+                "%d seeds from %d on have run, and %d have failed; %s%n",
+                next.get() - first, first, failures.size(), excuses);
         assertThat(failures).isEmpty();
     }
 
-    private static void run(long seed, Queue<String> failures) {
+    private static RunResult run(long seed, Queue<String> failures) {
         RunOptions options = optionsOf(seed);
         RunResult result = WatchedRun.of(seed, options);
         if (!result.violations().isEmpty()) {
@@ -54,6 +56,7 @@ class FreshSeedsTest {
             failures.add(
                     replay.toLowerCase(Locale.ROOT) + ": " + result.violations().getFirst());
         }
+        return result;
     }
 
     private static RunOptions optionsOf(long seed) {

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param context what a write replaces, and what a read must have seen
  * @param sloppy whether other members may keep writes for replicas that cannot be reached
+ * @param retry whether writes are marked as retries
  */
 public record ScriptedClient(
         SimulatedCluster cluster,
@@ -37,30 +38,36 @@ public record ScriptedClient(
         Optional<ContextToken> context,
         Optional<String> requestId,
         boolean monotonic,
-        boolean sloppy) {
+        boolean sloppy,
+        boolean retry) {
     private static final long TIMEOUT_NANOS = 3 * SimulatedCluster.SECOND;
 
     static ScriptedClient of(SimulatedCluster cluster, ScriptedNode node, Consistency level) {
-        return new ScriptedClient(cluster, node, level, Optional.empty(), Optional.empty(), false, false);
+        return new ScriptedClient(cluster, node, level, Optional.empty(), Optional.empty(), false, false, false);
     }
 
     /** With the context of an earlier answer. */
     public ScriptedClient after(ContextToken earlier) {
-        return new ScriptedClient(cluster, node, level, Optional.of(earlier), requestId, monotonic, sloppy);
+        return new ScriptedClient(cluster, node, level, Optional.of(earlier), requestId, monotonic, sloppy, retry);
     }
 
     /** Under a request id, to try a write again. */
     public ScriptedClient as(String id) {
-        return new ScriptedClient(cluster, node, level, context, Optional.of(id), monotonic, sloppy);
+        return new ScriptedClient(cluster, node, level, context, Optional.of(id), monotonic, sloppy, retry);
+    }
+
+    /** Under a request id, and marked as a retry. */
+    public ScriptedClient retrying(String id) {
+        return new ScriptedClient(cluster, node, level, context, Optional.of(id), monotonic, sloppy, true);
     }
 
     public ScriptedClient monotonically() {
-        return new ScriptedClient(cluster, node, level, context, requestId, true, sloppy);
+        return new ScriptedClient(cluster, node, level, context, requestId, true, sloppy, retry);
     }
 
     /** Other members may keep writes for replicas that cannot be reached. */
     public ScriptedClient sloppily() {
-        return new ScriptedClient(cluster, node, level, context, requestId, monotonic, true);
+        return new ScriptedClient(cluster, node, level, context, requestId, monotonic, true, retry);
     }
 
     public AppliedWrite put(String key, String value) {
@@ -122,7 +129,7 @@ public record ScriptedClient(
                 cluster.writes().computeIfAbsent(id, first -> new ScriptedWrite(id, Key.of(key), body, level));
         write.begin();
         CompletableFuture<Result<AppliedWrite>> result = offered()
-                .write(new Operation.Write(Key.of(key), body, level, id, deadlineNanos(), sloppy))
+                .write(new Operation.Write(Key.of(key), body, level, id, deadlineNanos(), sloppy, retry))
                 .toCompletableFuture();
         var _ = result.thenAccept(ending -> {
             write.ended(ending, node.region(), cluster.world());

@@ -155,6 +155,7 @@ public final class ScriptedNode {
                 .flatMap(view -> view.member(other.id()))
                 .filter(Member::isLive)
                 .isEmpty());
+        other.machine.giveUp();
         cluster.await(machine.endpoint().services().members().remove(other.id(), false));
     }
 

@@ -2,6 +2,7 @@ package io.dotkv.simulation;
 
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ContextToken;
@@ -20,6 +21,7 @@ final class ScriptedWrite {
     private final Consistency level;
     private int fallbacks;
     private int copies;
+    private List<NodeId> acknowledgedBy = List.of();
     private List<String> regions = List.of();
     private int tries;
     private int notApplied;
@@ -49,7 +51,8 @@ final class ScriptedWrite {
                 fallbacks = applied.fallbacks().size();
                 copies = world.shape().regions().isNone()
                         ? level.required(3)
-                        : world.promises().copies(level, region, applied);
+                        : world.promises().copies(level, applied);
+                acknowledgedBy = applied.acknowledgedBy();
                 regions = world.promises().seenIn(level, region, applied);
                 finish(Ending.APPLIED, applied.dot(), world);
             }
@@ -72,6 +75,7 @@ final class ScriptedWrite {
                     body,
                     required(world, level) - fallbacks,
                     copies,
+                    acknowledgedBy,
                     regions,
                     world.time().monotonicNanos(),
                     ending,

@@ -7,13 +7,12 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.launcher.RespClient;
 import io.dotkv.redis.Request;
-import io.dotkv.simulation.history.CommandAttempts;
+import io.dotkv.simulation.history.Attempts;
 import io.dotkv.simulation.redis.CommandHistory;
 import io.dotkv.simulation.redis.LinearHistory;
 import io.dotkv.simulation.redis.MergingHistory;
 import io.dotkv.simulation.redis.Pipeline;
 import io.dotkv.simulation.redis.PipelineAnswer;
-import io.dotkv.storage.api.Partitioning;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,7 +48,7 @@ final class RedisCalls implements Workload {
 
     /** Database 0 loses nothing, and brings nothing back. */
     static RedisCalls merging(Faults faults, long seed) {
-        return new RedisCalls(new MergingHistory(0, new CommandAttempts(new Partitioning(1))), faults, seed);
+        return new RedisCalls(new MergingHistory(0, new Attempts(System::nanoTime)), faults, seed);
     }
 
     /** Database 1 is linearizable. */
@@ -81,7 +80,7 @@ final class RedisCalls implements Workload {
         System.out.println("Calls of " + history.getClass().getSimpleName() + ": " + counts());
         if (history instanceof MergingHistory) {
             var _ = faults.nodes().getFirst().command("cluster", "converge", "--wait", "--timeout", "3m");
-            // Second attempts are given back some seconds after the replicas have met.
+            // Second attempts are cancelled some seconds after the replicas have met.
             long endNanos = System.nanoTime() + Calls.PATIENCE.toNanos();
             Calls.await(
                     Calls.PATIENCE.multipliedBy(2),

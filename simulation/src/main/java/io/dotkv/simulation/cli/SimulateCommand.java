@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Interruption;
+import io.dotkv.simulation.ExcuseTally;
 import io.dotkv.simulation.KnownSeeds;
 import io.dotkv.simulation.RunOptions;
 import io.dotkv.simulation.RunResult;
@@ -115,13 +116,15 @@ public final class SimulateCommand extends ConsoleCommand {
                 .println("seed " + one + ": " + result.shape() + "\n"
                         + String.format(
                                 Locale.ROOT,
-                                "trace %016x of %d events; %.1f s of virtual time; %d writes acknowledged, %d reads answered; %s",
+                                "trace %016x of %d events; %.1f s of virtual time; %d writes acknowledged, %d reads"
+                                        + " answered; %s; excuses: %s",
                                 result.traceHash(),
                                 result.events(),
                                 result.virtualNanos() / 1e9,
                                 result.writes(),
                                 result.reads(),
-                                result.retried()));
+                                result.retried(),
+                                result.excuses()));
         if (result.failed()) {
             report(result, options());
             return ExitCode.INTERNAL;
@@ -182,6 +185,7 @@ public final class SimulateCommand extends ConsoleCommand {
     /** What was run. A signal may ask for it at any time. */
     private static final class Tally {
         private final long beganNanos;
+        private final ExcuseTally excuses = new ExcuseTally();
         private long seeds;
         private long failed;
         private long tasks;
@@ -210,6 +214,7 @@ public final class SimulateCommand extends ConsoleCommand {
             writes += result.writes();
             reads += result.reads();
             retried = retried.plus(result.retried());
+            excuses.add(result);
         }
 
         @Override
@@ -218,13 +223,14 @@ public final class SimulateCommand extends ConsoleCommand {
             double virtualSeconds = virtualNanos / 1e9;
             return String.format(
                     Locale.ROOT,
-                    "%d seeds, %d failed; %d writes acknowledged, %d reads answered; %s; %.0f s of virtual time in %.1f s"
-                            + " (%.0f to 1), %.0f events per second",
+                    "%d seeds, %d failed; %d writes acknowledged, %d reads answered; %s; %s; %.0f s of virtual time"
+                            + " in %.1f s (%.0f to 1), %.0f events per second",
                     seeds,
                     failed,
                     writes,
                     reads,
                     retried,
+                    excuses,
                     virtualSeconds,
                     seconds,
                     virtualSeconds / seconds,

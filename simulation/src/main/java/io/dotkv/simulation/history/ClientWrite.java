@@ -2,6 +2,7 @@ package io.dotkv.simulation.history;
 
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.types.Addition;
 import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.kernel.types.Update;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param body what was to be written
  * @param required how many replicas have it, as far as was promised
  * @param copies on how many disks it is: those of the replicas, and of members that keep it for others
+ * @param acknowledgedBy the replicas that have confirmed it
  * @param regions those whose local reads must see it once it is acknowledged
  * @param endedNanos true time at which the client knew, or gave up
  * @param dot the event that was acknowledged, when one was
@@ -26,6 +28,7 @@ public record ClientWrite(
         Mutation<ContextToken> body,
         int required,
         int copies,
+        List<NodeId> acknowledgedBy,
         List<String> regions,
         long endedNanos,
         Ending ending,

@@ -3,6 +3,7 @@ package io.dotkv.simulation.history;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.Partitioning;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 
 /** The recorded history of a run: every issued dot, and the results that clients received for their writes. */
 public final class History {
@@ -27,30 +29,32 @@ public final class History {
     private final Map<Key, List<ClientWrite>> promised = new TreeMap<>();
     private final DiscardedEvents discardedEvents = new DiscardedEvents();
     private final Set<Key> commanded = new TreeSet<>();
-    private final Set<PartitionId> moved = new TreeSet<>();
-    private final CommandAttempts commandAttempts;
+    private final Map<Key, Set<Dot>> deleted = new TreeMap<>();
+    private final Set<NodeId> givenUp = new TreeSet<>();
+    private final LongSupplier nowNanos;
+    private final Attempts attempts;
     private boolean moves;
 
     /** @param losses how many replicas may lose what they have before the others have it again */
-    public History(int partitions, int losses) {
+    public History(int partitions, int losses, LongSupplier nowNanos) {
         this.partitioning = new Partitioning(partitions);
         this.losses = losses;
-        this.commandAttempts = new CommandAttempts(partitioning);
+        this.nowNanos = nowNanos;
+        this.attempts = new Attempts(nowNanos);
     }
 
     /** Partitions move to other members. */
-    public void partitionsMove(Collection<PartitionId> moving) {
+    public void partitionsMove() {
         moves = true;
-        moved.addAll(moving);
     }
 
-    public boolean hasMoved(Key key) {
-        return moved.contains(partitionOf(key));
-    }
-
-    /** Whether partitions have moved, so that the node of an attempt may not be there to settle it. */
     public boolean havePartitionsMoved() {
         return moves;
+    }
+
+    /** The true time. */
+    public long nowNanos() {
+        return nowNanos.getAsLong();
     }
 
     public PartitionId partitionOf(Key key) {
@@ -62,9 +66,14 @@ public final class History {
         issue.delta().events().forEach(dot -> ofPartition.putIfAbsent(dot, issue));
         List<IssuedDot> ofKey = byKey.computeIfAbsent(issue.key(), first -> new ArrayList<>());
         Set<Dot> gone = replaced.computeIfAbsent(issue.key(), first -> new TreeSet<>());
+        Set<Dot> ended = deleted.computeIfAbsent(issue.key(), first -> new TreeSet<>());
+        boolean isDelete = !issue.isPut();
         for (IssuedDot other : ofKey) {
             if (issue.covers(other.dot())) {
                 gone.add(other.dot());
+                if (isDelete) {
+                    ended.add(other.dot());
+                }
             }
             if (other.covers(issue.dot())) {
                 gone.add(issue.dot());
@@ -94,8 +103,17 @@ public final class History {
         return commanded.contains(key);
     }
 
-    public CommandAttempts commandAttempts() {
-        return commandAttempts;
+    public Attempts attempts() {
+        return attempts;
+    }
+
+    public Excuses excuses() {
+        return attempts.excuses();
+    }
+
+    /** The region of this node is given up. */
+    public void givenUpWithRegion(NodeId node) {
+        givenUp.add(node);
     }
 
     /** The event of a dot. */
@@ -115,6 +133,13 @@ public final class History {
     /** The events of a request. */
     public List<IssuedDot> of(String requestId) {
         return byRequest.getOrDefault(requestId, List.of());
+    }
+
+    /** The events of all attempts of the same write, in the order in which they ran. */
+    public List<IssuedDot> attemptsOf(IssuedDot issue) {
+        return of(issue.requestId()).stream()
+                .filter(other -> other.key().equals(issue.key()))
+                .toList();
     }
 
     /** The keys that were written, but for those of counters. */
@@ -153,26 +178,63 @@ public final class History {
         return discardedEvents;
     }
 
-    /** The writes of a key that were acknowledged by more replicas than may lose them. */
+    /**
+     * The writes of a key that were acknowledged by more replicas than may lose them, and were not given up with their
+     * region.
+     */
     public List<ClientWrite> promised(Key key) {
-        return promised.getOrDefault(key, List.of());
+        List<ClientWrite> all = promised.getOrDefault(key, List.of());
+        return givenUp.isEmpty()
+                ? all
+                : all.stream().filter(write -> !isGivenUp(write)).toList();
+    }
+
+    /** The writes of a key that had not left their region when that was given up. */
+    public List<ClientWrite> givenUp(Key key) {
+        return promised.getOrDefault(key, List.of()).stream()
+                .filter(this::isGivenUp)
+                .toList();
+    }
+
+    /** Whether a replica has applied an event. Its clock also has those that were discarded. */
+    public boolean isTaken(FinalState.ReplicaState replica, Dot dot) {
+        return replica.clock().contains(dot) && !discardedEvents.contains(replica.partition(), dot);
+    }
+
+    /** Whether an acknowledged write has to survive. */
+    public boolean isPromised(ClientWrite write) {
+        return write.dot().isPresent() && write.copies() > losses && !isGivenUp(write);
+    }
+
+    private boolean isGivenUp(ClientWrite write) {
+        return !givenUp.isEmpty()
+                && givenUp.containsAll(write.acknowledgedBy())
+                && !attempts.names()
+                        .isKept(
+                                write.requestId(),
+                                write.key(),
+                                write.dot().orElseThrow().actor());
+    }
+
+    /** Whether a client's delete or removal has covered what that dot wrote. */
+    boolean isDeleted(Key key, Dot dot) {
+        return deleted.getOrDefault(key, Set.of()).contains(dot);
     }
 
     /**
-     * Whether some other event of the key replaced or deleted what that dot wrote, or what another try of the same
-     * request wrote: then the request is superseded.
+     * Whether some other event of the key replaced or deleted what that dot wrote, or what another attempt of the same
+     * request wrote. The replicas may then remove it; {@link Successors} tells whether that loses anything.
      */
     public boolean isReplaced(Key key, Dot dot) {
         return replaced.getOrDefault(key, Set.of()).contains(dot)
                 || issue(key, dot).map(this::isSuperseded).orElse(false);
     }
 
-    /** Whether an event of another request has replaced what another try of the same request wrote. */
-    boolean isSuperseded(IssuedDot issue) {
-        return of(issue.requestId()).stream()
-                .filter(other -> !other.dot().equals(issue.dot()) && other.key().equals(issue.key()))
+    private boolean isSuperseded(IssuedDot issue) {
+        return attemptsOf(issue).stream()
+                .filter(other -> !other.dot().equals(issue.dot()))
                 .anyMatch(other -> of(issue.key()).stream()
-                        .anyMatch(later -> !later.requestId().equals(issue.requestId()) && later.covers(other.dot())));
+                        .anyMatch(later -> !later.dot().equals(issue.dot()) && later.covers(other.dot())));
     }
 
     /** How an answer is older than one that showed, or made, these events; empty when it is not. */

@@ -12,8 +12,24 @@ import java.util.List;
  *
  * @param requestId of the mutation
  * @param node where
+ * @param nanos true time
  */
-public record IssuedDot(PartitionId partition, Delta delta, String requestId, String node) {
+public record IssuedDot(PartitionId partition, Delta delta, String requestId, String node, long nanos, Basis basis) {
+    /** What the attempt knew when it ran. */
+    public enum Basis {
+        /** The client's context. */
+        CONTEXT,
+        /** That a quorum had no earlier attempt. */
+        ASKED,
+        /** Only the row of its replica. */
+        BLIND
+    }
+
+    /** Whether it ran before another put, and the clocks have not put it first. */
+    public boolean isTakenForLaterThan(IssuedDot other) {
+        return nanos < other.nanos && Leaf.newestTime(written()).compareTo(Leaf.newestTime(other.written())) >= 0;
+    }
+
     public Dot dot() {
         return delta.events().getFirst();
     }

@@ -10,8 +10,10 @@ import io.dotkv.simulation.history.ClientRead;
 import io.dotkv.simulation.history.ClientWrite;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.history.IssuedDot;
+import io.dotkv.simulation.history.ReceivedAttempt;
 import io.dotkv.simulation.machine.NodeProcess;
 import io.dotkv.simulation.machine.SimulatedNode;
+import java.util.List;
 
 /** A property that must be true in every run. It is told of all that can be seen and says when it does not hold. */
 public interface Invariant {
@@ -20,6 +22,16 @@ public interface Invariant {
 
     /** A replica has given a dot to a mutation. */
     default void issued(IssuedDot issue, Verdict verdict) {}
+
+    /** A node begins to coordinate an attempt of a write. */
+    default void received(ReceivedAttempt attempt) {}
+
+    /**
+     * The node has answered that the attempt is applied, or is not. The answer may never reach the client.
+     *
+     * @param confirmedBy the quorums that have the write now, named as in {@link ReceivedAttempt#asks}
+     */
+    default void decided(ReceivedAttempt attempt, List<String> confirmedBy) {}
 
     /** A client has learnt how its write ended, or has given it up. */
     default void wrote(ClientWrite write, Verdict verdict) {}

@@ -13,7 +13,7 @@ import java.util.function.Function;
 /** The network of a run, with the connections of the data path that are open in it. One thread. */
 public final class NodeNetwork extends SimulatedNetwork<NodeProcess> {
     /** After so long a process notices a connection whose other end has gone unheard. */
-    public static final long KEEP_ALIVE_NANOS = 15_000_000_000L;
+    static final long KEEP_ALIVE_NANOS = 15_000_000_000L;
 
     private final SimulatedTime time;
     private final RandomSource random;
@@ -21,6 +21,7 @@ public final class NodeNetwork extends SimulatedNetwork<NodeProcess> {
     private final List<SimulatedConnection> connections = new ArrayList<>();
     private final SimulatedLinks links = new SimulatedLinks();
     private NetworkProfile weather;
+    private long allNoticedNanos;
 
     public NodeNetwork(SimulatedTime time, RandomSource random, Trace trace, NetworkProfile weather) {
         super(random, weather, trace::event);
@@ -94,6 +95,16 @@ public final class NodeNetwork extends SimulatedNetwork<NodeProcess> {
 
     void remove(SimulatedConnection connection) {
         connections.remove(connection);
+    }
+
+    /** A process has ended in a cut, so the other end of a connection is not told. */
+    void endedUnheard() {
+        allNoticedNanos = nowNanos() + KEEP_ALIVE_NANOS;
+    }
+
+    /** The time at which the last connection to a process that has ended in a cut is found broken. */
+    public long allNoticedNanos() {
+        return allNoticedNanos;
     }
 
     /** The connections between two hosts break, as seen from both ends. */

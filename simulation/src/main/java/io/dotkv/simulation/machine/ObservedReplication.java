@@ -14,6 +14,7 @@ import io.dotkv.simulation.history.AnsweredRequest;
 import io.dotkv.simulation.history.TraceText;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** The replication layer of a node as clients use it. It records times. */
 final class ObservedReplication implements Replication {
@@ -66,7 +67,10 @@ final class ObservedReplication implements Replication {
 
     @Override
     public CompletionStage<Result<AppliedWrite>> write(Operation.Write write) {
-        return timed(write, "write " + write.requestId(), replication.write(write));
+        Consumer<Result<AppliedWrite>> observer = context.received(node, write);
+        CompletionStage<Result<AppliedWrite>> result = replication.write(write);
+        var _ = result.thenAccept(observer);
+        return timed(write, "write " + write.requestId(), result);
     }
 
     @Override

@@ -13,30 +13,34 @@ import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * The storage of a node as other nodes and its own coordination use it. It records each issued dot, and each attempt of
- * a command.
+ * a write.
  */
 final class ObservedStorage extends ForwardingStorage {
     private final SimulatedNode node;
     private final NodeProcess process;
     private final SimulationContext context;
-    private Optional<Actor> own = Optional.empty();
+    private final AttemptRecorder recorder;
 
     ObservedStorage(Storage storage, SimulatedNode node, NodeProcess process, SimulationContext context) {
         super(storage);
         this.node = node;
         this.process = process;
         this.context = context;
+        this.recorder = new AttemptRecorder(node, context.attempts());
     }
 
     @Override
     public void mutate(Requests.Mutate request, MutationListener listener) {
+        MutationListener recording = recorder.begin(request);
         real.mutate(request, new MutationListener() {
             @Override
             public void assigned(StampedWrite assignment) {
                 if (process.isAlive()) {
+                    recording.assigned(assignment);
                     context.issued(node, request, assignment);
                     listener.assigned(assignment);
                 }
@@ -45,6 +49,7 @@ final class ObservedStorage extends ForwardingStorage {
             @Override
             public void ended(Outcome<Confirmation> outcome) {
                 if (process.isAlive()) {
+                    recording.ended(outcome);
                     listener.ended(outcome);
                 }
             }
@@ -65,10 +70,11 @@ final class ObservedStorage extends ForwardingStorage {
 
     @Override
     public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
-        if (call instanceof Requests.Execute commands) {
-            own.ifPresent(actor -> context.attempted(actor, commands));
-        }
+        Consumer<Outcome<?>> recording = recorder.begin(call);
         return super.call(call).whenComplete((outcome, failure) -> {
+            if (outcome != null && process.isAlive()) {
+                recording.accept(outcome);
+            }
             if (call instanceof Requests.Absorb(PullMessage.End end)) {
                 context.mayVote(end.partition());
             } else if (call instanceof Requests.Assume(Assignment assignment)
@@ -80,7 +86,7 @@ final class ObservedStorage extends ForwardingStorage {
     }
 
     private void assumed(Assignment assignment, AssignmentAck assumed) {
-        own = assumed.actor();
+        Optional<Actor> own = assumed.actor();
         own.ifPresent(node::worksAs);
         assignment.held().forEach(held -> context.mayVote(held.partition()));
         String role = own.map(actor -> "actor " + actor).orElse("a replica without a boot");

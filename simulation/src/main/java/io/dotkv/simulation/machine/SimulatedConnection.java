@@ -94,6 +94,9 @@ final class SimulatedConnection {
         NodeProcess other = process == client ? server : client;
         boolean told = network.isOpen(process.host(), other.host());
         long afterNanos = told ? network.delayNanos(process.host(), other.host()) : NodeNetwork.KEEP_ALIVE_NANOS;
+        if (!told) {
+            network.endedUnheard();
+        }
         other.in(afterNanos, () -> breakOff("the other process has ended"));
     }
 

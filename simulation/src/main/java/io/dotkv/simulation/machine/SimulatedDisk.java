@@ -23,6 +23,7 @@ public final class SimulatedDisk implements Pace {
     private EngineData engine;
 
     private int machineBoot = 1;
+    private int losses;
     private Trouble trouble = Trouble.NONE;
     private long slowNanos;
     private int writesUntilDeath;
@@ -91,6 +92,7 @@ public final class SimulatedDisk implements Pace {
     /** The machine starts again, and a journal has lost its end. */
     public void loseJournalTail() {
         engine.loseJournalTail();
+        losses++;
         machineBoot++;
     }
 
@@ -142,6 +144,11 @@ public final class SimulatedDisk implements Pace {
         return new MountedDisk(this, process, kill);
     }
 
+    /** A number that grows whenever the disk may have lost a write that its storage had confirmed. */
+    int losses(boolean syncsEachWrite) {
+        return syncsEachWrite ? losses : losses + machineBoot;
+    }
+
     String machineBoot() {
         return "machine boot " + machineBoot;
     }
@@ -153,6 +160,7 @@ public final class SimulatedDisk implements Pace {
     private void replaceEngine(EngineData other) {
         engine.close();
         engine = other;
+        losses++;
     }
 
     /** Carries out a write of a small file as the disk's mood is. */

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,7 @@ public final class SimulatedNode {
     private boolean hadNoCluster = true;
     private String region = "";
     private boolean hasClients = true;
+    private boolean isGivenUp;
 
     public SimulatedNode(
             NodeId id, SimulationContext context, SimulatedDisk disk, SimulatedClock clock, RandomSource random) {
@@ -85,6 +87,18 @@ public final class SimulatedNode {
     public static SimulatedNode anyCalled(List<SimulatedNode> near, List<SimulatedNode> all, RandomSource chooser) {
         SimulatedNode node = near.get(chooser.nextInt(near.size()));
         return node.hasClients ? node : anyCalled(all, all, chooser);
+    }
+
+    /** An operator does without the writes that only this node has. */
+    public void giveUp() {
+        isGivenUp = true;
+    }
+
+    /** Tells later whether the cluster can still count on all that this node has stored by now. */
+    BooleanSupplier data() {
+        boolean syncs = context.profile().storage().shards().sync();
+        int losses = disk.losses(syncs);
+        return () -> !isGivenUp && disk.losses(syncs) == losses;
     }
 
     public Host host() {

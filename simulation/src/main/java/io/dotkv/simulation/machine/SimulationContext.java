@@ -7,14 +7,19 @@ import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.simulated.SimulatedTime;
+import io.dotkv.replication.api.AppliedWrite;
+import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.ReplicationSettings;
+import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.history.AnsweredRequest;
+import io.dotkv.simulation.history.Attempts;
 import io.dotkv.simulation.history.DepartedNodes;
 import io.dotkv.simulation.history.Trace;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.local.StorageSettings;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The shared objects of the machines of a simulation, and their listeners. */
 public interface SimulationContext {
@@ -73,8 +78,13 @@ public interface SimulationContext {
     /** A replica has given a write its dots. */
     void issued(SimulatedNode node, Requests.Mutate request, StampedWrite write);
 
-    /** A storage that works as this actor is asked to run commands. */
-    default void attempted(Actor actor, Requests.Execute request) {}
+    /** Where storages record what they are asked to run, and which names they store. */
+    Attempts attempts();
+
+    /** A node begins to coordinate an attempt of a write. Returns who is to be told of its result. */
+    default Consumer<Result<AppliedWrite>> received(SimulatedNode node, Operation.Write write) {
+        return _ -> {};
+    }
 
     /** A node has answered a request of a client. */
     default void answered(AnsweredRequest request) {}

@@ -1,8 +1,9 @@
 package io.dotkv.simulation.redis;
 
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.simulation.history.Attempts;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,10 +19,15 @@ public final class ExpiringFields implements CommandHistory {
 
     private static final int LONG_SECONDS = 10_000_000;
 
+    private final Attempts attempts;
     private final List<String> kept = new ArrayList<>();
     private final Set<String> absent = new TreeSet<>();
     private List<String> found = List.of("0");
     private int issued;
+
+    public ExpiringFields(Attempts attempts) {
+        this.attempts = attempts;
+    }
 
     @Override
     public Pipeline next(RandomSource random) {
@@ -72,7 +78,9 @@ public final class ExpiringFields implements CommandHistory {
     public Optional<String> violation() {
         return Integer.parseInt(found.getFirst()) == found.size() - 1
                         && found.containsAll(kept)
-                        && Collections.disjoint(found, absent)
+                        && found.stream()
+                                .filter(absent::contains)
+                                .allMatch(name -> attempts.excusesReturn(Key.of(KEY), name))
                 ? Optional.empty()
                 : Optional.of(KEY + " must have " + kept + " and not " + absent
                         + ", but has this size and these fields: " + found);

@@ -5,7 +5,8 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.RandomSource;
-import io.dotkv.simulation.history.CommandAttempts;
+import io.dotkv.simulation.history.Attempts;
+import io.dotkv.simulation.history.Excuse;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,8 +16,8 @@ import java.util.TreeMap;
 
 /**
  * Increments of a string, and of fields and scores that come into use one after the other. In the end each number has
- * all acknowledged increments, and beyond them at most those with an unknown outcome. The manual makes
- * one exception: a surplus attempt can stay if its partition has {@linkplain CommandAttempts moved away} from its node.
+ * all acknowledged increments, and beyond them at most those with an unknown outcome. Only an {@link Excuse}
+ * of one attempt allows more.
  */
 final class Increments implements CommandHistory {
 
@@ -28,7 +29,7 @@ final class Increments implements CommandHistory {
 
     private final SortedMap<String, Sum> sums = new TreeMap<>();
     private final int database;
-    private final CommandAttempts attempts;
+    private final Attempts attempts;
     private int calls;
 
     private static final class Sum {
@@ -42,7 +43,7 @@ final class Increments implements CommandHistory {
         }
     }
 
-    Increments(int database, CommandAttempts attempts) {
+    Increments(int database, Attempts attempts) {
         this.database = database;
         this.attempts = attempts;
     }
@@ -89,12 +90,14 @@ final class Increments implements CommandHistory {
     public Optional<String> violation() {
         for (Map.Entry<String, Sum> entry : sums.entrySet()) {
             Sum sum = entry.getValue();
-            long stranded = attempts.stranded(sum.command);
-            if (sum.found < sum.acknowledged || sum.found > sum.acknowledged + sum.unknown + stranded) {
+            long surplus = sum.found - sum.acknowledged - sum.unknown;
+            List<Excuse> excuses = surplus > 0 ? attempts.surplusOf(sum.command) : List.of();
+            if (sum.found < sum.acknowledged || surplus > excuses.size()) {
                 return Optional.of(entry.getKey() + " is " + sum.found + " after " + sum.acknowledged
-                        + " acknowledged increments, " + sum.unknown + " with an unknown outcome, and " + stranded
-                        + " surplus attempts at nodes that have lost the partition");
+                        + " acknowledged increments, " + sum.unknown + " with an unknown outcome, and the excuses "
+                        + excuses);
             }
+            excuses.forEach(excuse -> attempts.excuses().use(excuse, database + " " + entry.getKey()));
         }
         return Optional.empty();
     }

@@ -3,7 +3,7 @@ package io.dotkv.simulation.redis;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.ports.RandomSource;
-import io.dotkv.simulation.history.CommandAttempts;
+import io.dotkv.simulation.history.Attempts;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,13 +23,13 @@ public final class MergingHistory implements CommandHistory {
     private final List<CommandHistory> parts;
 
     /** @param database to which its commands are sent */
-    public MergingHistory(int database, CommandAttempts attempts) {
+    public MergingHistory(int database, Attempts attempts) {
         parts = List.of(
                 new Increments(database, attempts),
-                new UniqueElements(Kind.SET, "set"),
-                new UniqueElements(Kind.HASH, Increments.HASH),
-                new UniqueElements(Kind.SORTED_SET, Increments.SORTED_SET),
-                new UniqueElements(Kind.LIST, "list"),
+                new UniqueElements(Kind.SET, "set", database, attempts),
+                new UniqueElements(Kind.HASH, Increments.HASH, database, attempts),
+                new UniqueElements(Kind.SORTED_SET, Increments.SORTED_SET, database, attempts),
+                new UniqueElements(Kind.LIST, "list", database, attempts),
                 new ReplacedKey());
     }
 

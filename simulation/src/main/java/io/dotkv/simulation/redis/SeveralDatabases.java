@@ -1,7 +1,7 @@
 package io.dotkv.simulation.redis;
 
 import io.dotkv.kernel.ports.RandomSource;
-import io.dotkv.simulation.history.CommandAttempts;
+import io.dotkv.simulation.history.Attempts;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -20,7 +20,7 @@ public final class SeveralDatabases implements CommandHistory {
 
     private final SortedMap<Integer, CommandHistory> histories = new TreeMap<>();
 
-    public SeveralDatabases(CommandAttempts attempts) {
+    public SeveralDatabases(Attempts attempts) {
         NUMBERS.stream()
                 .filter(number -> number != FLUSHED)
                 .forEach(number -> histories.put(number, new MergingHistory(number, attempts)));

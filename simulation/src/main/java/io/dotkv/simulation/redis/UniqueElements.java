@@ -1,12 +1,16 @@
 package io.dotkv.simulation.redis;
 
 import com.google.common.collect.Sets;
+import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.simulation.history.Attempts;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -20,6 +24,7 @@ final class UniqueElements implements CommandHistory {
 
     private final Kind kind;
     private final String key;
+    private final Predicate<String> mayBeBack;
 
     /** Acknowledged, and no removal has begun or returned it. */
     private final TreeSet<String> kept = new TreeSet<>();
@@ -34,7 +39,9 @@ final class UniqueElements implements CommandHistory {
 
     private boolean shrinks;
 
-    UniqueElements(Kind kind, String key) {
+    UniqueElements(Kind kind, String key, int database, Attempts attempts) {
+        this.mayBeBack =
+                name -> kind != Kind.LIST && attempts.excusesReturn(DatabaseKeys.stored(database, Key.of(key)), name);
         this.kind = kind;
         this.key = key;
     }
@@ -112,7 +119,9 @@ final class UniqueElements implements CommandHistory {
     public Optional<String> violation() {
         Set<String> shown = new TreeSet<>(found);
         Set<String> lost = Sets.difference(kept, shown);
-        Set<String> back = Sets.intersection(absent, shown);
+        List<String> back = Sets.intersection(absent, shown).stream()
+                .filter(mayBeBack.negate())
+                .toList();
         if (foundSize != found.size() || shown.size() != found.size()) {
             return Optional.of(key + " has the size " + foundSize + " and the elements " + found);
         }

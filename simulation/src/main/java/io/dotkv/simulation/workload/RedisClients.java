@@ -2,12 +2,14 @@ package io.dotkv.simulation.workload;
 
 import com.google.common.collect.Iterators;
 import io.dotkv.kernel.Key;
+import io.dotkv.simulation.history.Excuse;
 import io.dotkv.simulation.history.FinalState;
-import io.dotkv.simulation.machine.NodeNetwork;
 import io.dotkv.simulation.redis.CommandHistory;
 import io.dotkv.simulation.redis.LinearHistory;
 import io.dotkv.simulation.redis.MergingHistory;
 import io.dotkv.simulation.redis.Pipeline;
+import io.dotkv.simulation.redis.ReplacedStrings;
+import io.dotkv.simulation.redis.ResetCounter;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -15,35 +17,41 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
- * Clients of the Redis port. During the faults database 1 must be linearizable, and database 0 must lose nothing. Then
- * 32 clients use database 0 without faults, in one region if there are regions, where it must be linearizable too. At
- * last the collections are deleted, and their rows must go.
+ * Clients of the Redis port. During the faults database 1 must be linearizable, and database 0 must lose nothing, also
+ * of strings that are set and deleted. Then 32 clients use database 0 without faults, in one region if there are
+ * regions, where it must be linearizable too. At last the collections are deleted, and their rows must go.
  */
 public final class RedisClients implements CheckedClients {
 
     private static final int CALM_CLIENTS = 32;
     private static final int CALLS_OF_CALM_CLIENT = 6;
+    private static final long RECONNECT_NANOS = 1_000 * ClientPorts.MILLI;
 
     private final ClientPorts ports;
     private final CommandRounds rounds;
     private final CommandHistory strict;
     private final CommandHistory merging;
+    private final CommandHistory strings;
+    private final CommandHistory counter = new ResetCounter();
     private final List<CompletableFuture<?>> clients = new ArrayList<>();
-    private final CompletableFuture<Void> connectionsSound = new CompletableFuture<>();
+
     private boolean isOver;
 
     public RedisClients(ClientPorts ports) {
         this.ports = ports;
         this.rounds = new CommandRounds(ports);
         this.strict = new LinearHistory(1, ports::nowNanos);
-        this.merging = new MergingHistory(0, ports.history().commandAttempts());
+        this.merging = new MergingHistory(0, ports.history().attempts());
+        this.strings = new ReplacedStrings(ports.history());
     }
 
     @Override
     public void begin() {
         MergingHistory.KEYS.forEach(key -> ports.history().commanded(Key.of(key)));
+        ports.history().commanded(Key.of(ResetCounter.KEY));
         int thinkMillis = 100 << ports.random().nextInt(4);
-        for (CommandHistory history : List.of(strict, strict, strict, merging, merging, merging)) {
+        for (CommandHistory history :
+                List.of(strict, strict, strict, merging, merging, merging, strings, strings, counter)) {
             clients.add(rounds.work(history, thinkMillis, () -> !isOver));
         }
     }
@@ -51,9 +59,6 @@ public final class RedisClients implements CheckedClients {
     @Override
     public void end() {
         isOver = true;
-        // A connection to a process that has ended in a cut is a fault until it has been replaced.
-        ports.client()
-                .in(NodeNetwork.KEEP_ALIVE_NANOS + 1_000 * ClientPorts.MILLI, () -> connectionsSound.complete(null));
         // A replica removes an expired value only when its own clock agrees.
         rounds.setClocksAlike();
     }
@@ -70,7 +75,12 @@ public final class RedisClients implements CheckedClients {
                         merging,
                         "CommandsMerge",
                         "Database 0 loses nothing acknowledged, and nothing removed returns."))
-                .thenCompose(_ -> connectionsSound)
+                .thenCompose(_ -> rounds.check(
+                        strings,
+                        "StringsHaveSuccessors",
+                        "A string stays until a later command replaces it, and does not return."))
+                .thenCompose(_ -> rounds.check(counter, "CountersStayPositive", "No increment counts negatively."))
+                .thenCompose(_ -> awaitConnections())
                 .thenCompose(_ ->
                         CommandRounds.all(IntStream.range(0, CALM_CLIENTS).mapToObj(_ -> {
                             Iterator<Integer> calls =
@@ -81,5 +91,16 @@ public final class RedisClients implements CheckedClients {
                         near.check(calm, "CalmCommandsAreLinearizable", "Without faults, database 0 is linearizable."))
                 .thenCompose(_ -> rounds.insist(deletion))
                 .thenCompose(_ -> rounds.awaitSweeps());
+    }
+
+    /** A connection to a process that has ended in a cut is a fault until it has been replaced. */
+    private CompletableFuture<?> awaitConnections() {
+        long leftNanos = ports.world().network().allNoticedNanos() + RECONNECT_NANOS - ports.nowNanos();
+        if (leftNanos > 0) {
+            ports.history().excuses().use(Excuse.DEAD_CONNECTION, "the calm clients");
+        }
+        CompletableFuture<Void> replaced = new CompletableFuture<>();
+        ports.client().in(Math.max(0, leftNanos), () -> replaced.complete(null));
+        return replaced;
     }
 }

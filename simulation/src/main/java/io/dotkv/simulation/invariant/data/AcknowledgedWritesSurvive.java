@@ -4,6 +4,7 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
 import io.dotkv.simulation.history.ClientWrite;
+import io.dotkv.simulation.history.Excuse;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.history.History;
 import io.dotkv.simulation.history.TraceText;
@@ -23,6 +24,7 @@ public record AcknowledgedWritesSurvive(History history) implements Invariant {
     @Override
     public void rested(FinalState rest, Verdict verdict) {
         for (Key key : history.allKeys()) {
+            history.givenUp(key).forEach(write -> history.excuses().use(Excuse.REGION_GIVEN_UP, write.requestId()));
             for (ClientWrite write : history.promised(key)) {
                 write.dot().ifPresent(dot -> check(rest, write, dot, verdict));
             }

@@ -12,6 +12,7 @@ import io.dotkv.simulation.history.IssuedDot;
 import io.dotkv.simulation.history.TraceText;
 import io.dotkv.simulation.invariant.Invariant;
 import io.dotkv.simulation.redis.MergingHistory;
+import io.dotkv.simulation.redis.ResetCounter;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +49,8 @@ public final class DotsAreIssuedOnce implements Invariant {
     @Override
     public void read(ClientRead read, Verdict verdict) {
         // Readers get the sum of all increments under the newest dot. The stored leaves are checked at rest.
-        if (!read.key().equals(Key.of(MergingHistory.INCREMENTED))) {
+        if (!read.key().equals(Key.of(MergingHistory.INCREMENTED))
+                && !read.key().equals(Key.of(ResetCounter.KEY))) {
             check(read.key(), read.values(), verdict);
         }
     }
@@ -76,7 +78,7 @@ public final class DotsAreIssuedOnce implements Invariant {
         }
     }
 
-    /** A share that gives back what another try of an addition added, or a leaf of a command. */
+    /** A cancel, the share of an attempt that nobody was told of, or a leaf of a command. */
     private void checkUnrecorded(Key key, Leaf leaf, Verdict verdict) {
         Leaf before = unrecorded
                 .computeIfAbsent(history.partitionOf(key), first -> new TreeMap<>())

@@ -63,7 +63,8 @@ public final class LagIsNeverTooLow implements Invariant {
 
     @Override
     public void reported(SimulatedNode node, RegionLag lag, long nowNanos, Verdict verdict) {
-        if (lag.atMostNanos().isEmpty()) {
+        if (lag.atMostNanos().isEmpty()
+                || (newest != null && newest.regions().givenUp().contains(lag.from()))) {
             return;
         }
         long boundNanos = lag.atMostNanos().getAsLong();
