@@ -36,6 +36,11 @@ record Release(String commit) {
         return all().stream().skip(2).toList();
     }
 
+    /** Whether its data folder has event files and a journal. A folder without them gets them by a migration. */
+    boolean hasJournal() {
+        return all().indexOf(this) >= 2;
+    }
+
     /** Whether it has sixteen databases, streams and functions. Its secured node is in a region. */
     boolean hasDatabasesAndRegions() {
         return all().indexOf(this) >= 3;

@@ -11,6 +11,8 @@ import io.dotkv.proto.replication.v1.ScanRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -127,9 +129,11 @@ final class ReleasedFoldersTest {
         Path engine = folder.resolve("n1/storage/rocksdb");
         try (RunningNode node = opened(release)) {
             // The migration makes these one after the other.
-            for (String made : List.of("events", "events/0000000001.events", "journal", "journal/0")) {
+            List<String> steps = List.of("events", "events/0000000001.events", "journal", "journal/0");
+            for (String made : release.hasJournal() ? List.of("journal") : steps) {
+                Instant deadline = Instant.now().plus(Duration.ofMinutes(2));
                 while (node.isAlive() && !Files.exists(engine.resolve(made))) {
-                    Thread.onSpinWait();
+                    assertThat(Instant.now()).as("the wait for %s", made).isBefore(deadline);
                 }
                 node.kill();
                 node.startWith("--accept-copy");
