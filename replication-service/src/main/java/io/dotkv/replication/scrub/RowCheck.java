@@ -1,5 +1,6 @@
 package io.dotkv.replication.scrub;
 
+import com.google.common.collect.Maps;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Looks into one key whose digests differ: reads the row of all replicas twice, lets {@link RowComparison} judge, and
  * as long as that cannot, reads again later, when the pulls have brought the replicas closer. What no write explains is
- * told, and each of its values written again as a new event.
+ * told, and each of its plain values written again as a new event.
  *
  * <p>On the scheduler of the layer only.
  */
@@ -111,15 +112,21 @@ public final class RowCheck {
             return;
         }
         tell(comparison, second);
-        comparison
-                .unexplained()
-                .forEach((dot, payloads) ->
-                        payloads.forEach(payload -> toMend.add(new Value(dot, payload, expiryOf(dot, second)))));
+        Map<Dot, Set<Bytes>> plain = Maps.filterKeys(comparison.unexplained(), dot -> isPlain(dot, second));
+        plain.forEach((dot, payloads) ->
+                payloads.forEach(payload -> toMend.add(new Value(dot, payload, expiryOf(dot, second)))));
         if (run.mends()) {
-            mendNext(comparison.unexplained().size());
+            mendNext(plain.size());
         } else {
             onEnd.run();
         }
+    }
+
+    /** The leaf of a data type is only reported. Written again as a plain value, it would be lost to its type. */
+    private static boolean isPlain(Dot dot, Map<NodeId, Row> rows) {
+        return rows.values().stream()
+                .flatMap(row -> row.leaf(dot).stream())
+                .allMatch(leaf -> leaf.path().isEmpty());
     }
 
     private static long expiryOf(Dot dot, Map<NodeId, Row> rows) {
@@ -151,8 +158,8 @@ public final class RowCheck {
                 rows.keySet(),
                 what,
                 run.mends()
-                        ? "All values are kept, as a new write."
-                        : "The node with the smallest name keeps all values, as a new write.");
+                        ? "Its plain values are kept, as a new write."
+                        : "The node with the smallest name keeps its plain values, as a new write.");
     }
 
     private void mendNext(int leaves) {
