@@ -12,6 +12,7 @@ import io.dotkv.simulation.Run;
 import io.dotkv.simulation.RunOptions;
 import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.simulation.redis.ResetCounter;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.strict.Transaction;
@@ -51,9 +52,26 @@ class PlantedRedisFaultsTest {
                         commands(
                                 right -> right.verb().name().equals("incr") ? Command.of("decr", right.key()) : right)),
                 new Planted(
+                        "a string is lost",
+                        "StringsHaveSuccessors",
+                        commands(right -> right.verb().name().equals("set") && isOfString(right)
+                                ? Command.of("del", right.key())
+                                : right)),
+                new Planted(
+                        "a deleted string stays",
+                        "StringsHaveSuccessors",
+                        commands(right ->
+                                right.verb().name().equals("getdel") ? Command.of("get", right.key()) : right)),
+                new Planted(
+                        "an increment counts negatively",
+                        "CountersStayPositive",
+                        commands(right -> right.equals(Command.of("incr", Key.of(ResetCounter.KEY)))
+                                ? Command.of("decr", right.key())
+                                : right)),
+                new Planted(
                         "a lock has two winners",
                         "CalmCommandsAreLinearizable",
-                        commands(right -> right.verb().name().equals("set")
+                        commands(right -> right.verb().name().equals("set") && !isOfString(right)
                                 ? Command.of(
                                         "set", right.key(), right.arguments().getFirst())
                                 : right)),
@@ -92,6 +110,10 @@ class PlantedRedisFaultsTest {
                         "DatabasesStayApart",
                         "incr",
                         right -> Command.of("incr", new Key(DatabaseKeys.nameOf(right.key())))));
+    }
+
+    private static boolean isOfString(Command command) {
+        return command.key().bytes().startsWith(Bytes.utf8("string"));
     }
 
     private static Planted replacing(String fault, String check, String verb, UnaryOperator<Command> instead) {
