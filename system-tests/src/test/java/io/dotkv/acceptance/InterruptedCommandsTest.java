@@ -96,8 +96,9 @@ final class InterruptedCommandsTest {
 
     @Test
     void aBenchShowsWhatItMeasuredAndSaysWhichKeysItLeaves() throws IOException {
+        // Puts that are under way have stored their keys, and are not counted yet.
         Stopped stopped = Stopped.at(
-                _ -> keys("bench:").size() >= 100,
+                _ -> keys("bench:").size() >= 300,
                 "bench",
                 "--workload",
                 "put",
