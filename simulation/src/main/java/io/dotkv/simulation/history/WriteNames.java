@@ -4,7 +4,7 @@ import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Key;
 import io.dotkv.storage.api.WriteId;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Which disks have stored the name of each attempt of a write, as the messages between the nodes show it. */
 public final class WriteNames {
-    private final Map<WriteId, Map<Actor, Stored>> names = new HashMap<>();
+    private final Map<WriteId, Map<Actor, Stored>> names = new LinkedHashMap<>();
 
     private static final class Stored {
         final Set<BooleanSupplier> disks = new LinkedHashSet<>(4);

@@ -13,7 +13,7 @@ import io.dotkv.storage.replica.retry.DuplicateWriteRules;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -48,7 +48,7 @@ final class DuplicateWrites {
      */
     private void settle(Actor own, long wallMillis, Key key, List<WriteId> names) throws DamagedRowException {
         Row row = rows.row(key);
-        Set<Dot> going = new HashSet<>();
+        Set<Dot> going = new LinkedHashSet<>();
         List<Cancels.Surplus> surplus = new ArrayList<>();
         for (WriteId name : names) {
             DuplicateWriteRules rules = new DuplicateWriteRules(rows.writes().find(name));
