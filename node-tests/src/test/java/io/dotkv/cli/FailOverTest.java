@@ -90,7 +90,10 @@ class FailOverTest extends RealNodeTest {
 
         assertThat(said).contains("may have been applied", "--request-id again --repeated");
         assertThat(sent).isNotEmpty().allMatch(write -> write.toString().contains("retry: true"));
-        expect(4, line + " --request-id first --retry --timeout=400ms");
+        sent.clear();
+        cluster.failWith(Fault.NONE);
+        run(line + " --request-id first --retry");
+        assertThat(sent).isNotEmpty().noneMatch(write -> write.toString().contains("retry: true"));
         assertThat(expect(2, line + " --repeated").err()).contains("needs the --request-id");
     }
 
