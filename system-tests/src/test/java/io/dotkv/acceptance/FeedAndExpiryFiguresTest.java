@@ -236,13 +236,13 @@ final class FeedAndExpiryFiguresTest {
         }
     }
 
-    /** New sessions come at the rate at which old ones expire. It takes 75 minutes. */
+    /** New sessions come at the rate at which old ones expire. At full size it takes 75 minutes. */
     @Test
     void aSessionStoreKeepsItsSize() {
-        int lifetimeSeconds = 1800;
+        int lifetimeSeconds = 180 * Program.SCALE;
         try (RunningCluster cluster = new RunningCluster()) {
             Instant begin = Instant.now();
-            for (int second = 1; second <= 75 * 60; second++) {
+            for (int second = 1; second <= lifetimeSeconds * 5 / 2; second++) {
                 PutManyRequest.Builder sessions = PutManyRequest.newBuilder();
                 for (int each = 0; each < KEYS / lifetimeSeconds; each++) {
                     String id = UUID.randomUUID().toString();
@@ -258,7 +258,7 @@ final class FeedAndExpiryFiguresTest {
                         "the sessions are sent",
                         () -> coordinator.replication().putMany(sessions.build()));
                 LockSupport.parkUntil(begin.plusSeconds(second).toEpochMilli());
-                if (second % 300 == 0) {
+                if (second % (lifetimeSeconds / 6) == 0) {
                     var described = coordinator.storage().describe(DescribeRequest.getDefaultInstance());
                     print(
                             "after %d min: about %d keys, %.0f MB",

@@ -14,6 +14,9 @@ final class Program {
     /** Whether tests take their long form, as in {@code make soak}. */
     static final boolean SOAK = Soak.IS_ON;
 
+    /** The size of the longest forms, in tenths of their full size. {@code make soak} sets it to its {@code SCALE}. */
+    static final int SCALE = Integer.getInteger("dotkv.scale", 10);
+
     /** The start script. Tests run in the folder of their module. */
     static final Path SCRIPT = Path.of(System.getProperty("dotkv.program", "../bin/dotkv"))
             .toAbsolutePath()

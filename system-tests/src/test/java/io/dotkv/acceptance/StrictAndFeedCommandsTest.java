@@ -89,10 +89,11 @@ final class StrictAndFeedCommandsTest {
     @Test
     @Tag("soak")
     void sequencesAreUniqueAndIncreaseThroughKills() throws Exception {
+        int calls = Program.SOAK ? 2_500 * Program.SCALE : 300;
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             var clients = Stream.of(0, 100, 1000, 1000)
-                    .map(cache -> threads.submit(() ->
-                            ok("next ids --count 10 --cache " + cache + " --calls " + (Program.SOAK ? 25_000 : 300))))
+                    .map(cache ->
+                            threads.submit(() -> ok("next ids --count 10 --cache " + cache + " --calls " + calls)))
                     .toList();
             int kills = 0;
             do {
@@ -107,7 +108,7 @@ final class StrictAndFeedCommandsTest {
                 all.addAll(numbers);
             }
             System.out.println(all.size() + " numbers, " + kills + " kills");
-            assertThat(all.size()).isEqualTo(Program.SOAK ? 1_000_000 : 12_000);
+            assertThat(all.size()).isEqualTo(40 * calls);
         }
     }
 
