@@ -172,6 +172,10 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     /** Begins a write that has no dot again, under a newer layout. */
     private CompletionStage<Result<AppliedWrite>> beginAgain(Topology newer) {
         PendingWrite again = new PendingWrite(write, mutation, ranking, newer, port);
+        if (write.isRetry()) {
+            // Its question for earlier attempts may have failed because the layout was old.
+            return again.startAfterCatchUp();
+        }
         NodeId only = onlyCoordinator;
         return only != null ? again.startAt(only) : again.start();
     }
