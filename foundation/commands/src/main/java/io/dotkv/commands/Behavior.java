@@ -13,7 +13,7 @@ enum Behavior {
     CHANGES(Effect.WRITE, Retry.ANY_REPLICA, Waiters.LEFT, OldValue.READ),
     /** Changes the key, and replies with some of its content. */
     EXCHANGES(Effect.READ_WRITE, Retry.ANY_REPLICA, Waiters.LEFT, OldValue.READ),
-    /** Adds to an integer. A second attempt counts too, until the replicas give it back. */
+    /** Adds to an integer. A second attempt counts too, until the replicas cancel it. */
     INCREMENTS(Effect.READ_WRITE, Retry.ANY_REPLICA_OUTSIDE_SCRIPTS, Waiters.LEFT, OldValue.READ),
     /** May create a collection for which a blocking command waits. */
     FEEDS(Effect.WRITE, Retry.ANY_REPLICA, Waiters.WOKEN, OldValue.READ),
@@ -21,11 +21,11 @@ enum Behavior {
     TRIMS(Effect.WRITE, Retry.SAME_REPLICA, Waiters.LEFT, OldValue.READ),
     /** Removes what it finds, and replies with those elements. */
     POPS(Effect.READ_WRITE, Retry.SAME_REPLICA, Waiters.LEFT, OldValue.READ),
-    /** Replicas give back a second attempt of an increment of an integer, but not of a score. */
+    /** An increment of a score is retried only at the same replica, unlike that of an integer. */
     ADDS_TO_SCORE(Effect.READ_WRITE, Retry.SAME_REPLICA, Waiters.WOKEN, OldValue.READ),
     /** Changes a stream for its readers. Another replica would choose another id, or overwrite a shared record. */
     APPENDS(Effect.WRITE, Retry.SAME_REPLICA, Waiters.WOKEN, OldValue.READ),
-    /** Adds to a float, of which replicas cannot give back a second attempt. */
+    /** Adds to a float. That can write the sum as a value, so a second attempt cannot always be cancelled. */
     ADDS_DECIMAL(Effect.READ_WRITE, Retry.SAME_REPLICA, Waiters.LEFT, OldValue.READ),
     /** Writes a union of the old value. Taking back a second attempt would take the additions of others with it. */
     UNITES(Effect.WRITE, Retry.SAME_REPLICA, Waiters.LEFT, OldValue.READ),

@@ -41,7 +41,7 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) {
     }
 
     /**
-     * The same for a command of a script. A counter goes down when a second attempt is given back, and then repeats a
+     * The same for a command of a script. A counter goes down when a second attempt is cancelled, and then repeats a
      * number. The scripts of job queues name their jobs by such numbers, so one job would overwrite another.
      */
     public boolean isRepeatableInScript() {
