@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * The sizes of rows that docs/reference/rare-cases.md states, and of contexts, when 1, 3 or 5 replicas have
+ * The sizes of rows that foundation/kernel/README.md states, and of contexts, when 1, 3 or 5 replicas have
  * coordinated.
  */
 class SizesTest {
