@@ -54,6 +54,7 @@ public final class CountingNodes {
     private final AgreeingCluster cluster = new AgreeingCluster(16, 3, "a", "b", "c");
     private final Map<NodeId, Storage> peers = new LinkedHashMap<>();
     private final List<Runnable> watchers = new ArrayList<>();
+    private final List<LocalReplication> layers = new ArrayList<>();
     private final List<ClientApi> apis = new ArrayList<>();
     private final List<CountingEngine> engines = new ArrayList<>();
     private long reads;
@@ -85,7 +86,10 @@ public final class CountingNodes {
         Map<NodeId, Storage> storages = new LinkedHashMap<>();
         cluster.now().members().forEach(member -> storages.put(member.node(), newStorage(storages.size())));
         storages.forEach((node, storage) -> peers.put(node, new PeerStorage(storage)));
-        storages.forEach((node, storage) -> apis.add(new LocalClientApi(newReplication(node, storage), time)));
+        storages.forEach((node, storage) -> {
+            layers.add(newReplication(node, storage));
+            apis.add(new LocalClientApi(layers.getLast(), time));
+        });
     }
 
     private Storage newStorage(int seed) {
@@ -124,6 +128,10 @@ public final class CountingNodes {
 
     public SimulatedTime time() {
         return time;
+    }
+
+    public LocalReplication layer(int node) {
+        return layers.get(node);
     }
 
     /** The nodes in turn. */

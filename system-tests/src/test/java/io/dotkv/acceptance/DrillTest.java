@@ -1,6 +1,7 @@
 package io.dotkv.acceptance;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -62,6 +63,7 @@ final class DrillTest {
             authority.node(node.name());
             node.secured(certs.resolve(node.name()), certs.resolve("clients"))
                     .withRedis()
+                    .with("--redis-redeliver")
                     .start();
         };
     }
@@ -71,7 +73,8 @@ final class DrillTest {
         System.out.println("The drill of " + nodes.size() + " nodes has -Ddotkv.seed=" + seed);
         Random random = new Random(seed);
         Faults faults = new Faults(nodes, random);
-        List<Workload> workloads = workloads(faults, seed);
+        List<Workload> workloads = new ArrayList<>(workloads(faults, seed));
+        workloads.add(new PoppedJobs(faults));
         try (Clients clients = new Clients(workloads, random)) {
             clients.awaitProgress();
             for (int round = 0; round < ROUNDS; round++) {

@@ -12,7 +12,6 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
-import io.dotkv.kernel.collections.Range;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -68,8 +67,7 @@ final class ListVerbs {
                     }
                     long count = words.isEmpty() ? 1 : Argument.count(words.getFirst());
                     SlotElements list = list(slot);
-                    List<Element> popped = SlotElements.take(list.walk(Range.ALL, isAtTail, 0), count);
-                    popped.forEach(list::remove);
+                    List<Element> popped = list.pop(isAtTail, count);
                     if (words.isEmpty()) {
                         return popped.isEmpty()
                                 ? Reply.NIL

@@ -104,9 +104,7 @@ final class RangeVerbs {
             throw CommandException.syntax();
         }
         long count = words.isEmpty() ? 1 : Argument.count(words.getFirst());
-        SlotElements sorted = sorted(slot);
-        List<Element> popped = SlotElements.take(sorted.walk(Range.ALL, isReverse, 0), count);
-        popped.forEach(sorted::remove);
+        List<Element> popped = sorted(slot).pop(isReverse, count);
         return listed(popped, true).as(words.isEmpty() ? Reply.Shape.ARRAY : Reply.Shape.PAIRS);
     }
 

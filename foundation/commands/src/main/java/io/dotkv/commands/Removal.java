@@ -30,7 +30,7 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
     private static final int MAX_NAMES = 1_024;
     private static final long MAX_BYTES = 1 << 20;
 
-    static final Verb PLAN = Verb.reader(".plan", -3, Removal::plan);
+    static final Verb PLAN = Verb.reader(".plan", -3, (words, slot) -> plan(words, List.of(), slot));
     static final Verb REMOVE = Verb.writer(".remove", -4, Behavior.CHANGES, Verb.Events.NONE, Removal::remove);
 
     /** Whether a command does nothing but remove elements from a list, a set or a sorted set. */
@@ -90,7 +90,8 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
         return Stream.concat(Stream.of(Bytes.utf8(first)), rest.stream()).toList();
     }
 
-    private static Reply plan(List<Bytes> words, Slot slot) {
+    /** @param claimed the names of elements that a pop passes by */
+    static Reply plan(List<Bytes> words, List<Bytes> claimed, Slot slot) {
         Verb verb = Verbs.find(Argument.shown(words.getFirst()));
         Kind kind = verb == null ? null : verb.removesFrom();
         if (verb == null || kind == null) {
@@ -99,12 +100,14 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
             throw CommandException.arity(verb.name());
         }
         Edit edit = new Edit();
+        claimed.forEach(name -> edit.remove(kind, name));
+        int passed = edit.elements().size();
         Reply reply = verb.handler()
                 .run(
                         words.subList(1, words.size()),
                         new Slot(slot.state(), edit, slot.nowMillis(), slot.id(), slot.maxValueBytes()));
         SlotElements elements = new SlotElements(slot, kind, !edit.isEmpty());
-        if ((edit.clears() ? elements.size() : edit.elements().size()) > MAX_NAMES) {
+        if ((edit.clears() ? elements.size() : edit.elements().size() - passed) > MAX_NAMES) {
             return Reply.NIL;
         }
         List<Reply> parts = new ArrayList<>(List.of(
@@ -112,8 +115,10 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
                 Reply.of(edit.clears() || (edit.elements().size() == elements.size() && elements.isOnlyKind())),
                 Reply.of(slot.state().expiresMillis() != 0)));
         long bytes = 0;
-        for (Bytes name :
-                edit.clears() ? namesOf(elements.all()) : edit.elements().sequencedKeySet()) {
+        Iterable<Bytes> names = edit.clears()
+                ? namesOf(elements.all())
+                : edit.elements().sequencedKeySet().stream().skip(passed)::iterator;
+        for (Bytes name : names) {
             bytes += name.length();
             if (bytes > MAX_BYTES) {
                 return Reply.NIL;

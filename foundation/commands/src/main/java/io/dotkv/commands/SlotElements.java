@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /** The collection of one kind in a slot: reads and changes it within the limits of a command. One thread. */
@@ -89,6 +90,20 @@ final class SlotElements {
             taken.add(element);
         }
         return taken;
+    }
+
+    /** Removes elements from one end, and passes by those that the edit has already removed. */
+    List<Element> pop(boolean isLast, long most) {
+        Iterable<Element> walk = walk(Range.ALL, isLast, 0);
+        SequencedMap<Bytes, Edit.Change> gone = slot.edit().elements();
+        List<Element> popped = take(
+                gone.isEmpty()
+                        ? walk
+                        : StreamSupport.stream(walk.spliterator(), false).filter(each -> !gone.containsKey(each.name()))
+                                ::iterator,
+                most);
+        popped.forEach(this::remove);
+        return popped;
     }
 
     /** The elements at some indexes, which count from the end if it is reverse. It walks from the nearer end. */

@@ -85,7 +85,7 @@ public final class Verbs {
                         HyperLogLogVerbs.ALL,
                         GeoVerbs.ALL,
                         ObjectVerbs.ALL,
-                        List.of(Removal.PLAN, Removal.REMOVE),
+                        List.of(Removal.PLAN, Removal.REMOVE, Claim.TAKE, Claim.END),
                         StreamVerbs.ALL,
                         StreamGroupVerbs.ALL,
                         StreamPendingVerbs.ALL,

@@ -39,7 +39,9 @@ public enum Feature {
     RANKED_ATTEMPTS(6),
 
     /** A move deletes from its source only what its copy has read. */
-    COPY_CONTEXTS(6);
+    COPY_CONTEXTS(6),
+    /** A blocking pop claims its elements, and removes them after its reply. */
+    CLAIMS(6);
 
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 6;

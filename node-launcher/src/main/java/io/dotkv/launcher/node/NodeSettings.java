@@ -217,6 +217,7 @@ record NodeSettings(
             HostPort listen,
             Consistency level,
             boolean runsScripts,
+            boolean redelivers,
             OptionalInt strictDatabase,
             SentinelCommand.Options sentinel) {}
 

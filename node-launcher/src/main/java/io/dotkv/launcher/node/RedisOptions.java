@@ -47,6 +47,13 @@ final class RedisOptions {
     private boolean noScripts;
 
     @Option(
+            names = "--redis-redeliver",
+            fallbackValue = "true",
+            description = "Return what a blocking pop has delivered if the connection ends before the client's next "
+                    + "command. Give it to all nodes.")
+    private boolean redelivers;
+
+    @Option(
             names = "--redis-advertise",
             paramLabel = "HOST:PORT",
             converter = HostPortConverter.class,
@@ -105,6 +112,7 @@ final class RedisOptions {
         }
         UsageException.refuse(!runsReplication, "--redis is for the process that runs the replication layer");
         security.requireProtected("--redis", listen);
-        return Optional.of(new NodeSettings.RedisChoice(listen, level, !noScripts, strictDatabase(), sentinel()));
+        return Optional.of(
+                new NodeSettings.RedisChoice(listen, level, !noScripts, redelivers, strictDatabase(), sentinel()));
     }
 }

@@ -2,6 +2,7 @@ package io.dotkv.launcher.node;
 
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.net.HostPort;
+import io.dotkv.redis.blocking.UnconfirmedPops;
 import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.connection.CacheParameters;
 import io.dotkv.redis.connection.ConnectionCommands;
@@ -28,6 +29,8 @@ import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.ConfigParameter;
 import io.dotkv.redis.session.Sessions;
 import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.local.LocalClientApi;
+import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.server.NodeServer;
 import io.dotkv.server.connection.Connections;
 import io.dotkv.server.connection.FileLimits;
@@ -60,6 +63,7 @@ final class RedisServices {
     private final RedisPort port;
     private final SentinelCommand sentinel;
     private final SettingsRegister register;
+    private final @Nullable UnconfirmedPops unconfirmed;
     private final RunningScripts scripts = new RunningScripts();
     private volatile @Nullable SidePort listening;
 
@@ -77,17 +81,15 @@ final class RedisServices {
         CommandTable commands = new CommandTable();
         KeyspaceEvents events = new KeyspaceEvents(layers.bus());
         WaitingLines lines = new WaitingLines(new KeyWakeups(layers.bus(), ports.watches()));
-        Databases databases = new Databases(
-                api,
-                ports.clock(),
-                ports.random(),
-                new DatabaseSettings(
-                        choice.level(),
-                        limits.defaultDeadline().toNanos(),
-                        limits.maxValueBytes(),
-                        settings.memory().commandBytes(),
-                        register),
-                new Databases.Listeners(events.listener(commands), lines));
+        DatabaseSettings ofDatabases = new DatabaseSettings(
+                choice.level(),
+                limits.defaultDeadline().toNanos(),
+                limits.maxValueBytes(),
+                settings.memory().commandBytes(),
+                register);
+        Databases.Listeners listeners = new Databases.Listeners(events.listener(commands), lines);
+        Databases databases = new Databases(api, ports.clock(), ports.random(), ofDatabases, listeners);
+        this.unconfirmed = choice.redelivers() ? unconfirmedPops(layers, ports, ofDatabases, listeners) : null;
         Observation observation = new Observation(layers.bus(), settings.memory());
         LocalStorage storage = layers.storage();
         Sessions sessions = new Sessions(
@@ -118,7 +120,7 @@ final class RedisServices {
                                 .certificates()
                                 .map(own -> new NodeFacts.Certificate(own.serial(), own.expiresAt()))),
                 Objects.requireNonNull(layers.replication()).admin()::regionLags);
-        DataCommands.addTo(sessions, lines, layers.bus().bookmarks(), layers::replicas);
+        DataCommands.addTo(sessions, lines, unconfirmed, layers.bus().bookmarks(), layers::replicas);
 
         new PubSubCommands(layers.bus(), settings.memory().inboxBytes()).addTo(commands);
 
@@ -129,6 +131,15 @@ final class RedisServices {
             observation.follow(view);
             sentinel.follow(view);
         });
+    }
+
+    /** Elements return in the name of the node, so no roles are checked. */
+    private static UnconfirmedPops unconfirmedPops(
+            Layers layers, Ports ports, DatabaseSettings settings, Databases.Listeners listeners) {
+        LocalReplication layer = Objects.requireNonNull(layers.replication());
+        ClientApi own = new LocalClientApi(layer, ports.clock());
+        Databases databases = new Databases(own, ports.clock(), ports.random(), settings, listeners);
+        return new UnconfirmedPops(layer, databases, ports.scheduler(), ports.random());
     }
 
     private static NodeFacts.Disk diskOf(NodeSettings.StorageChoice storage) {
@@ -187,6 +198,9 @@ final class RedisServices {
 
     void start() throws IOException {
         register.start();
+        if (unconfirmed != null) {
+            unconfirmed.start();
+        }
         listening = server.listen(choice.listen().socketAddress(), port);
         sentinel.start(new HostPort((address().isWildcard() ? settings.advertise() : address()).host(), port()));
         LOG.info(
@@ -220,5 +234,8 @@ final class RedisServices {
             Thread.currentThread().interrupt();
         }
         var _ = port.abort();
+        if (unconfirmed != null) {
+            unconfirmed.stop();
+        }
     }
 }

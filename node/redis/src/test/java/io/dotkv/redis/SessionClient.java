@@ -17,6 +17,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,7 @@ public final class SessionClient {
     private final SimulatedTime time;
     private final Session session;
     private final Deque<Reply> unread = new ArrayDeque<>();
+    private CompletableFuture<Boolean> isSent = CompletableFuture.completedFuture(true);
 
     SessionClient(Sessions node, SimulatedTime time) {
         this.time = time;
@@ -93,8 +96,19 @@ public final class SessionClient {
         return unread.remove();
     }
 
+    /** From now on its replies stay in the node. */
+    public void stall() {
+        isSent = new CompletableFuture<>();
+    }
+
+    /** Its replies leave the node again. */
+    public void resume() {
+        isSent.complete(true);
+    }
+
     public void disconnect() {
         session.close();
+        isSent.complete(false);
     }
 
     public Session session() {
@@ -128,6 +142,11 @@ public final class SessionClient {
         public void flush() {
             unread.addAll(unflushed);
             unflushed.clear();
+        }
+
+        @Override
+        public CompletionStage<Boolean> sent() {
+            return isSent;
         }
 
         @Override

@@ -15,6 +15,7 @@ import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
+import io.dotkv.redis.blocking.UnconfirmedPops;
 import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.database.AgreedSettings;
 import io.dotkv.redis.database.DatabaseSettings;
@@ -74,15 +75,25 @@ public final class SimulatedRedis implements AutoCloseable {
     private final List<Server> servers = new ArrayList<>();
     private final List<Sessions> nodes = new ArrayList<>();
     private final List<Bus> buses;
+    private final boolean redelivers;
+    private final List<UnconfirmedPops> unconfirmed = new ArrayList<>();
     private boolean areBusesStalled;
     private boolean isUpgrading;
     private boolean lacksFormats;
     private Predicate<Command> isLost = _ -> false;
+    private Predicate<Command> isDelayed = _ -> false;
+    private Duration delay = Duration.ZERO;
     private Predicate<Command> isIntruded = _ -> false;
     private @Nullable Command intruder;
     private KeyspaceSettings settings = KeyspaceSettings.DEFAULT;
 
     public SimulatedRedis() {
+        this(false);
+    }
+
+    /** @param redelivers as the option {@code --redis-redeliver} */
+    public SimulatedRedis(boolean redelivers) {
+        this.redelivers = redelivers;
         buses = NAMES.stream().map(this::newBus).toList();
         for (Bus bus : buses) {
             bus.follow(NAMES.stream().map(SimulatedRedis::member).toList());
@@ -156,6 +167,17 @@ public final class SimulatedRedis implements AutoCloseable {
         time.runFor(duration.toNanos());
     }
 
+    /** The next operation with a chosen command begins so much later. */
+    public void delayCommands(Predicate<Command> chosen, Duration by) {
+        isDelayed = chosen;
+        delay = by;
+    }
+
+    /** The node renews its lease on unconfirmed pops no more, as after a crash. */
+    public void endLease(int node) {
+        unconfirmed.get(node).stop();
+    }
+
     private Sessions newSessions(int node, Bus bus) {
         ClientApi api = losing(new BatchingApi(replicas.api(node), new ByteBudget(64 << 20)));
         WaitingLines lines = new WaitingLines(new KeyWakeups(bus, time));
@@ -165,7 +187,13 @@ public final class SimulatedRedis implements AutoCloseable {
                 new SeededRandom(node),
                 new DatabaseSettings(Consistency.QUORUM, 5 * SECOND, 1 << 20, Long.MAX_VALUE, new Agreed()),
                 Databases.Listeners.of(lines)));
-        DataCommands.addTo(sessions, lines, bus.bookmarks(), NAMES::size);
+        UnconfirmedPops pops = null;
+        if (redelivers) {
+            pops = new UnconfirmedPops(replicas.layer(node), sessions.databases(), time, new SeededRandom(node));
+            pops.start();
+            unconfirmed.add(pops);
+        }
+        DataCommands.addTo(sessions, lines, pops, bus.bookmarks(), NAMES::size);
         new PubSubCommands(bus, 1 << 20).addTo(sessions.commands());
         sessions.commands().add(CommandSpec.local("ping", 1, Handler.immediate((_, _) -> new Reply.Status("PONG"))));
         return sessions;
@@ -175,6 +203,12 @@ public final class SimulatedRedis implements AutoCloseable {
         return new ClientApi() {
             @Override
             public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
+                if (operation instanceof RunCommands run
+                        && run.commands().stream().anyMatch(isDelayed)) {
+                    isDelayed = _ -> false;
+                    return CompletableFuture.supplyAsync(() -> operation, task -> time.schedule(task, delay.toNanos()))
+                            .thenCompose(late -> execute(context, late));
+                }
                 Command first = intruder;
                 if (first != null
                         && operation instanceof RunCommands run

@@ -1,5 +1,6 @@
 package io.dotkv.replication.api;
 
+import io.dotkv.commands.Claim;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
@@ -113,10 +114,10 @@ public record RunCommands(
 
     @Override
     public boolean isFollowUp() {
-        return holder != 0
+        return (holder != 0 || Claim.isEndedBy(commands.getFirst()))
                 && commands.stream()
                         .allMatch(command -> command.isLatchOperation()
                                 ? !command.verb().latching().takes()
-                                : command.verb().equals(Verbs.REMOVE));
+                                : command.verb().equals(Verbs.REMOVE) || Claim.isEndedBy(command));
     }
 }

@@ -51,6 +51,12 @@ public record Execution(
         }
     }
 
+    /** The same with another reply. */
+    @SuppressWarnings("ReferenceEquality")
+    public Execution replying(Reply other) {
+        return other == reply ? this : new Execution(other, effect, delta, requestId, fence);
+    }
+
     public Execution durable(long fenceThen) {
         return new Execution(reply, effect, delta, requestId, fenceThen);
     }

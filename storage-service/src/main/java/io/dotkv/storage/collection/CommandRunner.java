@@ -56,6 +56,7 @@ public final class CommandRunner {
     private final CollectionPorts ports;
     private final int maxValueBytes;
     private final Latches latches = new Latches();
+    private final Claims claims = new Claims();
 
     /**
      * One attempt of a command.
@@ -91,6 +92,10 @@ public final class CommandRunner {
 
     public Latches latches() {
         return latches;
+    }
+
+    public Claims claims() {
+        return claims;
     }
 
     /** Runs a command that does not write, on a row without heads. Any thread. */

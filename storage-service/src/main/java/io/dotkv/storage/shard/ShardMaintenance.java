@@ -52,6 +52,7 @@ final class ShardMaintenance {
         before.stream().filter(replica -> !owned.contains(replica)).forEach(replica -> {
             replica.proposer().waits().endAll();
             replica.commands().latches().endAll();
+            replica.commands().claims().endAll();
         });
     }
 
@@ -126,6 +127,7 @@ final class ShardMaintenance {
             replica.proposer().onExpiry(onExpiry);
             replica.maintainGroups(clock);
             replica.commands().latches().endDue(clock.monotonicNanos());
+            replica.commands().claims().endDue(clock.monotonicNanos());
         }
         return Job.Due.NEXT_SECOND;
     }

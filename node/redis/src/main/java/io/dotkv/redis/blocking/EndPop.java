@@ -1,7 +1,9 @@
 package io.dotkv.redis.blocking;
 
 import com.google.common.collect.Lists;
+import com.google.common.primitives.Longs;
 import io.dotkv.commands.Argument;
+import io.dotkv.commands.Claim;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Doubles;
@@ -9,6 +11,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Keyspace;
@@ -16,7 +19,9 @@ import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.session.Session;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -94,22 +99,52 @@ record EndPop(List<Key> sources, End end, long count) implements Pop {
 
     @Override
     public CompletionStage<Reply> takeFrom(Session session, Key source, Keyspace keyspace) {
-        return keyspace.require(Command.of(end.pop, source, Argument.of(Math.max(1, count))))
-                .thenApply(reply -> {
-                    if (!(reply instanceof Reply.Items(Reply.Shape _, List<Reply> popped)) || popped.isEmpty()) {
-                        return Reply.NIL_ARRAY;
-                    }
-                    List<Reply> rest = count == 0
-                            ? popped
-                            : List.of(Reply.array(
-                                    end.isOfList()
-                                            ? popped
-                                            : Lists.partition(popped, 2).stream()
-                                                    .map(Reply::array)
-                                                    .toList()));
-                    return Reply.array(Stream.concat(Stream.of(Reply.of(source.bytes())), rest.stream())
-                            .toList());
-                });
+        return keyspace.require(popOf(source)).thenApply(popped -> replyOf(source, popped));
+    }
+
+    /** A strict database is linearizable, so its pops are committed before their replies. */
+    @Override
+    public CompletionStage<Reply> offerFrom(Session session, Key source, Keyspace keyspace, Consumer<Claimed> made) {
+        if (keyspace.isTentative() || session.databases().lacks(Feature.CLAIMS)) {
+            return takeFrom(session, source, keyspace);
+        }
+        Bytes token = Bytes.wrap(Longs.toByteArray(session.caller().random().nextLong()));
+        Command claiming = Claim.of(token, popOf(source));
+        return keyspace.require(claiming).thenCompose(planned -> {
+            Claim claim = Claim.madeBy(claiming, planned);
+            if (claim == null) {
+                return takeFrom(session, source, keyspace);
+            } else if (!claim.removal().names().isEmpty()) {
+                made.accept(new Claimed(source, claim));
+            }
+            return CompletableFuture.completedFuture(
+                    replyOf(source, claim.removal().reply()));
+        });
+    }
+
+    @Override
+    public CompletionStage<Reply> offerFromFirst(Session session, Keyspace keyspace, Consumer<Claimed> made) {
+        return fromFirst(source -> offerFrom(session, source, keyspace, made));
+    }
+
+    private Command popOf(Key source) {
+        return Command.of(end.pop, source, Argument.of(Math.max(1, count)));
+    }
+
+    private Reply replyOf(Key source, Reply ofPop) {
+        if (!(ofPop instanceof Reply.Items(Reply.Shape _, List<Reply> popped)) || popped.isEmpty()) {
+            return Reply.NIL_ARRAY;
+        }
+        List<Reply> rest = count == 0
+                ? popped
+                : List.of(Reply.array(
+                        end.isOfList()
+                                ? popped
+                                : Lists.partition(popped, 2).stream()
+                                        .map(Reply::array)
+                                        .toList()));
+        return Reply.array(Stream.concat(Stream.of(Reply.of(source.bytes())), rest.stream())
+                .toList());
     }
 
     @Override

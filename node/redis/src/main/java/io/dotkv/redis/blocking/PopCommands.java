@@ -10,13 +10,16 @@ import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.KeyPositions;
+import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.Sessions;
 import io.dotkv.redis.stream.StreamRequest;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The commands that pop from one of several keys, move an element, or read streams, with and without waiting. */
 public final class PopCommands {
@@ -28,14 +31,17 @@ public final class PopCommands {
 
     private final CommandTable table;
     private final WaitingLines lines;
+    private final @Nullable UnconfirmedPops unconfirmed;
 
-    private PopCommands(CommandTable table, WaitingLines lines) {
+    private PopCommands(CommandTable table, WaitingLines lines, @Nullable UnconfirmedPops unconfirmed) {
+        this.unconfirmed = unconfirmed;
         this.table = table;
         this.lines = lines;
     }
 
-    public static void addTo(Sessions sessions, WaitingLines lines) {
-        PopCommands pops = new PopCommands(sessions.commands(), lines);
+    /** @param unconfirmed null if a reply counts as arrived when it has left the node */
+    public static void addTo(Sessions sessions, WaitingLines lines, @Nullable UnconfirmedPops unconfirmed) {
+        PopCommands pops = new PopCommands(sessions.commands(), lines, unconfirmed);
         pops.addBoth("lmove", 5, TWO, MovePop::of);
         pops.addBoth("rpoplpush", 3, TWO, words -> MovePop.of(words, End.RIGHT, End.LEFT));
         pops.addBoth("lmpop", -4, KeyPositions.counted(1), words -> EndPop.counted(words, true));
@@ -65,7 +71,7 @@ public final class PopCommands {
         Function<Request, Bytes> timeout =
                 request -> isFirst ? request.words().get(1) : request.words().getLast();
         Handler.Local alone = (session, request) ->
-                new Waiter(session, lines, pop.apply(request), name).start(nanosOf(timeout.apply(request)));
+                waiter(session, request, pop.apply(request)).start(nanosOf(timeout.apply(request)));
         Handler.OnKeys nested = (session, request, keyspace) -> {
             Pop once = pop.apply(request);
             nanosOf(timeout.apply(request));
@@ -86,7 +92,7 @@ public final class PopCommands {
                                     session.caller(),
                                     read.scopeOf(read.sources()),
                                     keyspace -> read.takeFromFirst(session, keyspace))
-                    : new Waiter(session, lines, read, name)
+                    : waiter(session, request, read)
                             .start(Math.min(MAX_WAIT_NANOS, TimeUnit.MILLISECONDS.toNanos(asked.blockMillis())));
         };
         Handler.OnKeys nested = (session, request, keyspace) ->
@@ -94,6 +100,11 @@ public final class PopCommands {
         KeyPositions keys = KeyPositions.STREAMS;
         table.add(new CommandSpec(
                 name, arity, flags(keys, effect, Flag.BLOCKING), keys, new Handler.TwoWays(alone, nested)));
+    }
+
+    private Waiter waiter(Session session, Request request, Pop pop) {
+        CommandSpec command = Objects.requireNonNull(table.find(request.words().getFirst()));
+        return new Waiter(session, lines, pop, command.name(), new Delivery(session, command, unconfirmed));
     }
 
     private static Set<Flag> flags(KeyPositions keys, Flag first, Flag... more) {

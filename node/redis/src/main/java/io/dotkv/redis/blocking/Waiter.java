@@ -6,6 +6,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyProgram;
+import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.session.Session;
 import java.util.List;
@@ -15,18 +16,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A blocking command until it is answered. Its attempts and its end follow each other, so an element that is being
- * popped when the time is over is still delivered. What was popped for a client that has gone is pushed back.
+ * popped when the time is over is still delivered.
  *
  * <p>On the session's scheduler, but for {@link #offer}.
  */
 final class Waiter {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Waiter.class);
 
     /** Finds what came without a wake-up: by gRPC, or from the other side of a cut. */
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -35,6 +32,7 @@ final class Waiter {
     private final WaitingLines lines;
     private final Pop pop;
     private final String name;
+    private final Delivery delivery;
     private final int database;
     private final long sinceNanos;
     private final CompletableFuture<Reply> answer = new CompletableFuture<>();
@@ -42,7 +40,11 @@ final class Waiter {
     private Scheduler.Cancellable timeout = () -> {};
     private Scheduler.Cancellable poll = () -> {};
 
-    Waiter(Session session, WaitingLines lines, Pop pop, String name) {
+    /** What the last attempt has claimed, if anything. */
+    private Pop.@Nullable Claimed claimed;
+
+    Waiter(Session session, WaitingLines lines, Pop pop, String name, Delivery delivery) {
+        this.delivery = delivery;
         this.session = session;
         this.lines = lines;
         this.pop = pop;
@@ -72,7 +74,9 @@ final class Waiter {
 
     /** @param timeoutNanos 0 for none */
     CompletionStage<Reply> start(long timeoutNanos) {
-        last = run(pop.scopeOf(pop.sources()), keyspace -> pop.takeFromFirst(session, keyspace))
+        last = run(
+                        pop.scopeOf(pop.sources()),
+                        keyspace -> pop.offerFromFirst(session, keyspace, made -> claimed = made))
                 .thenCompose(reply -> {
                     if (!(reply instanceof Reply.Nil) || session.isClosed()) {
                         return deliver(reply);
@@ -133,7 +137,7 @@ final class Waiter {
                                 && elements > 0
                                 && !session.isClosed()
                                 && (!pop.takesTurns() || isTurn.test(elements))
-                        ? run(pop.scopeOf(List.of(key)), keyspace -> pop.takeFrom(session, key, keyspace))
+                        ? run(pop.scopeOf(List.of(key)), keyspace -> take(key, keyspace))
                                 .thenCompose(reply -> ended(reply, pop.takesTurns() && elements == 1, caused))
                         : looked(key, size));
     }
@@ -162,21 +166,19 @@ final class Waiter {
         return deliver(reply).thenApply(_ -> !wasLast || reply instanceof Reply.Failed || session.isClosed());
     }
 
+    private CompletionStage<Reply> take(Key source, Keyspace keyspace) {
+        claimed = null;
+        return pop.offerFrom(session, source, keyspace, made -> claimed = made);
+    }
+
     private CompletionStage<Void> deliver(Reply reply) {
-        List<Command> undo = session.isClosed() && reply instanceof Reply.Items ? pop.undo(reply) : List.of();
+        List<Command> undo = reply instanceof Reply.Items ? pop.undo(reply) : List.of();
         if (undo.isEmpty()) {
             answer(reply);
             return CompletableFuture.completedFuture(null);
         }
-
-        Scope scope = new Scope(undo.stream().map(each -> each.key().bytes()).toList(), true, true);
-        return run(scope, keyspace -> keyspace.require(undo).thenApply(_ -> Reply.OK))
-                .thenAccept(undone -> {
-                    if (undone instanceof Reply.Failed(String why)) {
-                        LOG.warn("What {} has popped for a client that has gone may be lost: {}", name, why);
-                    }
-                    answer(Reply.NIL_ARRAY);
-                });
+        stopWaiting();
+        return delivery.send(reply, claimed, undo).thenRun(() -> answer.complete(Session.NO_REPLY));
     }
 
     private CompletionStage<Reply> run(Scope scope, KeyProgram program) {
@@ -188,11 +190,15 @@ final class Waiter {
 
     private void answer(Reply reply) {
         if (!answer.isDone()) {
-            timeout.cancel();
-            poll.cancel();
-            lines.leave(this, database, pop.sources());
-            session.blocked(null);
+            stopWaiting();
             answer.complete(reply);
         }
+    }
+
+    private void stopWaiting() {
+        timeout.cancel();
+        poll.cancel();
+        lines.leave(this, database, pop.sources());
+        session.blocked(null);
     }
 }

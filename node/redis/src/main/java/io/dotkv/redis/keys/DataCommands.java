@@ -6,6 +6,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Feature;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.blocking.PopCommands;
+import io.dotkv.redis.blocking.UnconfirmedPops;
 import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.database.Keyspace;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Adds all commands on data that are no verbs. */
 public final class DataCommands {
@@ -31,8 +33,18 @@ public final class DataCommands {
 
     private DataCommands() {}
 
-    /** @param replicas how many replicas a key has */
+    /** For a node at which the reply to a pop counts as arrived when it has left. */
     public static void addTo(Sessions sessions, WaitingLines lines, PeerBookmarks bookmarks, IntSupplier replicas) {
+        addTo(sessions, lines, null, bookmarks, replicas);
+    }
+
+    /** @param replicas how many replicas a key has */
+    public static void addTo(
+            Sessions sessions,
+            WaitingLines lines,
+            @Nullable UnconfirmedPops unconfirmed,
+            PeerBookmarks bookmarks,
+            IntSupplier replicas) {
         CommandTable table = sessions.commands();
         table.add(new CommandSpec(
                 "select",
@@ -42,7 +54,7 @@ public final class DataCommands {
                 new Handler.TwoWays(DataCommands::select, DataCommands::selectAgain)));
         table.add(WaitCommand.spec(replicas));
         TransactionCommands.addTo(table);
-        PopCommands.addTo(sessions, lines);
+        PopCommands.addTo(sessions, lines, unconfirmed);
         StreamCommands.addTo(table);
         EachKeyCommands.addTo(table);
         CopyCommands.addTo(table);

@@ -23,6 +23,7 @@ import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -224,6 +225,13 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
     @Override
     public void flush() {
         account();
+    }
+
+    @Override
+    public CompletionStage<Boolean> sent() {
+        return state == State.FLUSHING || state == State.CLOSED
+                ? CompletableFuture.completedFuture(false)
+                : replies.sent();
     }
 
     @Override

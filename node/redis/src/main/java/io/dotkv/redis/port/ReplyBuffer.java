@@ -5,6 +5,9 @@ import io.dotkv.redis.resp.ReplyEncoder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The replies of one connection that have not gone out. It collects those of one turn of the loop in one buffer, and
@@ -27,6 +30,10 @@ final class ReplyBuffer implements ReplyEncoder.Sink {
     private final ReplyQueue queue;
     private ByteBuf chunk = Unpooled.EMPTY_BUFFER;
     private boolean isFlushDue;
+    private final ArrayDeque<Mark> marks = new ArrayDeque<>(0);
+
+    /** Somebody waits until so many bytes have been sent. */
+    private record Mark(long bytes, CompletableFuture<Boolean> isSent) {}
 
     /**
      * @param budget of all connections
@@ -56,6 +63,14 @@ final class ReplyBuffer implements ReplyEncoder.Sink {
     /** Since the connection began. */
     long sentBytes() {
         return queue.sentBytes();
+    }
+
+    /** See {@link io.dotkv.redis.session.ReplyChannel#sent}. */
+    CompletionStage<Boolean> sent() {
+        Mark mark = new Mark(sentBytes() + unsentBytes(), new CompletableFuture<>());
+        marks.add(mark);
+        flushSoon();
+        return mark.isSent;
     }
 
     /** See {@link ReplyQueue#spool}. */
@@ -108,6 +123,9 @@ final class ReplyBuffer implements ReplyEncoder.Sink {
         write();
         queue.advance();
         isFlushDue = false;
+        while (!marks.isEmpty() && marks.getFirst().bytes <= sentBytes()) {
+            marks.removeFirst().isSent.complete(!queue.hasFailed());
+        }
         onSent.run();
     }
 
@@ -124,5 +142,9 @@ final class ReplyBuffer implements ReplyEncoder.Sink {
         queue.discard();
         chunk.release();
         chunk = Unpooled.EMPTY_BUFFER;
+        while (!marks.isEmpty()) {
+            Mark mark = marks.removeFirst();
+            mark.isSent.complete(mark.bytes <= sentBytes() && !queue.hasFailed());
+        }
     }
 }

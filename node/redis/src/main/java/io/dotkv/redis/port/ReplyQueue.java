@@ -36,6 +36,7 @@ final class ReplyQueue {
     private boolean isFileBusy;
     private boolean isRefused;
     private boolean isDiscarded;
+    private boolean hasFailed;
 
     /**
      * @param budget of the memory of all connections
@@ -51,6 +52,11 @@ final class ReplyQueue {
     /** Since the connection began. */
     long sentBytes() {
         return sentBytes;
+    }
+
+    /** Whether the socket has refused some of the {@linkplain #sentBytes sent bytes}. */
+    boolean hasFailed() {
+        return hasFailed;
     }
 
     /** Of the chunk that the socket is taking. */
@@ -92,8 +98,9 @@ final class ReplyQueue {
 
     private void send(ByteBuf chunk) {
         socketBytes = chunk.readableBytes();
-        var _ = context.writeAndFlush(chunk).addListener(_ -> {
+        var _ = context.writeAndFlush(chunk).addListener(written -> {
             sentBytes += socketBytes;
+            hasFailed |= !written.isSuccess();
             budget.release(socketBytes);
             socketBytes = 0;
             onChange.run();

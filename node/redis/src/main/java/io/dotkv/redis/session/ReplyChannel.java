@@ -1,6 +1,8 @@
 package io.dotkv.redis.session;
 
 import io.dotkv.commands.Reply;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The way to a client. Its session calls it on the session's scheduler. */
@@ -20,6 +22,14 @@ public interface ReplyChannel {
 
     /** Ends a run of replies. The {@linkplain Session#backlogBytes backlog} may have shrunk. */
     void flush();
+
+    /**
+     * Tells whether the operating system has taken all replies so far, or the connection has ended first. Call it after
+     * {@link #flush}.
+     */
+    default CompletionStage<Boolean> sent() {
+        return CompletableFuture.completedFuture(true);
+    }
 
     /** While it is false no request is begun. Call {@link Session#dispatch} when it is true again. */
     boolean isWritable();

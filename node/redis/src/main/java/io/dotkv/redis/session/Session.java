@@ -37,6 +37,7 @@ public final class Session {
     private @Nullable Queueing queueing;
     private @Nullable Consumer<@Nullable Reply> blocked;
     private @Nullable ReadListener reads;
+    private @Nullable CompletableFuture<Boolean> nextRequest;
     private boolean isMonitor;
     private int protocol = 2;
     private boolean isSubscribed;
@@ -52,6 +53,23 @@ public final class Session {
     /** Adds a request to the backlog. */
     public void submit(Request request) {
         dispatcher.submit(request);
+        tellOfNextRequest(true);
+    }
+
+    /** Gives true when the next request arrives, and false if the session is closed before that. */
+    public CompletionStage<Boolean> nextRequest() {
+        if (nextRequest == null) {
+            nextRequest = new CompletableFuture<>();
+        }
+        return isClosed ? CompletableFuture.completedFuture(false) : nextRequest;
+    }
+
+    private void tellOfNextRequest(boolean hasArrived) {
+        CompletableFuture<Boolean> awaited = nextRequest;
+        if (awaited != null) {
+            nextRequest = null;
+            awaited.complete(hasArrived);
+        }
     }
 
     /** Begins what can begin, and flushes the connection. */
@@ -93,6 +111,7 @@ public final class Session {
             dispatcher.stop();
             unblock(null);
             reset();
+            tellOfNextRequest(false);
         }
     }
 

@@ -150,7 +150,7 @@ final class SharedJobsTest {
                     new SeededRandom(1),
                     new DatabaseSettings(Consistency.ONE, 1_000 * MILLI, 1 << 20, Long.MAX_VALUE),
                     Databases.Listeners.of(lines)));
-            PopCommands.addTo(sessions, lines);
+            PopCommands.addTo(sessions, lines, null);
         }
 
         Member member() {

@@ -122,7 +122,9 @@ public final class CommandCalls {
         CommandRunner runner = found.replica().commands();
         long latched = runner.latches().taken();
         try {
-            Row row = runner.latches().blocks(command.key(), 0) || found.shard().mayHaveWriteOf(command.key())
+            Row row = runner.latches().blocks(command.key(), 0)
+                            || runner.claims().has(command.key())
+                            || found.shard().mayHaveWriteOf(command.key())
                     ? null
                     : found.replica().read(command.key(), true);
             return row == null

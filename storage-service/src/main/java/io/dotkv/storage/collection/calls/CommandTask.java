@@ -1,5 +1,6 @@
 package io.dotkv.storage.collection.calls;
 
+import io.dotkv.commands.Claim;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.ObjectVerbs;
@@ -18,6 +19,7 @@ import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.cache.Caches;
+import io.dotkv.storage.collection.Claims;
 import io.dotkv.storage.collection.CommandRunner;
 import io.dotkv.storage.collection.Latches;
 import io.dotkv.storage.collection.NotServedException;
@@ -137,6 +139,13 @@ final class CommandTask implements Task {
         }
         if (done.isEmpty() && refusal != null) {
             answer.complete(Outcome.refused(refusal));
+        } else if (done.isEmpty() && waitsForClaims(request.commands().getFirst())) {
+            first.replica()
+                    .commands()
+                    .claims()
+                    .await(
+                            request.commands().getFirst().key(),
+                            () -> first.shard().submit(this));
         } else if (done.isEmpty()) {
             awaited = first.replica().commands().latches();
             awaited.await(
@@ -145,6 +154,11 @@ final class CommandTask implements Task {
             answerDone();
         }
         return awaitsBatch ? first.replica() : null;
+    }
+
+    private boolean waitsForClaims(Command command) {
+        return !command.isLatchOperation()
+                && first.replica().commands().claims().block(command);
     }
 
     private void endWait() {
@@ -225,14 +239,17 @@ final class CommandTask implements Task {
         Key key = command.key();
         CommandRunner runner = replica.commands();
         Latches latches = runner.latches();
+        Claims claims = runner.claims();
         // An eviction never waits for a latch, because the holder may be waiting for the eviction.
-        if (command.verb().equals(ObjectVerbs.EVICT) && (latches.isHeld(key) || !shared.caches.isVictim(key))) {
+        if (command.verb().equals(ObjectVerbs.EVICT)
+                && (latches.isHeld(key) || claims.has(key) || !shared.caches.isVictim(key))) {
             return Execution.unchanged(Reply.of(false));
         }
+        // The end of a claim never waits for a latch either: the holder cannot have seen the claimed elements.
         long heldNanos = request.holder() != 0
                 ? latches.take(key, request.holder(), shard.clock().monotonicNanos())
-                : latches.isHeld(key) ? Latches.TAKEN : 0;
-        if (heldNanos == Latches.TAKEN) {
+                : latches.isHeld(key) && !Claim.isEndedBy(command) ? Latches.TAKEN : 0;
+        if (heldNanos == Latches.TAKEN || claims.block(command)) {
             return null;
         }
         boolean defers = request.mode().isDeferred() && (!runner.isStaged(key) || latches.isWritten(key));
@@ -241,12 +258,14 @@ final class CommandTask implements Task {
             if (execution.delta() != null
                     && (request.holder() != 0
                             || request.mode().isNamed()
-                            || request.commands().size() > 1)) {
+                            || request.commands().size() > 1
+                            || claims.has(key))) {
                 shard.announce(key);
             }
             if (execution.delta() != null && request.mode().isDeferred()) {
                 latches.written(key);
             }
+            claims.ran(command, execution.reply(), shard.clock().monotonicNanos());
             return execution;
         } finally {
             if (runner.awaitsBatch(key) && defers) {
@@ -274,7 +293,7 @@ final class CommandTask implements Task {
         shard.allowPauses(replica);
         Execution execution = runInCache(
                 runner,
-                command,
+                runner.claims().prepare(command),
                 new CommandRunner.Attempt(
                         id,
                         request.mode(),
@@ -283,6 +302,7 @@ final class CommandTask implements Task {
                         instantOf(request, wallMillis, TimeUnit.NANOSECONDS.toMillis(heldNanos)),
                         wallMillis,
                         mayAdd && shared.caches.admits(command.key())));
+        execution = execution.replying(runner.claims().corrected(command, execution.reply()));
         if (execution.delta() != null && request.mode().isRemembered()) {
             shared.recent.add(id, command, new RecentExecutions.Remembered(execution, digest));
         }

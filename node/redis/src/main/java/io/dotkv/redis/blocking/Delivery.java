@@ -1,0 +1,128 @@
+package io.dotkv.redis.blocking;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.redis.database.KeyProgram;
+import io.dotkv.redis.database.Scope;
+import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.Session;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The way of popped elements to their client. The reply is sent first, and claimed elements are removed after it has
+ * left the node. If the node dies in between, the claim ends and the elements are still there. Elements that were
+ * already removed are pushed back if they do not arrive.
+ *
+ * <p>On the session's scheduler.
+ */
+final class Delivery {
+    private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
+
+    /** Other commands on the key wait for the end of a claim, so a client that reads slowly must not keep it longer. */
+    private static final long SENDING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final Session session;
+    private final CommandSpec command;
+    private final int database;
+    private final @Nullable UnconfirmedPops unconfirmed;
+
+    /** @param unconfirmed null if a reply counts as arrived when it has left the node */
+    Delivery(Session session, CommandSpec command, @Nullable UnconfirmedPops unconfirmed) {
+        this.session = session;
+        this.command = command;
+        this.database = session.database();
+        this.unconfirmed = unconfirmed;
+    }
+
+    /**
+     * Sends a reply with elements. The stage completes when they are out of their key, or are left there.
+     *
+     * @param claimed null if the elements were removed already
+     * @param undo the commands that push them back
+     */
+    CompletionStage<?> send(Reply reply, Pop.@Nullable Claimed claimed, List<Command> undo) {
+        if (session.isClosed()) {
+            return leave(claimed, undo);
+        }
+        session.connection().send(reply, command);
+        session.connection().flush();
+        CompletionStage<Boolean> sent = session.connection().sent();
+        CompletableFuture<Boolean> arrived = (unconfirmed == null
+                        ? sent
+                        : sent.thenCompose(isSent -> isSent ? session.nextRequest() : sent))
+                .toCompletableFuture();
+        return atMostSendingTime(sent).thenCompose(_ -> {
+            if (arrived.isDone()) {
+                return arrived.resultNow() ? remove(claimed) : leave(claimed, undo);
+            }
+            return unconfirmed != null && unconfirmed.hasRoomFor(undo)
+                    ? removeWithRecord(unconfirmed, claimed, undo, arrived)
+                    : remove(claimed).thenRun(() -> pushBackUnless(arrived, undo));
+        });
+    }
+
+    private CompletionStage<?> atMostSendingTime(CompletionStage<Boolean> sent) {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        Scheduler.Cancellable timer = session.scheduler().schedule(() -> ended.complete(false), SENDING_NANOS);
+        // In a task of its own, so that all who wait for the sending have heard of it.
+        var _ = sent.thenRunAsync(() -> ended.complete(true), session.scheduler()::execute);
+        return ended.thenRun(timer::cancel);
+    }
+
+    /** Without a record, claimed elements stay in their key: they are then delivered twice, and are not lost. */
+    private CompletionStage<Void> removeWithRecord(
+            UnconfirmedPops pops, Pop.@Nullable Claimed claimed, List<Command> undo, CompletionStage<Boolean> arrived) {
+        boolean isStrict = session.caller().isStrict(database);
+        return pops.add(new PopRecord(database, isStrict, undo))
+                .thenComposeAsync(
+                        row -> {
+                            if (row.isPresent()) {
+                                return remove(claimed).thenRun(() -> arrived.thenAccept(is -> pops.end(row.get(), is)));
+                            } else if (claimed == null) {
+                                pushBackUnless(arrived, undo);
+                                return CompletableFuture.completedFuture(null);
+                            }
+                            return leave(claimed, undo);
+                        },
+                        session.scheduler()::execute);
+    }
+
+    private void pushBackUnless(CompletionStage<Boolean> arrived, List<Command> undo) {
+        var _ = arrived.thenCompose(is -> is ? CompletableFuture.completedFuture(null) : leave(null, undo));
+    }
+
+    /** If this fails, the claim ends by itself, and the elements are delivered again. */
+    private CompletionStage<Void> remove(Pop.@Nullable Claimed claimed) {
+        return claimed == null
+                ? CompletableFuture.completedFuture(null)
+                : run(List.of(claimed.claim().carriedOut(claimed.source()))).thenAccept(_ -> {});
+    }
+
+    private CompletionStage<Void> leave(Pop.@Nullable Claimed claimed, List<Command> undo) {
+        Key source = undo.getFirst().key();
+        return run(claimed == null ? undo : List.of(claimed.claim().givenUp(source)))
+                .thenAccept(undone -> {
+                    if (claimed == null && undone instanceof Reply.Failed(String why)) {
+                        LOG.warn("What {} has popped for a client that has gone may be lost: {}", command.name(), why);
+                    }
+                    var _ = session.databases().arrivals().arrived(database, source.bytes());
+                });
+    }
+
+    private CompletionStage<Reply> run(List<Command> commands) {
+        KeyProgram program = keyspace -> {
+            keyspace.stepsOf(command.name());
+            return keyspace.require(commands).thenApply(_ -> Reply.OK);
+        };
+        Scope scope = new Scope(List.of(commands.getFirst().key().bytes()), true, true);
+        return session.databases().get(database).run(session.caller(), scope, program);
+    }
+}

@@ -1,0 +1,281 @@
+package io.dotkv.redis.blocking;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.kernel.trace.TraceContext;
+import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.database.Requester;
+import io.dotkv.redis.database.Scope;
+import io.dotkv.replication.api.AppliedWrite;
+import io.dotkv.replication.api.ContextToken;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.PageToken;
+import io.dotkv.replication.api.PlainValues;
+import io.dotkv.replication.api.Portion;
+import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.api.Replication;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.ScanPage;
+import io.dotkv.storage.api.Mutation;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The elements that clients have got from blocking pops, and have not yet confirmed by a further command. Each pop has
+ * a {@link PopRecord} in an internal row, so that its elements return also if its node dies.
+ *
+ * <p>A process holds a <i>lease</i>, an expiring row whose key is the beginning of the keys of its records. Every node
+ * sweeps the rows, and returns the elements of records without a lease.
+ *
+ * <p>Any thread.
+ */
+public final class UnconfirmedPops {
+    private static final Logger LOG = LoggerFactory.getLogger(UnconfirmedPops.class);
+
+    private static final Bytes PREFIX = Key.RESERVED.concat(Bytes.utf8("pops/"));
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long LEASE_MILLIS = 10_000;
+    private static final int PAGE_ROWS = 1_000;
+    private static final RequestContext OWN =
+            new RequestContext(Principal.ANONYMOUS, () -> "this node", "redis", "redis", TraceContext.NONE);
+
+    private final Replication rows;
+    private final Databases databases;
+    private final Scheduler scheduler;
+    private final Key lease;
+    private final AtomicLong numbers = new AtomicLong();
+
+    /** The own records whose clients may still confirm them. */
+    private final Set<Key> open = ConcurrentHashMap.newKeySet();
+
+    /** The own records whose elements have to return. Any other own record is left over from a failed delete. */
+    private final Set<Key> returning = ConcurrentHashMap.newKeySet();
+
+    private volatile Optional<ContextToken> leaseContext = Optional.empty();
+    private volatile boolean isStopped;
+
+    /** A record that a quorum has. */
+    record Row(Key key, ContextToken context) {}
+
+    /** @param databases which check no roles */
+    public UnconfirmedPops(Replication rows, Databases databases, Scheduler scheduler, RandomSource random) {
+        this.rows = rows;
+        this.databases = databases;
+        this.scheduler = scheduler;
+        this.lease = new Key(PREFIX.concat(Bytes.utf8(HexFormat.of().toHexDigits(random.nextLong()))));
+    }
+
+    /** Holds the lease and sweeps, until {@link #stop}. */
+    public void start() {
+        renew();
+        sweepLater();
+    }
+
+    public void stop() {
+        isStopped = true;
+    }
+
+    /** Whether a record of these commands is no larger than a value may be. */
+    boolean hasRoomFor(List<Command> undo) {
+        long bytes = undo.stream().mapToLong(Command::sizeBytes).sum();
+        return bytes <= databases.settings().maxValueBytes() + 2L * Key.MAX_BYTES;
+    }
+
+    /** Writes a record. Gives nothing if that may have failed. */
+    CompletionStage<Optional<Row>> add(PopRecord record) {
+        Key key = new Key(lease.bytes().concat(Bytes.utf8(HexFormat.of().toHexDigits(numbers.incrementAndGet()))));
+        open.add(key);
+        // A node that has just started has no lease yet, and a sweep would take the record for that of a dead node.
+        CompletionStage<?> leased = leaseContext.isPresent() ? CompletableFuture.completedFuture(null) : writeLease();
+        return leased.thenCompose(_ -> write(key, record.encode(), Optional.empty(), 0))
+                .thenApply(context -> {
+                    if (context.isEmpty()) {
+                        open.remove(key);
+                    }
+                    return context.map(each -> new Row(key, each));
+                });
+    }
+
+    /** Deletes a record. If its elements have not arrived, they return to their key first. */
+    void end(Row row, boolean hasArrived) {
+        if (hasArrived) {
+            open.remove(row.key);
+            var _ = delete(row.key, row.context);
+        } else {
+            returning.add(row.key);
+            var _ = giveBack(row.key).whenComplete((_, _) -> open.remove(row.key));
+        }
+    }
+
+    private void renew() {
+        if (!isStopped) {
+            var _ = writeLease();
+            scheduler.schedule(this::renew, PAUSE_NANOS);
+        }
+    }
+
+    private CompletionStage<?> writeLease() {
+        return write(lease, Bytes.EMPTY, leaseContext, databases.clock().wallMillis() + LEASE_MILLIS)
+                .thenAccept(context -> leaseContext = context);
+    }
+
+    private void sweepLater() {
+        if (!isStopped) {
+            scheduler.schedule(() -> new Sweep().run().whenComplete((_, _) -> sweepLater()), PAUSE_NANOS);
+        }
+    }
+
+    /** One scan of all leases and records, in which a lease comes just before its records. */
+    private final class Sweep {
+        private Optional<PageToken> page = Optional.empty();
+        private @Nullable Key lastLease;
+
+        CompletionStage<Void> run() {
+            return Requester.repeat(() -> rows.scan(new Operation.Scan(
+                            PREFIX,
+                            page,
+                            PAGE_ROWS,
+                            databases.settings().level(),
+                            Portion.USUAL_BYTES,
+                            false,
+                            databases.deadlineNanos()))
+                    .thenCompose(result -> result instanceof Result.Done<ScanPage>(ScanPage found)
+                            ? take(found)
+                            : CompletableFuture.completedFuture(false)));
+        }
+
+        private CompletionStage<Boolean> take(ScanPage found) {
+            page = found.next();
+            // The element that was popped last returns first, so that a list gets its order back.
+            Iterator<ScanPage.Entry> due = due(found.entries()).reversed().iterator();
+            return Requester.repeat(() -> due.hasNext()
+                            ? settle(due.next()).thenApply(_ -> !isStopped)
+                            : CompletableFuture.completedFuture(false))
+                    .thenApply(_ -> page.isPresent() && !isStopped);
+        }
+
+        private List<ScanPage.Entry> due(List<ScanPage.Entry> entries) {
+            List<ScanPage.Entry> due = new ArrayList<>();
+            for (ScanPage.Entry entry : entries) {
+                Key key = entry.key();
+                if (key.bytes().length() == lease.bytes().length()) {
+                    lastLease = key;
+                } else if (isOwn(key)
+                        ? !open.contains(key)
+                        : lastLease == null || !key.bytes().startsWith(lastLease.bytes())) {
+                    due.add(entry);
+                }
+            }
+            return due;
+        }
+
+        private CompletionStage<?> settle(ScanPage.Entry entry) {
+            return isOwn(entry.key()) && !returning.contains(entry.key())
+                    ? delete(entry.key(), entry.context())
+                    : giveBack(entry.key());
+        }
+    }
+
+    private boolean isOwn(Key row) {
+        return row.bytes().startsWith(lease.bytes());
+    }
+
+    /** Returns the elements of a record, and deletes it. After a failure, the next sweep tries again. */
+    private CompletionStage<?> giveBack(Key row) {
+        return read(row)
+                .thenComposeAsync(
+                        found -> found.isEmpty() ? CompletableFuture.completedFuture(null) : giveBack(row, found.get()),
+                        scheduler::execute);
+    }
+
+    private CompletionStage<?> giveBack(Key row, PlainValues found) {
+        PopRecord record;
+        try {
+            record = PopRecord.decode(found.values().getFirst().payload());
+        } catch (MalformedException e) {
+            LOG.debug("The record {} of a pop is left to a node that can read it.", row, e);
+            return CompletableFuture.completedFuture(null);
+        }
+        if (databases.get(record.database()).isStrict() != record.isStrict()) {
+            // The strict database has moved, and the key cannot be reached under this number at present.
+            return CompletableFuture.completedFuture(null);
+        }
+        Requester caller = databases.newRequester(scheduler);
+        caller.context(OWN);
+        Scope latched = new Scope(List.of(record.undo().getFirst().key().bytes()), false, true);
+        // All nodes find the record at about the same time. Under the latch of the key, only the first still reads it.
+        return databases
+                .get(record.database())
+                .run(
+                        caller,
+                        latched,
+                        keyspace -> read(row)
+                                .thenComposeAsync(
+                                        again -> again.isEmpty()
+                                                ? CompletableFuture.completedFuture(Reply.NIL)
+                                                : keyspace.require(record.undo())
+                                                        .thenCompose(_ -> keyspace.isTentative()
+                                                                ? CompletableFuture.completedFuture(null)
+                                                                : delete(row, found.context()))
+                                                        .thenApply(_ -> Reply.OK),
+                                        scheduler::execute))
+                .thenCompose(reply -> {
+                    var _ = databases.serveWaiters(caller);
+                    // A key of another type has replaced the queue, with all that was in it.
+                    boolean isOver = Errors.hasCode(reply, CommandException.WRONG_TYPE)
+                            || (record.isStrict() && reply.equals(Reply.OK));
+                    return isOver ? delete(row, found.context()) : CompletableFuture.completedFuture(null);
+                });
+    }
+
+    /** Gives nothing if the row is absent, or could not be read. */
+    private CompletionStage<Optional<PlainValues>> read(Key row) {
+        return rows.read(new Operation.Read(row, databases.settings().level(), databases.deadlineNanos()))
+                .thenApply(result -> {
+                    if (!(result instanceof Result.Done<PlainValues>(PlainValues found))) {
+                        return Optional.empty();
+                    } else if (found.values().isEmpty()) {
+                        returning.remove(row);
+                        return Optional.empty();
+                    }
+                    return Optional.of(found);
+                });
+    }
+
+    private CompletionStage<Void> delete(Key row, ContextToken context) {
+        returning.remove(row);
+        return write(row, null, Optional.of(context), 0).thenAccept(_ -> {});
+    }
+
+    /** Gives the context of the write, if it was acknowledged. */
+    private CompletionStage<Optional<ContextToken>> write(
+            Key row, @Nullable Bytes value, Optional<ContextToken> context, long expiresMillis) {
+        Mutation<ContextToken> change =
+                new Mutation.Replace<>(Optional.ofNullable(value), context, expiresMillis, Mutation.Expected.ANYTHING);
+        String id = lease + "/" + numbers.incrementAndGet();
+        return rows.write(new Operation.Write(row, change, databases.settings().level(), id, databases.deadlineNanos()))
+                .thenApply(result -> result instanceof Result.Done<AppliedWrite>(AppliedWrite done)
+                        ? Optional.of(done.context())
+                        : Optional.empty());
+    }
+}

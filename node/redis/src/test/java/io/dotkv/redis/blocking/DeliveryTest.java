@@ -1,0 +1,203 @@
+package io.dotkv.redis.blocking;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.commands.Claim;
+import io.dotkv.redis.SessionClient;
+import io.dotkv.redis.SimulatedRedis;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DeliveryTest {
+    private static final Duration A_MOMENT = Duration.ofMillis(20);
+
+    @Nested
+    class ByDefault {
+        @AutoClose
+        private final SimulatedRedis redis = new SimulatedRedis();
+
+        private final SessionClient other = redis.client(1, 0);
+
+        /** A client whose pop has its elements, and whose reply has not left the node. */
+        private SessionClient stalledIn(String pop) {
+            SessionClient client = redis.client();
+            client.stall();
+            client.send(pop);
+            redis.pass(A_MOMENT);
+            return client;
+        }
+
+        @ParameterizedTest
+        @CsvSource(delimiter = '|', textBlock = """
+                RPUSH q a b > 2      | BRPOP none q 0           | LRANGE q 0 -1
+                RPUSH q a b > 2      | BLMPOP 0 1 q LEFT COUNT 5 | LRANGE q 0 -1
+                ZADD q 1 a 2 b > 2   | BZPOPMIN q 0             | ZRANGE q 0 -1
+                """)
+        void aPopWhoseNodeDiesBeforeItsReplyHasLeftTakesNothing(String fill, String pop, String read) {
+            other.expect(fill);
+            stalledIn(pop);
+            redis.loseCommands(Claim::isEndedBy);
+            other.expect(read + " > [a, b]");
+        }
+
+        @ParameterizedTest
+        @CsvSource({"0, 20", "0, 1000", "1, 20"})
+        void aPopWhoseConnectionEndsBeforeItsReplyHasLeftTakesNothing(int database, int millis) {
+            SessionClient reader = redis.client(1, database);
+            reader.expect("RPUSH q a b > 2");
+            SessionClient client = redis.client(0, database);
+            client.stall();
+            client.send("BLPOP q 0");
+            redis.pass(Duration.ofMillis(millis));
+            client.disconnect();
+            redis.pass(A_MOMENT);
+            reader.expect("LRANGE q 0 -1 > [a, b]");
+        }
+
+        @Test
+        void pushesSizesAndFurtherPopsPassAClaimAndDoNotSeeItsElement() {
+            other.expect("RPUSH q a b > 2");
+            SessionClient first = stalledIn("BLPOP q 0");
+            for (String line : List.of("LLEN q > 1", "RPUSH q c > 2", "BLPOP q 0 > [q, b]", "LLEN q > 1")) {
+                other.send(line.split(" > ", 2)[0]);
+                redis.pass(A_MOMENT);
+                assertThat(other.hasReply()).as(line).isTrue();
+                assertThat(other.read()).isEqualTo(line.split(" > ", 2)[1]);
+            }
+            first.resume();
+            assertThat(first.read()).isEqualTo("[q, a]");
+            other.expect("LRANGE q 0 -1 > [c]");
+        }
+
+        @ParameterizedTest
+        @CsvSource(delimiter = '|', textBlock = """
+                RPUSH q a > 1  | BLPOP q 0    | EXISTS q     | 0
+                RPUSH q a > 1  | BLPOP q 0    | LPOP q       | null
+                RPUSH q a > 1  | BLPOP q 0    | SADD q a     | 1
+                RPUSH q a > 1  | BLPOP q 0    | RPUSHX q b   | 0
+                ZADD q 1 a > 1 | BZPOPMAX q 0 | ZINCRBY q 5 a | 5
+                """)
+        void anyOtherCommandWaitsForTheRemoval(String fill, String pop, String command, String reply) {
+            other.expect(fill);
+            SessionClient popping = stalledIn(pop);
+            other.send(command);
+            redis.pass(A_MOMENT);
+            assertThat(other.hasReply()).isFalse();
+            popping.resume();
+            redis.pass(A_MOMENT);
+            assertThat(other.hasReply()).isTrue();
+            assertThat(other.read()).isEqualTo(reply);
+        }
+
+        @Test
+        void aTransactionThatHoldsTheKeyDoesNotKeepAClaimFromEnding() {
+            other.expect("RPUSH q a b > 2");
+            SessionClient popping = stalledIn("BLPOP q 0");
+            other.expect("MULTI > OK\nLLEN q > QUEUED\nLRANGE q 0 -1 > QUEUED");
+            other.send("EXEC");
+            redis.pass(A_MOMENT);
+            popping.resume();
+            redis.pass(A_MOMENT);
+            assertThat(other.hasReply()).isTrue();
+            assertThat(other.read()).isEqualTo("[1, [b]]");
+        }
+
+        @Test
+        void aMemberThatWasAddedAfterItsClaimHadEndedSurvivesTheLateRemoval() {
+            other.expect("ZADD q 1 a > 1");
+            redis.delayCommands(Claim::isEndedBy, Duration.ofSeconds(4));
+            redis.client().expect("BZPOPMIN q 0 > [q, a, 1]");
+            other.call("ZADD q 2 a");
+            redis.pass(Duration.ofSeconds(4));
+            other.expect("ZSCORE q a > 2");
+        }
+
+        @Test
+        void manyWorkersOnALongListTakeEachElementOnce() {
+            IntStream.range(0, 300).forEach(job -> other.call("RPUSH q " + job));
+            List<SessionClient> workers = IntStream.range(0, 100)
+                    .mapToObj(node -> redis.client(node, 0))
+                    .toList();
+            workers.forEach(worker -> IntStream.range(0, 3).forEach(_ -> worker.send("BLPOP q 0")));
+            other.call("LINDEX q 0");
+            assertThat(workers.stream().flatMap(each -> List.of(each.read(), each.read(), each.read()).stream()))
+                    .doesNotHaveDuplicates()
+                    .allMatch(reply -> reply.startsWith("[q, "));
+            other.expect("EXISTS q > 0");
+        }
+
+        @Test
+        void aPopThatIsTooLargeForAClaimStillTakesAllItsElements() {
+            other.call("RPUSH q" + " x".repeat(1_500));
+            assertThat(other.call("BLMPOP 0 1 q LEFT COUNT 1400")).hasSize("[q, []]".length() + 3 * 1_400 - 2);
+            other.expect("LLEN q > 100");
+        }
+    }
+
+    @Nested
+    class WithRedelivery {
+        private static final Duration LONGER_THAN_A_LEASE = Duration.ofSeconds(15);
+
+        @AutoClose
+        private final SimulatedRedis redis = new SimulatedRedis(true);
+
+        private SessionClient workerWithAJob(int database) {
+            SessionClient worker = redis.client(0, database);
+            worker.expect("RPUSH q a b > 2\nBLPOP q 0 > [q, a]");
+            redis.pass(A_MOMENT);
+            return worker;
+        }
+
+        @ParameterizedTest
+        @ValueSource(ints = {0, 1, 2})
+        void anElementReturnsOnceIfTheConnectionEndsBeforeTheNextCommand(int database) {
+            SessionClient worker = workerWithAJob(database);
+            redis.pass(LONGER_THAN_A_LEASE);
+            redis.client(1, database).expect("LRANGE q 0 -1 > [b]");
+            worker.disconnect();
+            redis.pass(A_MOMENT);
+            redis.client(1, database).expect("LRANGE q 0 -1 > [a, b]");
+            redis.endLease(0);
+            redis.pass(LONGER_THAN_A_LEASE);
+            redis.client(1, database).expect("LRANGE q 0 -1 > [a, b]");
+        }
+
+        @Test
+        void theOtherNodesReturnTheElementsOfADeadNodeOnce() {
+            workerWithAJob(0);
+            redis.client().expect("BLPOP q 0 > [q, b]");
+            redis.endLease(0);
+            redis.pass(LONGER_THAN_A_LEASE);
+            redis.client(1, 0).expect("LRANGE q 0 -1 > [a, b]\nKEYS * > [q]");
+        }
+
+        @Test
+        void theNextCommandConfirmsAPop() {
+            SessionClient worker = workerWithAJob(0);
+            worker.expect("PING > PONG");
+            worker.disconnect();
+            redis.endLease(0);
+            redis.pass(LONGER_THAN_A_LEASE);
+            redis.client(1, 0).expect("LRANGE q 0 -1 > [b]");
+        }
+
+        @Test
+        void aCommandThatWasSentBeforeTheReplyConfirmsNothing() {
+            SessionClient worker = redis.client();
+            worker.expect("ZADD q 1.5 a > 1");
+            worker.send("BZPOPMIN q 0");
+            worker.send("PING");
+            redis.pass(A_MOMENT);
+            worker.disconnect();
+            redis.pass(A_MOMENT);
+            redis.client(1, 0).expect("ZSCORE q a > 1.5");
+        }
+    }
+}
