@@ -171,6 +171,8 @@ public record RunProfile(
         int shards = 1 + random.nextInt(3);
         KeyLimits limits = KeyLimits.DEFAULT.withSiblings(random.nextInt(4) == 0 ? 5 : 100);
         long logRetention = random.nextInt(2) == 0 ? between(random, 1, 50) : 16_384;
+        // Pipelines make tens of thousands of writes. With a message for each, one copy would outlast the run.
+        int smallPullBytes = options.workload() == RunOptions.Workload.DATABASES ? 1 << 10 : 1;
         return new StorageSettings(
                 new StorageSettings.Threads(shards, 4),
                 new ShardSettings(!periodic, 256, 1 << 20, Duration.ofMinutes(1)),
@@ -179,7 +181,7 @@ public record RunProfile(
                 new ReplicaSettings(
                         limits,
                         logRetention,
-                        logRetention < 40 ? 1 : 64 << 10,
+                        logRetention < 40 ? smallPullBytes : 64 << 10,
                         options.workload() == RunOptions.Workload.FEEDS
                                 ? history(shards == 3 ? 2_000 : 0)
                                 : Retention.NONE,
