@@ -96,6 +96,24 @@ class MissedExpiryTest {
         assertStartsAnew(c, c.region("eu").nodes().getFirst(), Consistency.LOCAL_QUORUM, c.region("eu")::cutOff);
     }
 
+    @Test
+    void aClockThatJumpsInARegionThatIsCutOffDoesNotKeepAnExpiredValueOnItsDisk() {
+        SimulatedCluster c = SimulatedCluster.ofRegions("eu=1,us=1,ap=1");
+        ScriptedNode far = c.region("us").nodes().getFirst();
+        ScriptedNode node = c.region("eu").nodes().getFirst();
+        c.commanded("k");
+        run(c, far, Consistency.ALL, "setex", "k", Bytes.utf8("60"), Bytes.utf8("v"));
+        c.region("eu").cutOff();
+        c.pass(20 * SECOND);
+        c.nodes().forEach(each -> each.machine().clock().jump(HOUR_MILLIS));
+        c.pass(20 * SECOND);
+        assertThat(node.row("k").leaves()).hasSize(1);
+
+        c.heal();
+        c.pass(60 * SECOND);
+        assertThat(node.row("k").leaves()).isEmpty();
+    }
+
     private void assertStartsAnew(SimulatedCluster c, ScriptedNode node, Consistency level, Runnable fault) {
         String commanded = "commanded at " + level;
         String updated = "updated at " + level;

@@ -40,6 +40,7 @@ public final class ExpirySweep {
     private static final int ROW_BYTES = 4 << 10;
 
     private final RowWriter rows;
+    private final CollectionPorts.Peers peers;
     private final HistoryWriter history;
     private final Latches latches;
     private final CollectionSweep collections;
@@ -56,6 +57,7 @@ public final class ExpirySweep {
 
     public ExpirySweep(CollectionPorts ports, Latches latches, Engine engine, EngineKeys keys) {
         this.rows = ports.rows();
+        this.peers = ports.peers();
         this.history = ports.history();
         this.latches = latches;
         this.collections = new CollectionSweep(ports, latches);
@@ -194,8 +196,12 @@ public final class ExpirySweep {
         return 0;
     }
 
-    /** When to look again at what waits for another region. The longer it has waited, the longer is the pause. */
-    private static long later(long dueMillis, long passedMillis) {
-        return passedMillis + Math.clamp(passedMillis - dueMillis, RETRY_MILLIS, LONGEST_WAIT_MILLIS);
+    /**
+     * When to look again at what waits for another region. The longer it has waited, the longer is the pause. A wall
+     * clock can jump, so the wait counts only as far as that region has been silent.
+     */
+    private long later(long dueMillis, long passedMillis) {
+        long waitedMillis = Math.min(passedMillis - dueMillis, peers.farSilenceMillis());
+        return passedMillis + Math.clamp(waitedMillis, RETRY_MILLIS, LONGEST_WAIT_MILLIS);
     }
 }
