@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +28,13 @@ final class DrillTest {
 
     /** The nodes need a Redis port. */
     static List<Workload> workloads(Faults faults, long seed) {
+        return workloads(faults, seed, () -> false);
+    }
+
+    static List<Workload> workloads(Faults faults, long seed, BooleanSupplier hasOlderNodes) {
         return List.of(
                 new SiblingPuts(faults),
-                new RetriedWrites(faults),
+                new RetriedWrites(faults, hasOlderNodes),
                 new StrictCalls(faults),
                 RedisCalls.merging(faults, seed),
                 RedisCalls.strict(faults, seed));

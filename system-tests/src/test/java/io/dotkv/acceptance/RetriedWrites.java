@@ -1,5 +1,7 @@
 package io.dotkv.acceptance;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.Content;
 import io.dotkv.proto.replication.v1.CounterChange;
@@ -17,20 +19,28 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** Clients repeat each write under its request id, through any node, until it is acknowledged. Each counts once. */
+/**
+ * Clients repeat each write under its request id, through any node, until it is acknowledged. Each counts once. Only
+ * while a cluster has nodes of an older release can a further attempt of an addition stay counted.
+ */
 final class RetriedWrites implements Workload {
     private static final int COUNTERS = 8;
     private static final int WRITES_OF_SET = 1_000;
 
     private final Faults faults;
+    private final BooleanSupplier hasOlderNodes;
     private final AtomicLong writes = new AtomicLong();
 
     /** By key, the sum of a counter or the size of a set. */
     private final Map<String, Long> amounts = new ConcurrentHashMap<>();
 
+    /** By counter, the further attempts of the additions that began beside older nodes. */
+    private final Map<String, Long> mayCountAgain = new ConcurrentHashMap<>();
+
     private final Map<String, String> lastValues = new ConcurrentHashMap<>();
 
-    RetriedWrites(Faults faults) {
+    RetriedWrites(Faults faults, BooleanSupplier hasOlderNodes) {
+        this.hasOlderNodes = hasOlderNodes;
         this.faults = faults;
     }
 
@@ -59,7 +69,13 @@ final class RetriedWrites implements Workload {
                 lastValues.put(put.getKey(), id);
                 return true;
             }
-            again(random, stub -> stub.update(update.build()));
+            boolean isExcused = update.hasCounter() && hasOlderNodes.getAsBoolean();
+            AtomicLong attempts = new AtomicLong();
+            again(random, stub -> {
+                attempts.incrementAndGet();
+                return stub.update(update.build());
+            });
+            mayCountAgain.merge(update.getKey(), isExcused ? attempts.get() - 1 : 0, Long::sum);
             amounts.merge(update.getKey(), 1L, Long::sum);
             return true;
         };
@@ -81,7 +97,9 @@ final class RetriedWrites implements Workload {
         for (RunningNode node : faults.nodes()) {
             amounts.forEach((key, amount) -> Calls.await(key + " is " + amount + " through " + node.name(), () -> {
                 Content found = Calls.read(node, key, Consistency.ALL);
-                return found.getCounter().getValue() + found.getSet().getElementsCount() == amount;
+                long surplus = found.getCounter().getValue() + found.getSet().getElementsCount() - amount;
+                assertThat(surplus).as("the surplus of %s", key).isNotNegative();
+                return surplus <= mayCountAgain.getOrDefault(key, 0L);
             }));
             lastValues.forEach((key, value) -> Calls.await(
                     key + " is " + value + " through " + node.name(),

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,8 @@ final class RollingUpgradeTest {
         try (RunningCluster cluster =
                 new RunningCluster(3, node -> ofRelease(node).withRedis().start(), "--partitions", "16")) {
             Faults faults = new Faults(cluster.nodes(), random);
-            List<Workload> workloads = DrillTest.workloads(faults, seed);
+            AtomicBoolean hasOlderNodes = new AtomicBoolean(true);
+            List<Workload> workloads = DrillTest.workloads(faults, seed, hasOlderNodes::get);
             JobsInDatabases jobs = new JobsInDatabases(cluster.nodes());
             boolean hasFamilies = Feature.REDIS_FAMILIES.isIn(formatOf(cluster.node(1)));
             try (Clients clients = new Clients(workloads, random)) {
@@ -54,6 +56,7 @@ final class RollingUpgradeTest {
                     node.through().start().awaitServing();
                     awaitWhole(cluster);
                     assertStatusTellsFormats(cluster);
+                    hasOlderNodes.set(!node.equals(cluster.nodes().getLast()));
                     if (hasFamilies || node.equals(cluster.nodes().getLast())) {
                         jobs.workThroughEachNode();
                     } else {
