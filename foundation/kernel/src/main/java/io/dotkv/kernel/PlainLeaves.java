@@ -35,6 +35,16 @@ public final class PlainLeaves {
                 || (leaf.path().equals(COUNTER) && expiries.contains(leaf.expiresMillis()));
     }
 
+    /** Whether some of these leaves of a key are no part of its plain value. */
+    public static boolean haveTypeBeside(List<Leaf> leaves) {
+        for (Leaf leaf : leaves) {
+            if (!leaf.path().isEmpty()) {
+                return !leaves.stream().allMatch(among(leaves));
+            }
+        }
+        return false;
+    }
+
     /**
      * Whether a leaf is a decimal share, or a share of the counter that is marked as an increment of the plain value.
      */

@@ -1,6 +1,5 @@
 package io.dotkv.replication.coordinate;
 
-import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Row;
 import io.dotkv.replication.api.Operation;
@@ -31,8 +30,7 @@ public record JoinedRow(Row row, List<NodeId> answeredBy) {
         return new Result.Done<>(new PlainValues(
                 part.values(),
                 part.types(),
-                topology.tokens()
-                        .context(topology.partitionOf(read.key()), part.context(), Leaf.newestTime(row.leaves())),
+                topology.tokens().context(topology.partitionOf(read.key()), part.context(), row.leaves()),
                 answeredBy,
                 part.dotsLeftOut()));
     }

@@ -88,7 +88,7 @@ public final class KeyCatchUp {
             Topology topology,
             RequestPorts port) {
         KeyCatchUp catchUp = new KeyCatchUp(key, "", topology, port);
-        boolean needsQuorum = !isSloppy && catchUp.needsQuorum(level);
+        boolean needsQuorum = !isSloppy && topology.needsQuorum(level);
         long deadlineNanos = catchUp.deadlineNanos(needsQuorum, endNanos);
         Function<Key, CompletionStage<Optional<Row>>> copy = row -> catchUp.read(row, level, deadlineNanos)
                 .thenCompose(joined -> joined.isEmpty()
@@ -110,7 +110,7 @@ public final class KeyCatchUp {
 
     private CompletionStage<EarlierAttempt> start(
             ReplicaClient replica, Consistency level, boolean isSloppy, long endNanos) {
-        boolean needsQuorum = !isSloppy && needsQuorum(level);
+        boolean needsQuorum = !isSloppy && topology.needsQuorum(level);
         long deadlineNanos = deadlineNanos(needsQuorum, endNanos);
         EarlierAttempt unanswered = needsQuorum && !requestId.isEmpty() ? NotFound.UNANSWERED : NotFound.UNCHECKED;
         return read(key, level, deadlineNanos).thenCompose(joined -> {
@@ -149,14 +149,6 @@ public final class KeyCatchUp {
                 new Requests.Apply(topology.placement(), ReadCoordination.repair(row, joined), "", deadlineNanos),
                 outcome -> isTaken.complete(outcome instanceof Outcome.Done));
         return isTaken;
-    }
-
-    private boolean needsQuorum(Consistency level) {
-        int replicas = topology.layout().replicas();
-        Consistency asked = level.in(topology.hasRegions());
-        return asked == Consistency.LOCAL_QUORUM
-                ? topology.hasRegions()
-                : asked.required(replicas) >= Consistency.QUORUM.required(replicas);
     }
 
     /**

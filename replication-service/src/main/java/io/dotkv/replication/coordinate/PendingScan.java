@@ -221,7 +221,7 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
                         .context(
                                 topology.partitionOf(keyed.key()),
                                 plain.context(),
-                                Leaf.newestTime(keyed.row().leaves())),
+                                keyed.row().leaves()),
                 withContent ? List.of() : plain.dotsLeftOut(),
                 withContent ? Optional.of(Content.of(keyed.row().leaves())) : Optional.empty());
     }

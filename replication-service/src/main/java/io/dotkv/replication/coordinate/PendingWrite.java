@@ -10,6 +10,7 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.coordinate.EarlierAttempt.NotFound;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.TokenCodec;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Mutation;
@@ -19,6 +20,7 @@ import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -29,7 +31,9 @@ import org.jspecify.annotations.Nullable;
 /** The shell of one {@link WriteCoordination}. */
 public final class PendingWrite extends RunningCoordination<WriteEffect> implements MutationListener {
     private final Operation.Write write;
+    private final TokenCodec.Decoded decoded;
     private final Mutation<DotSet> mutation;
+    private final boolean readsFirst;
     private final Topology topology;
     private final WriteTargets targets;
     private final List<ReplicaClient> replicas;
@@ -46,15 +50,19 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
 
     /** @param mutation that of the write, with the dots of its context */
     public PendingWrite(Operation.Write write, Mutation<DotSet> mutation, Topology topology, RequestPorts port) {
-        this(write, mutation, Ranking.BY_REPLACED, topology, port);
+        this(write, new TokenCodec.Decoded(mutation, Optional.empty(), Optional.empty()), topology, port);
     }
 
-    public PendingWrite(
-            Operation.Write write, Mutation<DotSet> mutation, Ranking ranking, Topology topology, RequestPorts port) {
+    public PendingWrite(Operation.Write write, TokenCodec.Decoded decoded, Topology topology, RequestPorts port) {
         super("coordinate write", port);
         this.write = write;
-        this.mutation = mutation;
-        this.ranking = ranking;
+        this.decoded = decoded;
+        // A context that was read beside a data type covers its replaced leaves too. A replica that has what a quorum
+        // has can tell these from plain values. Without a quorum, the write replaces only what its client was shown.
+        boolean asksQuorum = decoded.shown().isPresent() && !write.isSloppy() && topology.needsQuorum(write.level());
+        this.mutation = asksQuorum ? decoded.mutation() : decoded.ofShownOnly();
+        this.readsFirst = asksQuorum || mutation.dependsOnState();
+        this.ranking = decoded.readTime().isEmpty() ? Ranking.BY_REPLACED : new Ranking(decoded.readTime(), false);
         this.topology = topology;
         this.targets = WriteTargets.of(topology, write.key(), write.level(), write.isSloppy());
         this.replicas = targets.replicas();
@@ -64,7 +72,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
 
     /** The stage may be cancelled, by a caller that has given the write up: what is not begun then never will be. */
     public CompletionStage<Result<AppliedWrite>> start() {
-        return mutation.dependsOnState() ? startAfterRead() : start(coordination::start);
+        return readsFirst ? startAfterRead() : start(coordination::start);
     }
 
     private CompletionStage<Result<AppliedWrite>> start(Supplier<List<WriteEffect>> first) {
@@ -171,7 +179,8 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
 
     /** Begins a write that has no dot again, under a newer layout. */
     private CompletionStage<Result<AppliedWrite>> beginAgain(Topology newer) {
-        PendingWrite again = new PendingWrite(write, mutation, ranking, newer, port);
+        PendingWrite again = new PendingWrite(write, decoded, newer, port);
+        again.ranking = ranking;
         if (write.isRetry()) {
             // Its question for earlier attempts may have failed because the layout was old.
             return again.startAfterCatchUp();
@@ -227,7 +236,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     }
 
     /**
-     * Begins a write that depends on the state of its key. It reads the key at the level of the write, and sends the
+     * Begins a write that needs the state of its key. It reads the key at the level of the write, and sends the
      * result to a replica that has answered. Only that one may coordinate.
      */
     private CompletionStage<Result<AppliedWrite>> startAfterRead() {

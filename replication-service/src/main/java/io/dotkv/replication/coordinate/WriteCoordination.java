@@ -3,7 +3,6 @@ package io.dotkv.replication.coordinate;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
-import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Renewal;
@@ -190,10 +189,10 @@ final class WriteCoordination {
 
     /** Each leaf that is left out makes a context longer. One that would be refused covers only the write itself. */
     private ContextToken contextOf(StampedWrite made) {
-        HybridTime newest = Leaf.newestTime(made.delta().leaves());
-        ContextToken token = tokens.context(partition, shownTo(made), newest);
+        List<Leaf> leaves = made.delta().leaves();
+        ContextToken token = tokens.context(partition, shownTo(made), leaves);
         return TokenCodec.isTooLong(token)
-                ? tokens.context(partition, DotSet.of(made.delta().events()), newest)
+                ? tokens.context(partition, DotSet.of(made.delta().events()), Leaf.newestTime(leaves))
                 : token;
     }
 

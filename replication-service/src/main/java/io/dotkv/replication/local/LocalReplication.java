@@ -51,7 +51,6 @@ import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.route.TopologyTracker;
 import io.dotkv.replication.strict.GroupSweeper;
 import io.dotkv.replication.strict.StrictKeys;
-import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.api.Storage;
 import java.util.List;
 import java.util.Optional;
@@ -225,10 +224,8 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return intake.serve(write, requests, current -> {
             PartitionId partition = current.partitionOf(write.key());
             TokenCodec.Decoded decoded = current.tokens().decode(write.mutation(), partition);
-            Ranking ranking =
-                    decoded.readTime().isEmpty() ? Ranking.BY_REPLACED : new Ranking(decoded.readTime(), false);
             return newest -> {
-                PendingWrite pending = new PendingWrite(write, decoded.mutation(), ranking, newest, requests);
+                PendingWrite pending = new PendingWrite(write, decoded, newest, requests);
                 boolean mayLag = own != null && own.mayLag(newest, partition, pending.coordinator(), write.level());
                 return write.isRetry() || mayLag ? pending.startAfterCatchUp() : pending.start();
             };

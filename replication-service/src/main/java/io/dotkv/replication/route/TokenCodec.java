@@ -5,7 +5,10 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PlainLeaves;
+import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.Encoding;
@@ -25,10 +28,12 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts contexts and scan positions to text for clients and back. It refuses text that this cluster did not create.
@@ -38,7 +43,7 @@ import javax.crypto.spec.SecretKeySpec;
  * context  kind 0x11, body: varint partition, dot set
  *          kind 0x14 if that would be long, body: varint partition, {@link BootRanges}
  *          kinds 0x15 and 0x16, from format 6 on: the same two, with varint the newest time that the client has
- *          read behind the partition
+ *          read behind the partition. If the key has a data type, the dot set of the values that the client was shown follows
  * page     kind 0x12, body: 8 bytes hash of the scan's prefix, bounds and direction, bytes the last key seen
  * feed     kind 0x13, body: 8 bytes hash of the filter, bytes the positions; of a member of a group, its generation
  * </pre>
@@ -105,19 +110,38 @@ public final class TokenCodec {
         }
     }
 
+    /** The context of a key with these leaves, of which the client is shown those that the context covers. */
+    public ContextToken context(PartitionId partition, DotSet context, List<Leaf> leaves) {
+        DotSet shown = writesTimes && PlainLeaves.haveTypeBeside(leaves)
+                ? Row.dotsOf(leaves).intersect(context)
+                : null;
+        return context(partition, context, Leaf.newestTime(leaves), shown);
+    }
+
     /** @param newest the newest time among the values that the client is shown */
     public ContextToken context(PartitionId partition, DotSet context, HybridTime newest) {
+        return context(partition, context, newest, null);
+    }
+
+    private ContextToken context(PartitionId partition, DotSet context, HybridTime newest, @Nullable DotSet shown) {
         ByteWriter writer = begin(writesTimes ? TIMED_CONTEXT : CONTEXT, 56);
         writeHead(writer, partition, newest);
         Encoding.writeDotSet(writer, context);
-        String listed = finish(writer);
+        String listed = finish(writer, shown);
         if (listed.length() <= MAX_LISTED_CHARACTERS) {
             return new ContextToken(listed);
         }
         ByteWriter ranged = begin(writesTimes ? TIMED_RANGED_CONTEXT : RANGED_CONTEXT, 256);
         writeHead(ranged, partition, newest);
         BootRanges.write(ranged, context);
-        return new ContextToken(finish(ranged));
+        return new ContextToken(finish(ranged, shown));
+    }
+
+    private String finish(ByteWriter context, @Nullable DotSet shown) {
+        if (shown != null) {
+            Encoding.writeDotSet(context, shown);
+        }
+        return finish(context);
     }
 
     /** Whether a context would be refused for its length. */
@@ -136,16 +160,24 @@ public final class TokenCodec {
      * A mutation as replicas take it, with the dots of its context.
      *
      * @param readTime the time that its context tells, if it has one that does
+     * @param shown the values that the client was shown, if its context was read beside a data type
      */
-    public record Decoded(Mutation<DotSet> mutation, Optional<HybridTime> readTime) {}
+    public record Decoded(Mutation<DotSet> mutation, Optional<HybridTime> readTime, Optional<DotSet> shown) {
+        /** The mutation with a context that covers only those values. */
+        public Mutation<DotSet> ofShownOnly() {
+            return shown.isPresent() && mutation instanceof Mutation.Replace<DotSet> replace
+                    ? new Mutation.Replace<>(replace.payload(), shown, replace.expiresMillis(), replace.expected())
+                    : mutation;
+        }
+    }
 
-    private record Context(DotSet dots, Optional<HybridTime> time) {}
+    private record Context(DotSet dots, Optional<HybridTime> time, Optional<DotSet> shown) {}
 
     /** Decodes the context of a mutation of this partition. */
     public Decoded decode(Mutation<ContextToken> mutation, PartitionId partition) throws RefusedException {
         return switch (mutation) {
             case Mutation.Typed<ContextToken>(Update update) ->
-                new Decoded(new Mutation.Typed<>(update), Optional.empty());
+                new Decoded(new Mutation.Typed<>(update), Optional.empty(), Optional.empty());
             case Mutation.Replace<ContextToken> replace -> {
                 Optional<Context> context = replace.context().isPresent()
                         ? Optional.of(open(replace.context().get(), partition))
@@ -156,7 +188,8 @@ public final class TokenCodec {
                                 context.map(Context::dots),
                                 replace.expiresMillis(),
                                 replace.expected()),
-                        context.flatMap(Context::time));
+                        context.flatMap(Context::time),
+                        context.flatMap(Context::shown));
             }
         };
     }
@@ -181,8 +214,10 @@ public final class TokenCodec {
             }
             Optional<HybridTime> time = isTimed ? Optional.of(new HybridTime(reader.readVarint())) : Optional.empty();
             DotSet dots = isRanged ? BootRanges.read(reader) : Encoding.readDotSet(reader);
+            Optional<DotSet> shown =
+                    isTimed && reader.remaining() > 0 ? Optional.of(Encoding.readDotSet(reader)) : Optional.empty();
             reader.expectEnd();
-            return new Context(dots, time);
+            return new Context(dots, time, shown);
         } catch (MalformedException e) {
             throw malformed("context");
         }

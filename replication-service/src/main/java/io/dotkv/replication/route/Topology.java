@@ -107,6 +107,15 @@ public final class Topology {
         return hasRegions && level.isLocalWithRegions();
     }
 
+    /** Whether a request at this level waits for a majority of the replicas, or with regions of those in its region. */
+    public boolean needsQuorum(Consistency level) {
+        int replicas = layout().replicas();
+        Consistency asked = level.in(hasRegions);
+        return asked == Consistency.LOCAL_QUORUM
+                ? hasRegions
+                : asked.required(replicas) >= Consistency.QUORUM.required(replicas);
+    }
+
     /** The level that a read is done at. A monotonic read has to ask a majority, of its region if it is local. */
     public Consistency levelOf(Operation.Read read, PartitionId partition) {
         Consistency level = read.level().in(hasRegions);
