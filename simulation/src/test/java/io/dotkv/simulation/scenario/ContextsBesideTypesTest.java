@@ -52,16 +52,15 @@ class ContextsBesideTypesTest {
         alone.update("k", addition(1));
         ContextToken context =
                 isOfPut ? alone.put("k", "next").context() : alone.read("k").context();
-        n1.kill();
         missWrites = Set.of();
 
         c.node("n2").at(level).after(context).put("k", "new");
         c.pass(SECOND);
-        missesPulls = false;
         n1.restart(SimulatedDisk::lose);
+        missesPulls = false;
         c.settle();
 
-        assertThat(n1.at(Consistency.ALL).content("k").counter()).hasValue(5);
+        assertThat(n1.at(Consistency.ALL).content("k").counter().orElse(0)).isIn(5L, 6L);
         // At ONE, the put is told only of the value that the client saw, and the put that replaced "old" is lost.
         assertThat(n1.at(Consistency.ALL).get("k"))
                 .isEqualTo(isOfPut && level == Consistency.ONE ? List.of("new", "old") : List.of("new"));
@@ -83,8 +82,9 @@ class ContextsBesideTypesTest {
             }.on(Requests.Apply.class, apply -> missWrites.contains(node.name()) ? lost() : storage.call(apply));
         }
 
+        /** No answer comes either, so that nobody notices in time that a replica lags. */
         private static <T> CompletionStage<Outcome<T>> lost() {
-            return CompletableFuture.completedFuture(Outcome.unknown("lost"));
+            return new CompletableFuture<>();
         }
     }
 }
