@@ -14,6 +14,7 @@ import io.dotkv.simulation.workload.DatabaseClients;
 import io.dotkv.simulation.workload.DeletingClient;
 import io.dotkv.simulation.workload.ExpiryClient;
 import io.dotkv.simulation.workload.FeedConsumer;
+import io.dotkv.simulation.workload.JobClients;
 import io.dotkv.simulation.workload.LocalRedisClients;
 import io.dotkv.simulation.workload.RedisClients;
 import io.dotkv.simulation.workload.StrictClients;
@@ -60,6 +61,7 @@ public final class Run {
                         ? List.of(new RedisClients(clientPorts()), new LocalRedisClients(clientPorts()))
                         : List.of(new RedisClients(clientPorts()));
             case DATABASES -> List.of(new DatabaseClients(clientPorts()), new CacheClients(clientPorts()));
+            case JOBS -> List.of(new JobClients(clientPorts()));
             case FEEDS ->
                 List.of(
                         new ExpiryClient(clientPorts()),

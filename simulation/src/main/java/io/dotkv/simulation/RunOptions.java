@@ -35,7 +35,9 @@ public record RunOptions(
         /** Clients of the databases 0 and 1 of the Redis port. */
         REDIS,
         /** Clients of several available databases of the Redis port, with streams, eviction and fields that expire. */
-        DATABASES
+        DATABASES,
+        /** Producers, workers and reapers of job queues, with transactions, scripts and blocking moves. */
+        JOBS
     }
 
     /** Everything drawn from the seed, with all faults of network, processes and clocks. */

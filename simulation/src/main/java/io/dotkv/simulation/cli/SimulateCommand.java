@@ -70,7 +70,8 @@ public final class SimulateCommand extends ConsoleCommand {
             description =
                     "basic: plain values and data types. strict: also strict keys. feeds: also feeds, history and "
                             + "expiry. redis: also the databases 0 and 1 of the Redis port. databases: also several "
-                            + "Redis databases, with streams, eviction and fields that expire. Default: basic.")
+                            + "Redis databases, with streams, eviction and fields that expire. jobs: also job "
+                            + "queues, with transactions, scripts and blocking moves. Default: basic.")
     private RunOptions.Workload workload = RunOptions.Workload.BASIC;
 
     @Option(

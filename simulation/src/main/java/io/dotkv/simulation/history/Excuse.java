@@ -21,6 +21,8 @@ public enum Excuse {
     AWAITS_HANDOVER(false),
     /** A write had not left its region when that was given up. */
     REGION_GIVEN_UP(false),
+    /** The transaction that finishes a job in database 0 has had an unknown outcome. */
+    PARTIAL_TRANSACTION(false),
     /** A node still had a connection to a process that had ended in a cut. */
     DEAD_CONNECTION(false);
 

@@ -1,9 +1,11 @@
 package io.dotkv.simulation.workload;
 
+import com.google.common.collect.Iterators;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.simulation.history.Excuse;
 import io.dotkv.simulation.machine.SimulatedClock;
 import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.simulation.redis.CommandHistory;
@@ -12,11 +14,13 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Sends the commands of histories to the Redis sessions of the nodes, and checks what is left of them. */
@@ -24,6 +28,7 @@ final class CommandRounds {
 
     private static final int SWEEP_SECONDS = 90;
     private static final int CROSSING_SECONDS = 3;
+    private static final long RECONNECT_NANOS = 1_000 * ClientPorts.MILLI;
 
     private final ClientPorts ports;
     private final RedisSessions sessions;
@@ -59,6 +64,26 @@ final class CommandRounds {
                 next.accept(true);
             });
         });
+    }
+
+    /** Lets so many clients make so many calls each, in quick succession, when no fault is left. */
+    CompletableFuture<?> workCalmly(CommandHistory history, int clients, int callsOfClient) {
+        return awaitConnections()
+                .thenCompose(_ -> all(IntStream.range(0, clients).mapToObj(_ -> {
+                    Iterator<Integer> calls = IntStream.range(0, callsOfClient).iterator();
+                    return work(history, 5, () -> Iterators.advance(calls, 1) == 1);
+                })));
+    }
+
+    /** A connection to a process that has ended in a cut is a fault until it has been replaced. */
+    private CompletableFuture<?> awaitConnections() {
+        long leftNanos = ports.world().network().allNoticedNanos() + RECONNECT_NANOS - ports.nowNanos();
+        if (leftNanos > 0) {
+            ports.history().excuses().use(Excuse.DEAD_CONNECTION, "the calm clients");
+        }
+        CompletableFuture<Void> replaced = new CompletableFuture<>();
+        ports.client().in(Math.max(0, leftNanos), () -> replaced.complete(null));
+        return replaced;
     }
 
     /** Runs a step after each pause, while it says that there is to be another. */

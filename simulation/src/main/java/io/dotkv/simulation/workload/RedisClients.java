@@ -1,8 +1,6 @@
 package io.dotkv.simulation.workload;
 
-import com.google.common.collect.Iterators;
 import io.dotkv.kernel.Key;
-import io.dotkv.simulation.history.Excuse;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.redis.CommandHistory;
 import io.dotkv.simulation.redis.LinearHistory;
@@ -11,10 +9,8 @@ import io.dotkv.simulation.redis.Pipeline;
 import io.dotkv.simulation.redis.ReplacedStrings;
 import io.dotkv.simulation.redis.ResetCounter;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 /**
  * Clients of the Redis port. During the faults database 1 must be linearizable, and database 0 must lose nothing, also
@@ -25,7 +21,6 @@ public final class RedisClients implements CheckedClients {
 
     private static final int CALM_CLIENTS = 32;
     private static final int CALLS_OF_CALM_CLIENT = 6;
-    private static final long RECONNECT_NANOS = 1_000 * ClientPorts.MILLI;
 
     private final ClientPorts ports;
     private final CommandRounds rounds;
@@ -80,27 +75,10 @@ public final class RedisClients implements CheckedClients {
                         "StringsHaveSuccessors",
                         "A string stays until a later command replaces it, and does not return."))
                 .thenCompose(_ -> rounds.check(counter, "CountersStayPositive", "No increment counts negatively."))
-                .thenCompose(_ -> awaitConnections())
-                .thenCompose(_ ->
-                        CommandRounds.all(IntStream.range(0, CALM_CLIENTS).mapToObj(_ -> {
-                            Iterator<Integer> calls =
-                                    IntStream.range(0, CALLS_OF_CALM_CLIENT).iterator();
-                            return near.work(calm, 5, () -> Iterators.advance(calls, 1) == 1);
-                        })))
+                .thenCompose(_ -> near.workCalmly(calm, CALM_CLIENTS, CALLS_OF_CALM_CLIENT))
                 .thenCompose(_ ->
                         near.check(calm, "CalmCommandsAreLinearizable", "Without faults, database 0 is linearizable."))
                 .thenCompose(_ -> rounds.insist(deletion))
                 .thenCompose(_ -> rounds.awaitSweeps());
-    }
-
-    /** A connection to a process that has ended in a cut is a fault until it has been replaced. */
-    private CompletableFuture<?> awaitConnections() {
-        long leftNanos = ports.world().network().allNoticedNanos() + RECONNECT_NANOS - ports.nowNanos();
-        if (leftNanos > 0) {
-            ports.history().excuses().use(Excuse.DEAD_CONNECTION, "the calm clients");
-        }
-        CompletableFuture<Void> replaced = new CompletableFuture<>();
-        ports.client().in(Math.max(0, leftNanos), () -> replaced.complete(null));
-        return replaced;
     }
 }

@@ -20,6 +20,7 @@ import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.local.LocalClientApi;
 import io.dotkv.simulation.machine.NodeProcess;
 import io.dotkv.simulation.machine.SimulatedNode;
+import io.dotkv.simulation.queue.JobScripts;
 import io.dotkv.simulation.redis.Pipeline;
 import io.dotkv.simulation.redis.PipelineAnswer;
 import java.util.ArrayList;
@@ -93,6 +94,7 @@ final class RedisSessions {
                     Databases.Listeners.of(lines)));
             DataCommands.addTo(
                     sessions, lines, PeerBookmarks.NONE, ports.world().profile()::replicas);
+            JobScripts.addTo(sessions.commands());
             port = new Port(node.endpoint(), sessions);
             byNode.put(node.id(), port);
         }

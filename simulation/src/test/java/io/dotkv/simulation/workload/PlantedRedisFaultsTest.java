@@ -125,7 +125,7 @@ class PlantedRedisFaultsTest {
     }
 
     /** Each storage runs other commands than it is asked to. */
-    private static FaultHooks commands(UnaryOperator<Command> instead) {
+    static FaultHooks commands(UnaryOperator<Command> instead) {
         return new FaultHooks() {
             @Override
             public Storage storage(NodeId node, Storage real) {

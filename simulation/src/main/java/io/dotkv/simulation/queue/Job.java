@@ -1,0 +1,47 @@
+package io.dotkv.simulation.queue;
+
+/** What the clients know of one job. */
+final class Job {
+
+    /** What the answers tell of a step of the job. */
+    static final class Step {
+
+        /** The true time of the first acknowledgement. */
+        private long acknowledgedNanos = Long.MAX_VALUE;
+        /** The requests that were sent, without those that have surely changed nothing. */
+        private int requests;
+
+        void sent() {
+            requests++;
+        }
+
+        void notApplied() {
+            requests--;
+        }
+
+        void acknowledged(long nowNanos) {
+            acknowledgedNanos = Math.min(acknowledgedNanos, nowNanos);
+        }
+
+        boolean isPossible() {
+            return requests > 0;
+        }
+
+        boolean wasAcknowledgedBefore(long nanos) {
+            return acknowledgedNanos < nanos;
+        }
+    }
+
+    final String name;
+    final Step adding = new Step();
+    final Step finishing = new Step();
+
+    /** How often a worker has got it. */
+    int takes;
+    /** Whether a transaction that finishes it has had an unknown outcome. */
+    boolean mayBeFinishedInPart;
+
+    Job(String name) {
+        this.name = name;
+    }
+}

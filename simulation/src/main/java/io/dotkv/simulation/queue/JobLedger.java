@@ -1,0 +1,112 @@
+package io.dotkv.simulation.queue;
+
+import io.dotkv.simulation.history.Excuse;
+import io.dotkv.simulation.history.Excuses;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The jobs of one queue as its clients know them, and the rules that the queue must keep.
+ *
+ * <ul>
+ *   <li>An acknowledged job has its data, and is waiting, active or done. An acknowledged finish stays.
+ *   <li>No job appears that nobody has added, and none is done that nobody has finished.
+ *   <li>If programs are atomic, each is seen whole or not at all. A job is then taken again only after a reaper has put
+ *       it back.
+ * </ul>
+ */
+final class JobLedger {
+
+    private final String prefix;
+    private final boolean isAtomic;
+    private final Excuses excuses;
+    private final Map<String, Job> jobs = new LinkedHashMap<>();
+    private @Nullable String violation;
+
+    JobLedger(JobQueue queue, boolean isAtomic, Excuses excuses) {
+        this.prefix = queue.prefix();
+        this.isAtomic = isAtomic;
+        this.excuses = excuses;
+    }
+
+    Job newJob() {
+        Job job = new Job("j" + (jobs.size() + 1));
+        jobs.put(job.name, job);
+        return job;
+    }
+
+    /** The oldest first. */
+    List<Job> jobs() {
+        return List.copyOf(jobs.values());
+    }
+
+    /** The job that a client has been shown. If nobody has added it, that is a violation. */
+    Optional<Job> shown(String name) {
+        Optional<Job> job = Optional.ofNullable(jobs.get(name));
+        require(job.isPresent(), name, "appears, but nobody has added it");
+        return job;
+    }
+
+    /** Judges what a read has shown of these jobs. Unless programs are atomic, the cluster must have been at rest. */
+    void judge(QueueSnapshot snapshot, List<Job> asked, long beganNanos) {
+        snapshot.names().forEach(this::shown);
+        for (Job job : asked) {
+            QueueSnapshot.Seen seen = snapshot.seen(job);
+            requireKept(job, seen, beganNanos);
+            require(
+                    job.adding.isPossible() || !(seen.isKept() || seen.hasData() || job.takes > 0),
+                    job.name,
+                    "appears, but was refused: " + seen);
+            require(
+                    job.finishing.isPossible() || !(seen.isDone() || seen.hasResult()),
+                    job.name,
+                    "is done, but nobody has finished it: " + seen);
+            require(
+                    !isAtomic
+                            || (seen.copies() <= 1
+                                    && seen.hasData() == seen.isKept()
+                                    && seen.hasResult() == seen.isDone()),
+                    job.name,
+                    "shows a part of a program: " + seen);
+        }
+    }
+
+    private void requireKept(Job job, QueueSnapshot.Seen seen, long beganNanos) {
+        if (job.finishing.wasAcknowledgedBefore(beganNanos)) {
+            require(seen.isDone() && seen.hasResult(), job.name, "was finished, but is not done: " + seen);
+        }
+        if (job.adding.wasAcknowledgedBefore(beganNanos)) {
+            require(seen.hasData(), job.name, "has lost its data: " + seen);
+            if (!seen.isKept() && !isAtomic && job.mayBeFinishedInPart) {
+                excuses.use(Excuse.PARTIAL_TRANSACTION, prefix + job.name);
+            } else {
+                require(seen.isKept(), job.name, "is lost: " + seen);
+            }
+        }
+    }
+
+    /** Judges how often workers have got these jobs, by a read that began after the last of them had its answer. */
+    void judgeTakes(QueueSnapshot snapshot, List<Job> asked) {
+        for (Job job : asked) {
+            int stalls = snapshot.seen(job).stalls();
+            require(
+                    !isAtomic || job.takes <= 1 + stalls,
+                    job.name,
+                    "was taken " + job.takes + " times, and put back " + stalls + " times");
+        }
+    }
+
+    private void require(boolean holds, String job, String otherwise) {
+        if (!holds && violation == null) {
+            violation = "the job " + job + " of " + prefix + " " + otherwise;
+        }
+    }
+
+    /** The first one. */
+    Optional<String> violation() {
+        return Optional.ofNullable(violation);
+    }
+}

@@ -1,0 +1,74 @@
+package io.dotkv.simulation.workload;
+
+import io.dotkv.simulation.history.FinalState;
+import io.dotkv.simulation.queue.JobHistory;
+import io.dotkv.simulation.redis.CommandHistory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Clients of job queues. During the faults, two queues in database 0 must lose no job: one whose keys have a
+ * {@code {tag}}, and one whose keys have none. A queue in database 1 must also be atomic. So must a last queue in
+ * database 0, which is used without faults, and in one region if there are regions.
+ */
+public final class JobClients implements CheckedClients {
+
+    private static final int CLIENTS_OF_QUEUE = 4;
+    private static final int CALM_CLIENTS = 6;
+    private static final int CALLS_OF_CALM_CLIENT = 12;
+    /** So many jobs make a list too large for the row of its key. */
+    private static final int MANY = 80;
+
+    private final ClientPorts ports;
+    private final CommandRounds rounds;
+    private final List<CommandHistory> available;
+    private final CommandHistory strict;
+    private final List<CompletableFuture<?>> clients = new ArrayList<>();
+    private boolean isOver;
+
+    public JobClients(ClientPorts ports) {
+        this.ports = ports;
+        this.rounds = new CommandRounds(ports);
+        // Workers block only on a short queue, so most runs add few jobs at once.
+        int mostAtOnce = ports.random().nextInt(4) == 0 ? MANY : 2;
+        this.available = List.of(queue(0, "{mail}", false, mostAtOnce), queue(0, "mail:", false, mostAtOnce));
+        this.strict = queue(1, "{strict}", true, 2);
+    }
+
+    private CommandHistory queue(int database, String prefix, boolean isAtomic, int mostAtOnce) {
+        return new JobHistory(new JobHistory.Settings(database, prefix, isAtomic, mostAtOnce), ports.history());
+    }
+
+    @Override
+    public void begin() {
+        int thinkMillis = 100 << ports.random().nextInt(4);
+        for (int client = 0; client < CLIENTS_OF_QUEUE; client++) {
+            available.forEach(queue -> clients.add(rounds.work(queue, thinkMillis, () -> !isOver)));
+            clients.add(rounds.work(strict, 2 * thinkMillis, () -> !isOver));
+        }
+    }
+
+    @Override
+    public void end() {
+        isOver = true;
+        // A replica removes an expired lock only when its own clock agrees.
+        rounds.setClocksAlike();
+    }
+
+    @Override
+    public CompletableFuture<?> finish(FinalState rest) {
+        rounds.useOnly(rest.views().keySet());
+        CommandRounds near = rounds.inOneRegion();
+        CommandHistory calm = queue(0, "{calm}", true, 2);
+        return CommandRounds.all(clients.stream())
+                .thenCompose(_ -> CommandRounds.all(available.stream()
+                        .map(queue -> rounds.check(
+                                queue, "JobsSurvive", "Database 0 loses no acknowledged job, and invents none."))))
+                .thenCompose(_ -> rounds.check(
+                        strict, "StrictJobsMoveAtomically", "Database 1 loses no job, and moves each atomically."))
+                .thenCompose(_ -> near.workCalmly(calm, CALM_CLIENTS, CALLS_OF_CALM_CLIENT))
+                .thenCompose(_ -> near.check(
+                        calm, "CalmJobsMoveAtomically", "Without faults, database 0 moves each job atomically."));
+    }
+}
