@@ -140,7 +140,7 @@ public final class CountingNodes {
     }
 
     /** From now on the storage of this node refuses what clients add. */
-    void fill(int node) {
+    public void fill(int node) {
         engines.get(node).room = new Room(1000, 1000, 300);
     }
 

@@ -59,6 +59,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -171,6 +172,12 @@ public final class SimulatedRedis implements AutoCloseable {
     public void delayCommands(Predicate<Command> chosen, Duration by) {
         isDelayed = chosen;
         delay = by;
+    }
+
+    /** From now on all storages refuse what clients add. */
+    public void fillStorages() {
+        IntStream.range(0, NAMES.size()).forEach(replicas::fill);
+        time.runFor(2 * SECOND);
     }
 
     /** The node renews its lease on unconfirmed pops no more, as after a crash. */

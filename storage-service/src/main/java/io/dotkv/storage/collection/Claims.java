@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  * <p>No command sees a claimed element: further claims pass it by, sizes are corrected, and all other commands wait.
  * While a command waits, the key gets no new claim.
  *
- * <p>On the shard, but for {@link #has}.
+ * <p>Any thread.
  */
 public final class Claims {
     /** Each claim walks past the elements of the others. */
@@ -43,13 +43,13 @@ public final class Claims {
     private final ConcurrentSkipListMap<Key, OfKey> byKey = new ConcurrentSkipListMap<>();
     private long bytes;
 
-    /** Whether elements of the key are claimed. Any thread. */
+    /** Whether elements of the key are claimed. */
     public boolean has(Key key) {
         return byKey.containsKey(key);
     }
 
     /** Whether a command has to {@link #await} the end of the claims on its key. */
-    public boolean block(Command command) {
+    public synchronized boolean block(Command command) {
         OfKey all = byKey.get(command.key());
         if (all == null || Claim.isEndedBy(command)) {
             return false;
@@ -58,9 +58,14 @@ public final class Claims {
                 || !all.claims().stream().allMatch(claim -> claim.commutesWith(command));
     }
 
-    /** Runs a task when a key that {@link #has} claims has none, and at the next {@link #endDue} at the latest. */
-    public void await(Key key, Runnable task) {
-        Objects.requireNonNull(byKey.get(key)).waiting.add(task);
+    /** Runs a task when the key has no claims, and at the next {@link #endDue} at the latest. */
+    public synchronized void await(Key key, Runnable task) {
+        OfKey all = byKey.get(key);
+        if (all == null) {
+            task.run();
+        } else {
+            all.waiting.add(task);
+        }
     }
 
     /**
@@ -68,7 +73,7 @@ public final class Claims {
      *
      * @throws NotServedException if there is no room for another claim
      */
-    public Command prepare(Command command) {
+    public synchronized Command prepare(Command command) {
         if (Claim.isTakenBy(command)) {
             if (bytes >= MAX_BYTES) {
                 throw new NotServedException(Refusal.Reason.OVERLOADED, "blocking pops have claimed too many elements");
@@ -87,7 +92,7 @@ public final class Claims {
     }
 
     /** Notes the claim that a command has made or ended. */
-    public void ran(Command command, Reply reply, long nowNanos) {
+    public synchronized void ran(Command command, Reply reply, long nowNanos) {
         if (Claim.isTakenBy(command)) {
             Claim made = Claim.madeBy(command, reply);
             if (made != null && !made.removal().names().isEmpty()) {
@@ -99,7 +104,7 @@ public final class Claims {
     }
 
     /** The reply of a command that has not waited. If that is a size, it does not count the claimed elements. */
-    public Reply corrected(Command command, Reply reply) {
+    public synchronized Reply corrected(Command command, Reply reply) {
         OfKey all = byKey.get(command.key());
         if (all == null || Claim.isEndedBy(command) || !(reply instanceof Reply.Int(long size))) {
             return reply;
@@ -140,7 +145,7 @@ public final class Claims {
         end(_ -> true);
     }
 
-    private void end(Predicate<Held> isOver) {
+    private synchronized void end(Predicate<Held> isOver) {
         for (Key key : byKey.navigableKeySet()) {
             OfKey all = Objects.requireNonNull(byKey.get(key));
             List<Runnable> woken = List.copyOf(all.waiting);

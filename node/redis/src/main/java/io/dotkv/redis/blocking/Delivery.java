@@ -9,6 +9,7 @@ import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.Session;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -63,9 +64,7 @@ final class Delivery {
             if (arrived.isDone()) {
                 return arrived.resultNow() ? remove(claimed) : leave(claimed, undo);
             }
-            return unconfirmed != null && unconfirmed.hasRoomFor(undo)
-                    ? removeWithRecord(unconfirmed, claimed, undo, arrived)
-                    : remove(claimed).thenRun(() -> pushBackUnless(arrived, undo));
+            return record(undo).thenCompose(row -> remove(claimed).thenRun(() -> afterRemoval(arrived, row, undo)));
         });
     }
 
@@ -77,26 +76,22 @@ final class Delivery {
         return ended.thenRun(timer::cancel);
     }
 
-    /** Without a record, claimed elements stay in their key: they are then delivered twice, and are not lost. */
-    private CompletionStage<Void> removeWithRecord(
-            UnconfirmedPops pops, Pop.@Nullable Claimed claimed, List<Command> undo, CompletionStage<Boolean> arrived) {
-        boolean isStrict = session.caller().isStrict(database);
-        return pops.add(new PopRecord(database, isStrict, undo))
-                .thenComposeAsync(
-                        row -> {
-                            if (row.isPresent()) {
-                                return remove(claimed).thenRun(() -> arrived.thenAccept(is -> pops.end(row.get(), is)));
-                            } else if (claimed == null) {
-                                pushBackUnless(arrived, undo);
-                                return CompletableFuture.completedFuture(null);
-                            }
-                            return leave(claimed, undo);
-                        },
-                        session.scheduler()::execute);
+    /** Gives nothing if no record was written, as in a full storage. Its queues must still be able to drain. */
+    private CompletionStage<Optional<UnconfirmedPops.Row>> record(List<Command> undo) {
+        return unconfirmed == null
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : unconfirmed
+                        .add(new PopRecord(database, session.caller().isStrict(database), undo))
+                        .thenApplyAsync(row -> row, session.scheduler()::execute);
     }
 
-    private void pushBackUnless(CompletionStage<Boolean> arrived, List<Command> undo) {
-        var _ = arrived.thenCompose(is -> is ? CompletableFuture.completedFuture(null) : leave(null, undo));
+    private void afterRemoval(CompletionStage<Boolean> arrived, Optional<UnconfirmedPops.Row> row, List<Command> undo) {
+        if (unconfirmed != null && row.isPresent()) {
+            var _ = arrived.thenAccept(hasArrived -> unconfirmed.end(row.get(), hasArrived));
+        } else {
+            var _ = arrived.thenCompose(
+                    hasArrived -> hasArrived ? CompletableFuture.completedFuture(null) : leave(null, undo));
+        }
     }
 
     /** If this fails, the claim ends by itself, and the elements are delivered again. */

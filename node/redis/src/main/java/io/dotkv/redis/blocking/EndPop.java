@@ -105,7 +105,8 @@ record EndPop(List<Key> sources, End end, long count) implements Pop {
     /** A strict database is linearizable, so its pops are committed before their replies. */
     @Override
     public CompletionStage<Reply> offerFrom(Session session, Key source, Keyspace keyspace, Consumer<Claimed> made) {
-        if (keyspace.isTentative() || session.databases().lacks(Feature.CLAIMS)) {
+        if (session.caller().isStrict(keyspace.database())
+                || session.databases().lacks(Feature.CLAIMS)) {
             return takeFrom(session, source, keyspace);
         }
         Bytes token = Bytes.wrap(Longs.toByteArray(session.caller().random().nextLong()));

@@ -74,7 +74,7 @@ public final class UnconfirmedPops {
     private volatile Optional<ContextToken> leaseContext = Optional.empty();
     private volatile boolean isStopped;
 
-    /** A record that a quorum has. */
+    /** A record that was written, and the context that covers it. */
     record Row(Key key, ContextToken context) {}
 
     /** @param databases which check no roles */
@@ -95,14 +95,12 @@ public final class UnconfirmedPops {
         isStopped = true;
     }
 
-    /** Whether a record of these commands is no larger than a value may be. */
-    boolean hasRoomFor(List<Command> undo) {
-        long bytes = undo.stream().mapToLong(Command::sizeBytes).sum();
-        return bytes <= databases.settings().maxValueBytes() + 2L * Key.MAX_BYTES;
-    }
-
-    /** Writes a record. Gives nothing if that may have failed. */
+    /** Writes a record. Gives nothing if that may have failed, or if the record is larger than a value may be. */
     CompletionStage<Optional<Row>> add(PopRecord record) {
+        long bytes = record.undo().stream().mapToLong(Command::sizeBytes).sum();
+        if (bytes > databases.settings().maxValueBytes() + 2L * Key.MAX_BYTES) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
         Key key = new Key(lease.bytes().concat(Bytes.utf8(HexFormat.of().toHexDigits(numbers.incrementAndGet()))));
         open.add(key);
         // A node that has just started has no lease yet, and a sweep would take the record for that of a dead node.
@@ -123,7 +121,7 @@ public final class UnconfirmedPops {
             var _ = delete(row.key, row.context);
         } else {
             returning.add(row.key);
-            var _ = giveBack(row.key).whenComplete((_, _) -> open.remove(row.key));
+            var _ = giveBack(row).whenComplete((_, _) -> open.remove(row.key));
         }
     }
 
@@ -192,7 +190,7 @@ public final class UnconfirmedPops {
         private CompletionStage<?> settle(ScanPage.Entry entry) {
             return isOwn(entry.key()) && !returning.contains(entry.key())
                     ? delete(entry.key(), entry.context())
-                    : giveBack(entry.key());
+                    : giveBack(new Row(entry.key(), entry.context()));
         }
     }
 
@@ -201,19 +199,19 @@ public final class UnconfirmedPops {
     }
 
     /** Returns the elements of a record, and deletes it. After a failure, the next sweep tries again. */
-    private CompletionStage<?> giveBack(Key row) {
+    private CompletionStage<?> giveBack(Row row) {
         return read(row)
                 .thenComposeAsync(
                         found -> found.isEmpty() ? CompletableFuture.completedFuture(null) : giveBack(row, found.get()),
                         scheduler::execute);
     }
 
-    private CompletionStage<?> giveBack(Key row, PlainValues found) {
+    private CompletionStage<?> giveBack(Row row, PlainValues found) {
         PopRecord record;
         try {
             record = PopRecord.decode(found.values().getFirst().payload());
         } catch (MalformedException e) {
-            LOG.debug("The record {} of a pop is left to a node that can read it.", row, e);
+            LOG.debug("The record {} of a pop is left to a node that can read it.", row.key, e);
             return CompletableFuture.completedFuture(null);
         }
         if (databases.get(record.database()).isStrict() != record.isStrict()) {
@@ -236,7 +234,7 @@ public final class UnconfirmedPops {
                                                 : keyspace.require(record.undo())
                                                         .thenCompose(_ -> keyspace.isTentative()
                                                                 ? CompletableFuture.completedFuture(null)
-                                                                : delete(row, found.context()))
+                                                                : delete(row.key, found.context()))
                                                         .thenApply(_ -> Reply.OK),
                                         scheduler::execute))
                 .thenCompose(reply -> {
@@ -244,18 +242,23 @@ public final class UnconfirmedPops {
                     // A key of another type has replaced the queue, with all that was in it.
                     boolean isOver = Errors.hasCode(reply, CommandException.WRONG_TYPE)
                             || (record.isStrict() && reply.equals(Reply.OK));
-                    return isOver ? delete(row, found.context()) : CompletableFuture.completedFuture(null);
+                    return isOver ? delete(row.key, found.context()) : CompletableFuture.completedFuture(null);
                 });
     }
 
     /** Gives nothing if the row is absent, or could not be read. */
-    private CompletionStage<Optional<PlainValues>> read(Key row) {
-        return rows.read(new Operation.Read(row, databases.settings().level(), databases.deadlineNanos()))
+    private CompletionStage<Optional<PlainValues>> read(Row row) {
+        return rows.read(new Operation.Read(
+                        row.key,
+                        databases.settings().level(),
+                        Optional.of(row.context),
+                        false,
+                        databases.deadlineNanos()))
                 .thenApply(result -> {
                     if (!(result instanceof Result.Done<PlainValues>(PlainValues found))) {
                         return Optional.empty();
                     } else if (found.values().isEmpty()) {
-                        returning.remove(row);
+                        returning.remove(row.key);
                         return Optional.empty();
                     }
                     return Optional.of(found);

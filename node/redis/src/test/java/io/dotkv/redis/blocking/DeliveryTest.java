@@ -120,6 +120,16 @@ class DeliveryTest {
         }
 
         @Test
+        void workersOnSeveralStrictKeysTakeEachElementOnce() {
+            SessionClient first = redis.client(0, 1);
+            SessionClient second = redis.client(0, 1);
+            first.expect("RPUSH a x y > 2");
+            first.send("BLPOP a b 0");
+            second.send("BLPOP a b 0");
+            assertThat(List.of(first.read(), second.read())).containsExactlyInAnyOrder("[a, x]", "[a, y]");
+        }
+
+        @Test
         void manyWorkersOnALongListTakeEachElementOnce() {
             IntStream.range(0, 300).forEach(job -> other.call("RPUSH q " + job));
             List<SessionClient> workers = IntStream.range(0, 100)
@@ -176,6 +186,16 @@ class DeliveryTest {
             redis.endLease(0);
             redis.pass(LONGER_THAN_A_LEASE);
             redis.client(1, 0).expect("LRANGE q 0 -1 > [a, b]\nKEYS * > [q]");
+        }
+
+        @Test
+        void aQueueDrainsInAFullStorage() {
+            SessionClient worker = redis.client();
+            worker.expect("RPUSH q a b > 2");
+            redis.fillStorages();
+            worker.expect("BLPOP q 0 > [q, a]");
+            redis.pass(A_MOMENT);
+            worker.expect("BLPOP q 0 > [q, b]");
         }
 
         @Test
