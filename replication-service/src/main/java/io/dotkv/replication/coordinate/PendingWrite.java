@@ -4,6 +4,7 @@ import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.AppliedWrite;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
@@ -32,14 +33,13 @@ import org.jspecify.annotations.Nullable;
 public final class PendingWrite extends RunningCoordination<WriteEffect> implements MutationListener {
     private final Operation.Write write;
     private final TokenCodec.Decoded decoded;
-    private final Mutation<DotSet> mutation;
-    private final boolean readsFirst;
     private final Topology topology;
     private final WriteTargets targets;
     private final List<ReplicaClient> replicas;
     private final WriteCoordination coordination;
     private final CompletableFuture<Result<AppliedWrite>> result = new CompletableFuture<>();
     private volatile @Nullable PendingSpread spread;
+    private volatile Mutation<DotSet> mutation;
     private volatile Ranking ranking;
     private volatile int coordinator;
     /** The replica that was sent the expiry of the key's large collections; negative for none. */
@@ -57,11 +57,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
         super("coordinate write", port);
         this.write = write;
         this.decoded = decoded;
-        // A context that was read beside a data type covers its replaced leaves too. A replica that has what a quorum
-        // has can tell these from plain values. Without a quorum, the write replaces only what its client was shown.
-        boolean asksQuorum = decoded.shown().isPresent() && !write.isSloppy() && topology.needsQuorum(write.level());
-        this.mutation = asksQuorum ? decoded.mutation() : decoded.ofShownOnly();
-        this.readsFirst = asksQuorum || mutation.dependsOnState();
+        this.mutation = decoded.mutation();
         this.ranking = decoded.readTime().isEmpty() ? Ranking.BY_REPLACED : new Ranking(decoded.readTime(), false);
         this.topology = topology;
         this.targets = WriteTargets.of(topology, write.key(), write.level(), write.isSloppy());
@@ -72,7 +68,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
 
     /** The stage may be cancelled, by a caller that has given the write up: what is not begun then never will be. */
     public CompletionStage<Result<AppliedWrite>> start() {
-        return readsFirst ? startAfterRead() : start(coordination::start);
+        return mutation.dependsOnState() || decoded.shown().isPresent() ? startAfterRead() : start(coordination::start);
     }
 
     private CompletionStage<Result<AppliedWrite>> start(Supplier<List<WriteEffect>> first) {
@@ -241,17 +237,17 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
      */
     private CompletionStage<Result<AppliedWrite>> startAfterRead() {
         if (!port.admission().enter(0)) {
-            return start(() ->
-                    coordination.fail(FailureMessages.overloaded(FailureMessages.subject(write), "too many requests")));
+            return startUnread(FailureMessages.overloaded(FailureMessages.subject(write), "too many requests"));
         }
-        Operation.Read read = new Operation.Read(write.key(), write.level(), write.deadlineNanos());
+        Consistency level = write.isSloppy() && !mutation.dependsOnState() ? Consistency.ONE : write.level();
+        Operation.Read read = new Operation.Read(write.key(), level, write.deadlineNanos());
         var _ = new PendingRead(read, DotSet.EMPTY, topology, port)
                 .start(Function.identity())
                 .thenAccept(answer -> {
                     switch (answer) {
                         case Result.Done<JoinedRow>(JoinedRow joined) -> startWith(joined);
                         case Result.Failed<JoinedRow> failed -> {
-                            var _ = start(() -> coordination.fail(failed.failure()));
+                            var _ = startUnread(failed.failure());
                         }
                     }
                 });
@@ -263,17 +259,27 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
                 .filter(index -> read.answeredBy().contains(replicas.get(index).node()))
                 .findFirst()
                 .orElse(0);
+        mutation = decoded.within(read.row().context());
         Delta state = ReadCoordination.repair(write.key(), read.row());
         replicas.get(first)
                 .apply(new Requests.Apply(topology.placement(), state, "", write.deadlineNanos()), outcome -> {
                     topology.saw(outcome);
-                    var _ = start(() -> outcome instanceof Outcome.Done<Confirmation>
-                            ? coordination.startAt(1L << first)
-                            : coordination.fail(new Failure(
+                    var _ = outcome instanceof Outcome.Done<Confirmation>
+                            ? start(() -> coordination.startAt(1L << first))
+                            : startUnread(new Failure(
                                     Failure.Reason.REFUSED_BY_REPLICAS,
                                     FailureMessages.subject(write) + " was not done: " + outcome.trouble()
-                                            + ". Retry.")));
+                                            + ". Retry."));
                 });
+    }
+
+    /** No replica has got the state of the key. A write without a condition can do without it. */
+    private CompletionStage<Result<AppliedWrite>> startUnread(Failure why) {
+        if (mutation.dependsOnState()) {
+            return start(() -> coordination.fail(why));
+        }
+        mutation = decoded.within(DotSet.EMPTY);
+        return start(coordination::start);
     }
 
     private Result<AppliedWrite> explained(Result<AppliedWrite> failed) {

@@ -163,11 +163,17 @@ public final class TokenCodec {
      * @param shown the values that the client was shown, if its context was read beside a data type
      */
     public record Decoded(Mutation<DotSet> mutation, Optional<HybridTime> readTime, Optional<DotSet> shown) {
-        /** The mutation with a context that covers only those values. */
-        public Mutation<DotSet> ofShownOnly() {
-            return shown.isPresent() && mutation instanceof Mutation.Replace<DotSet> replace
-                    ? new Mutation.Replace<>(replace.payload(), shown, replace.expiresMillis(), replace.expected())
-                    : mutation;
+        /**
+         * The mutation for a replica that knows these dots of the key. A context that was read beside a data type also
+         * covers replaced leaves of that type, and the replica can tell them from plain values only if it knows them.
+         */
+        public Mutation<DotSet> within(DotSet known) {
+            if (shown.isEmpty() || !(mutation instanceof Mutation.Replace<DotSet> replace)) {
+                return mutation;
+            }
+            Optional<DotSet> safe =
+                    replace.context().map(given -> given.intersect(known).union(shown.get()));
+            return new Mutation.Replace<>(replace.payload(), safe, replace.expiresMillis(), replace.expected());
         }
     }
 

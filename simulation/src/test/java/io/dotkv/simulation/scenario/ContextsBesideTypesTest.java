@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -61,9 +62,25 @@ class ContextsBesideTypesTest {
         c.settle();
 
         assertThat(n1.at(Consistency.ALL).content("k").counter().orElse(0)).isIn(5L, 6L);
-        // At ONE, the put is told only of the value that the client saw, and the put that replaced "old" is lost.
-        assertThat(n1.at(Consistency.ALL).get("k"))
-                .isEqualTo(isOfPut && level == Consistency.ONE ? List.of("new", "old") : List.of("new"));
+        assertThat(n1.at(Consistency.ALL).get("k")).containsExactly("new");
+    }
+
+    @Test
+    void aSessionAtALaggingReplicaSeesNoValueThatItKnowsToBeReplaced() {
+        SimulatedCluster c = SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(new Deafness()));
+        ScriptedClient current = c.node("n1").at(Consistency.ONE);
+        ScriptedClient lagging = c.node("n2").at(Consistency.ONE);
+        c.pass(35 * SECOND);
+        c.node("n1").at(Consistency.ALL).put("k", "old");
+        c.node("n1").at(Consistency.ALL).update("k", addition(5));
+        missesPulls = true;
+        missWrites = Set.of("n2");
+        current.put("k", "next");
+        missWrites = Set.of();
+
+        ContextToken written =
+                lagging.after(current.read("k").context()).put("k", "new").context();
+        assertThat(lagging.after(written).get("k")).containsExactly("new");
     }
 
     private static Step addition(long amount) {
