@@ -11,6 +11,7 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.coordinate.Copies;
+import io.dotkv.replication.coordinate.ExpiryCatchUp;
 import io.dotkv.replication.coordinate.KeyCatchUp;
 import io.dotkv.replication.coordinate.PendingSpread;
 import io.dotkv.replication.coordinate.RequestPorts;
@@ -189,7 +190,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
 
     private void catchUpExpiry(CommandEffect.CatchUpExpiry call) {
         Topology topology = targets.topology();
-        var _ = KeyCatchUp.ofExpiry(
+        var _ = ExpiryCatchUp.of(
                         call.key(),
                         operation.level(),
                         false,

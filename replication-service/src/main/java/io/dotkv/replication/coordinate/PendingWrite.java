@@ -158,7 +158,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     }
 
     private void catchUpExpiry(int replica) {
-        var _ = KeyCatchUp.ofExpiry(
+        var _ = ExpiryCatchUp.of(
                         write.key(),
                         write.level(),
                         write.isSloppy(),
