@@ -9,6 +9,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.types.Cancels;
 import io.dotkv.replication.api.BackupOperation.Snapshot;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
@@ -197,12 +198,13 @@ public final class SnapshotReader {
             hasLargeCollections = true;
         }
         List<KeyedRow> saved = rows.deltas().stream()
-                .filter(delta -> !delta.leaves().isEmpty() && isBackedUp(delta.key()))
+                .filter(delta -> isBackedUp(delta.key()))
                 .map(delta -> new KeyedRow(
                         delta.key(),
                         new Row(
-                                delta.leaves(),
+                                SavedRows.isGroup(delta.key()) ? delta.leaves() : Cancels.applied(delta.leaves()),
                                 delta.context().minus(rows.base()).minus(Row.dotsOf(delta.leaves())))))
+                .filter(keyed -> !keyed.row().leaves().isEmpty())
                 .toList();
         format.accumulateAndGet(BackupFormat.of(saved), Math::max);
         return taker.apply(saved);

@@ -8,13 +8,16 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.types.Cancels;
 import io.dotkv.kernel.types.Content;
 import io.dotkv.kernel.types.DataType;
 import io.dotkv.kernel.types.LargeCollections;
@@ -50,6 +53,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -83,13 +88,17 @@ class ElementRowsTest {
     private String token = "";
 
     private Reply run(String verb, String key, Object... words) {
+        return runAs(++commands, n1, Consistency.QUORUM, verb, key, words);
+    }
+
+    private Reply runAs(long id, ScriptedNode node, Consistency level, String verb, String key, Object... words) {
         Command command = Command.of(
                 verb,
                 Key.of(key),
                 Stream.of(words).map(word -> Bytes.utf8(word.toString())).toArray(Bytes[]::new));
-        RunCommands one = new RunCommands(
-                List.of(command), Consistency.QUORUM, new CommandId(1, ++commands), 0, false, n1.deadlineNanos());
-        return c.done(n1.replication().run(one)).getFirst().orElseThrow().reply();
+        RunCommands one =
+                new RunCommands(List.of(command), level, new CommandId(1, id), 0, false, node.deadlineNanos());
+        return c.done(node.replication().run(one)).getFirst().orElseThrow().reply();
     }
 
     private void add(String key, int from, int to) {
@@ -183,6 +192,71 @@ class ElementRowsTest {
                         .backups()
                         .restore(new BackupOperation.RestoreRows(job, clusterId, 0, rows, isLast, n1.deadlineNanos())))
                 .rows();
+    }
+
+    /** Adds 10 and then a doubled 1 at each side of a cut. */
+    private void addAtBothSides(String verb, String key, String words) {
+        ScriptedNode n3 = c.node("n3");
+        for (ScriptedNode node : List.of(n1, n3)) {
+            runAs(++commands, node, Consistency.ONE, verb, key, (Object[])
+                    words.replace("%s", "10").split(" ", -1));
+        }
+        long doubled = ++commands;
+        for (ScriptedNode node : List.of(n1, n3)) {
+            runAs(doubled, node, Consistency.ONE, verb, key, (Object[])
+                    words.replace("%s", "1").split(" ", -1));
+        }
+    }
+
+    private void assertCountedOnce(String prefix) {
+        assertThat(List.of(
+                        run("get", prefix + "-float"),
+                        run("hget", prefix + "-hash", "whole"),
+                        run("hget", prefix + "-hash", "float")))
+                .containsOnly(Reply.text("21"));
+        assertThat(run("zrangebyscore", prefix + "-scores", 21, 21)).isEqualTo(Reply.array(List.of(Reply.text("m"))));
+    }
+
+    @Test
+    void doubledIncrementsCountOnceAfterAMoveAndInABackup() {
+        run("hset", "k-hash", IntStream.range(0, 140).boxed().toArray());
+        run("zadd", "k-scores", IntStream.range(100, 240).boxed().toArray());
+        c.cut("n3", "n1", "n2");
+        c.pass(20 * SECOND);
+        addAtBothSides("incrbyfloat", "k-float", "%s");
+        addAtBothSides("hincrby", "k-hash", "whole %s");
+        addAtBothSides("hincrbyfloat", "k-hash", "float %s");
+        addAtBothSides("zincrby", "k-scores", "%s m");
+        c.heal();
+        c.node("n4").start();
+        c.passUntil(() -> n1.agreed().toString().contains("n4"));
+        c.pass(10 * SECOND);
+        c.node("n3").leave();
+        c.awaitMoves();
+        assertCountedOnce("k");
+        // A dump writes the contents, from which a load makes new leaves.
+        assertThat(content("k-float").values()).containsExactly(Bytes.utf8("21"));
+        Map<Bytes, Content> fields = content("k-hash").fields();
+        assertThat(fields).extractingByKey(Bytes.utf8("whole")).returns(OptionalLong.of(21), Content::counter);
+        assertThat(fields)
+                .extractingByKey(Bytes.utf8("float"))
+                .returns(Optional.of(Bytes.utf8("21")), Content::lastWrite);
+        assertThat(content("k-scores").sortedSet().getFirst().score()).isEqualTo(21);
+
+        for (String key : List.of("k-float", "k-hash", "k-scores")) {
+            List<Leaf> moved = new ArrayList<>(c.node("n4").row(key).leaves());
+            c.node("n4")
+                    .rows(ElementRows.prefixOf(Key.of(key)))
+                    .forEach(row -> moved.addAll(row.row().leaves()));
+            assertThat(moved).anyMatch(CancelLeaves::isCancel);
+            List<KeyedRow> rows = backUp(key);
+            // The formats of backups know neither cancels nor spans.
+            assertThat(rows)
+                    .allSatisfy(row -> assertThat(row.row().leaves())
+                            .isEqualTo(Cancels.applied(row.row().leaves())));
+            restore(RestoreJob.Mode.MISSING, rows, true);
+        }
+        assertCountedOnce("copy");
     }
 
     @Test

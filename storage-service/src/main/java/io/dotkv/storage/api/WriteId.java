@@ -1,5 +1,6 @@
 package io.dotkv.storage.api;
 
+import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -13,6 +14,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -46,13 +48,31 @@ public record WriteId(long firstHalf, long secondHalf) {
      * Nodes of format 5 name a change of the elements in a key's own row in this way too. Empty for an empty id.
      */
     public static String ofShape(String requestId, Delta delta) {
+        return ofShape(requestId, delta, delta.events());
+    }
+
+    /**
+     * The name of what a write does to an element row or a control row. An addition first removes the deleted leaves
+     * that its replica still has. That is left out of its name, so that all its attempts share one.
+     */
+    public static @Nullable WriteId ofPart(String requestId, Delta part) {
+        AttemptFacts facts = part.attempt();
+        List<Dot> events = facts == null || facts.amounts().isEmpty()
+                ? part.events()
+                : part.events().stream()
+                        .filter(Row.dotsOf(part.leaves())::contains)
+                        .toList();
+        return events.isEmpty() ? null : of(ofShape(requestId, part, events), part.key());
+    }
+
+    private static String ofShape(String requestId, Delta delta, List<Dot> events) {
         if (requestId.isEmpty()) {
             return "";
         }
         ByteWriter shape = new ByteWriter(128);
         shape.writeBytes(Bytes.utf8(requestId));
         Row row = new Row(delta.leaves(), DotSet.EMPTY);
-        for (Dot event : delta.events()) {
+        for (Dot event : events) {
             Optional<Leaf> leaf = row.leaf(event);
             shape.writeByte(leaf.isPresent() ? 1 : 0);
             leaf.ifPresent(made -> shape.writeBytes(made.path()));

@@ -266,7 +266,7 @@ final class KeyWrite {
     private void stagePart(Part part, String requestId, List<Delta> parts) {
         if (!part.edit.isEmpty()) {
             Delta delta = delta(part, requestId);
-            parts.add(join(part, delta, WriteId.of(WriteId.ofShape(requestId, delta), part.key)));
+            parts.add(join(part, delta, WriteId.ofPart(requestId, delta)));
         }
     }
 

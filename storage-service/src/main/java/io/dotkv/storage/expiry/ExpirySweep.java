@@ -156,14 +156,14 @@ public final class ExpirySweep {
     }
 
     /**
-     * Removes the idle cancels of a row, and tells the other replicas what the row has lost. Under a key with a
+     * Tidies the cancels of a row, and tells the other replicas what the row has lost. Under a key with a
      * history, each removal is an event already.
      */
     private long restate(Actor own, Key key, long nowMillis) throws DamagedRowException {
         Row row = rows.row(key);
         spent += (int) (row.weightBytes() / ROW_BYTES);
-        List<Leaf> needed = Cancels.withoutIdle(row.leaves());
-        if (!history.keeps(key) || needed.size() < row.leaves().size()) {
+        List<Leaf> needed = Cancels.tidied(row.leaves(), history.next(own, key));
+        if (!history.keeps(key) || !needed.equals(row.leaves())) {
             history.rewrite(own, key, row, needed, nowMillis, false);
         }
         return 0;

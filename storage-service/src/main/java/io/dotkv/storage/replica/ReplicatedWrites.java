@@ -70,10 +70,7 @@ public final class ReplicatedWrites {
     /** Stages the write of another replica's client, with its parts. Returns as {@link #apply(Delta)}. */
     public int applyWhole(Delta write, String requestId) throws DamagedRowException {
         for (Delta part : write.parts()) {
-            if (applyByJoin(
-                            part,
-                            part.events().isEmpty() ? null : WriteId.of(WriteId.ofShape(requestId, part), part.key()))
-                    < 0) {
+            if (applyByJoin(part, WriteId.ofPart(requestId, part)) < 0) {
                 return -1;
             }
         }

@@ -3,6 +3,7 @@ package io.dotkv.storage.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
@@ -11,20 +12,28 @@ import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Retirements;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.kernel.types.PlainValue;
+import io.dotkv.kernel.types.Update;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.collection.CommandRunner;
 import io.dotkv.storage.collection.NotServedException;
 import io.dotkv.storage.replica.store.ExpiryIndex;
 import io.dotkv.storage.replica.store.PartitionStore;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Attempts of one command at several replicas. */
 class CommandRetriesTest {
@@ -62,6 +71,98 @@ class CommandRetriesTest {
         b.settleDuplicates();
 
         assertThat(run(b, 5, FIRST, "hkeys").reply()).isEqualTo(Reply.array(List.of(Reply.text("later"))));
+    }
+
+    /** The amount stands in place of the %s. */
+    @ParameterizedTest
+    @CsvSource({
+        "'', 0, incrby %s, 1, get, 112",
+        "'', 0, incrbyfloat %s, 0.25, get, 111.25",
+        "hset, 1, hincrby 0 %s, 1, hget 0, 112",
+        "hset, 200, hincrby 200 %s, 1, hget 200, 112",
+        "hset, 1, hincrbyfloat 0 %s, 0.25, hget 0, 111.25",
+        "hset, 200, hincrbyfloat 200 %s, 0.25, hget 200, 111.25",
+        "zadd, 1, zincrby %s 0, 0.25, zscore 0, 111.25",
+        "zadd, 200, zincrby %s 200, 0.25, zrangebyscore 111.25 111.25, 200"
+    })
+    void aDoubledIncrementCountsOnceAmongEarlierAndLaterOnes(
+            String filling, int elements, String increment, String amount, String read, String expected) {
+        meet();
+        if (elements > 0) {
+            send(run(a, 1, FIRST, filling, zeros(filling, elements)), b);
+        }
+        send(runLine(a, 2, FIRST, increment.replace("%s", "60")), b);
+        send(runLine(b, 7, FIRST, increment.replace("%s", "40")), a);
+        runLine(a, 3, FIRST, increment.replace("%s", amount));
+        runLine(b, 3, RETRY, increment.replace("%s", amount));
+        runLine(b, 4, FIRST, increment.replace("%s", "10"));
+        settle();
+        runLine(b, 5, FIRST, increment.replace("%s", "1"));
+        settle();
+
+        assertThat(List.of(a, b))
+                .extracting(peer -> text(runLine(peer, 6, FIRST, read).reply()))
+                .containsOnly(expected);
+    }
+
+    /** The arguments for so many fields or members, named from 0 on, whose values or scores are 0. */
+    private static String[] zeros(String verb, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(Integer::toString)
+                .flatMap(name -> verb.equals("zadd") ? Stream.of("0", name) : Stream.of(name, "0"))
+                .toArray(String[]::new);
+    }
+
+    private static String text(Reply reply) {
+        return switch (reply) {
+            case Reply.Items items -> text(Iterables.getOnlyElement(items.items()));
+            case Reply.Bulk(Bytes bytes) -> new String(bytes.array(), StandardCharsets.UTF_8);
+            case Reply.Real(double value) -> Double.toString(value);
+            case Reply.Status _, Reply.Failed _, Reply.Int _, Reply.Nil _ -> reply.toString();
+        };
+    }
+
+    @Test
+    void aDoubledIncrementCountsOnceThoughOnlyOneAttemptHasRemovedADeletedField() {
+        meet();
+        send(run(a, 1, FIRST, "hset", zeros("hset", 200)), b);
+        run(a, 2, FIRST, "hset", "n", "7");
+        send(run(a, 3, FIRST, "del"), b);
+        send(run(a, 4, FIRST, "hset", zeros("hset", 200)), b);
+        run(a, 5, FIRST, "hincrby", "n", "1");
+        run(b, 5, RETRY, "hincrby", "n", "1");
+        settle();
+
+        assertThat(run(a, 6, FIRST, "hget", "n").reply()).isEqualTo(Reply.text("1"));
+    }
+
+    @Test
+    void aCancelLivesAsLongAsAShareThatWasRenewedBesideIt() {
+        meet();
+        send(run(a, 1, FIRST, "set", "0", "EX", "5"), b);
+        run(a, 2, FIRST, "incr");
+        run(b, 2, RETRY, "incr");
+        Peer.pullAll(List.of(a, b));
+        a.settleDuplicates();
+        run(b, 3, FIRST, "expire", "100");
+        Peer.pullAll(List.of(a, b));
+        expire(a, NOW);
+        b.pull(a);
+
+        assertThat(PlainValue.summed(b.row(KEY).liveAt(NOW + 60_000).leaves()))
+                .extracting(Leaf::payload)
+                .containsExactly(Bytes.utf8("1"));
+    }
+
+    @Test
+    void aRenewalByAnUpdateKeepsEqualSharesOfAScore() {
+        meet();
+        run(a, 1, FIRST, "zincrby", "1", "m");
+        run(b, 2, FIRST, "zincrby", "1", "m");
+        settle();
+        a.update(KEY, Update.renewal(0).steps().getFirst());
+
+        assertThat(run(a, 3, FIRST, "zscore", "m").reply()).isEqualTo(new Reply.Real(2));
     }
 
     @Test
@@ -285,6 +386,11 @@ class CommandRetriesTest {
             peer.replica.maintenance().agreed(Retirements.NONE, peer.actor());
             peer.replica.maintenance().peers().reported(other.node(), other.asking(), 0);
         }
+    }
+
+    private static Execution runLine(Peer peer, int id, Requests.Execute.Mode mode, String line) {
+        String[] words = line.split(" ", -1);
+        return run(peer, id, mode, words[0], Arrays.copyOfRange(words, 1, words.length));
     }
 
     private static Execution run(Peer peer, int id, Requests.Execute.Mode mode, String verb, String... words) {

@@ -25,13 +25,14 @@ public record Addition(Bytes path, int step, long amount) {
         return additions;
     }
 
-    /** Whether the leaves at a path are the shares of a counter, or of decimal increments. */
+    /** Whether the leaves at a path are the shares of a counter, of a score, or of decimal increments. */
     public static boolean isCounter(Bytes path) {
         if (path.isEmpty() || path.array()[path.length() - 1] != DataType.COUNTER.code()) {
             return ElementLeaves.isDecimal(path);
         }
         try {
-            return LeafPath.of(path).place().type() == DataType.COUNTER;
+            DataType type = LeafPath.of(path).place().type();
+            return type == DataType.COUNTER || type == DataType.SORTED_SET;
         } catch (MalformedException e) {
             return false;
         }

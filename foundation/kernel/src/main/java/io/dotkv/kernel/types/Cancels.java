@@ -51,7 +51,8 @@ public final class Cancels {
 
     /**
      * The leaves of a row with cancels for these additions. A new cancel replaces those of its counter. Nothing changes
-     * for an addition that is cancelled already, or that no share holds.
+     * for an addition that is cancelled already, or that no share holds. A cancel that would expire before its
+     * share is written again.
      *
      * @param next the dot of the first new cancel; further ones take the dots after it
      */
@@ -60,6 +61,9 @@ public final class Cancels {
         long counter = next.counter();
         Map<Bytes, List<Surplus>> byPath =
                 surplus.stream().collect(Collectors.groupingBy(Surplus::path, TreeMap::new, Collectors.toList()));
+        leaves.stream()
+                .filter(leaf -> endsEarly(leaf, leaves))
+                .forEach(cancel -> byPath.putIfAbsent(cancel.path(), List.of()));
         for (Map.Entry<Bytes, List<Surplus>> each : byPath.entrySet()) {
             List<Leaf> ofCounter = at(each.getKey(), leaves);
             List<Entry> entries = withSurplus(ofCounter, each.getValue());
@@ -73,7 +77,7 @@ public final class Cancels {
         return after;
     }
 
-    /** The entries of a new cancel; none if it would take no more away than the present ones do. */
+    /** The entries of a new cancel; none if it would take no more away than the present ones do, and for no longer. */
     private static List<Entry> withSurplus(List<Leaf> ofCounter, List<Surplus> surplus) {
         List<Entry> listed = entriesIn(ofCounter);
         List<Entry> wanted = new ArrayList<>(listed);
@@ -81,7 +85,7 @@ public final class Cancels {
             wanted.add(new Entry(each.dot.actor(), each.dot.counter(), each.dot.counter(), each.amount));
         }
         List<Entry> entries = new ArrayList<>();
-        boolean isMore = false;
+        boolean isMore = ofCounter.stream().anyMatch(leaf -> endsEarly(leaf, ofCounter));
         for (Leaf share : sharesIn(ofCounter)) {
             List<Entry> ofShare = inForce(share, wanted);
             isMore |= ofShare.size() > inForce(share, listed).size();
@@ -93,6 +97,18 @@ public final class Cancels {
             }
         }
         return isMore ? entries : List.of();
+    }
+
+    /**
+     * Whether it is a cancel that expires before a share from which it takes something. Shares can get later expiries.
+     */
+    private static boolean endsEarly(Leaf leaf, List<Leaf> leaves) {
+        return CancelLeaves.isCancel(leaf)
+                && leaf.expiresMillis() != 0
+                && sharesIn(at(leaf.path(), leaves)).stream()
+                        .filter(share -> !share.isExpiredAt(leaf.expiresMillis()))
+                        .anyMatch(share ->
+                                !inForce(share, entriesIn(List.of(leaf))).isEmpty());
     }
 
     /** It is as new as the newest share, and lives as long as the last one. */
@@ -120,16 +136,27 @@ public final class Cancels {
                 expiresMillis);
     }
 
-    /** Leaves out the cancels that take nothing away, and those that a cancel with a higher dot repeats. */
-    public static List<Leaf> withoutIdle(List<Leaf> leaves) {
+    /** Whether {@link #tidied} would change the leaves of a row. */
+    public static boolean needTidying(List<Leaf> leaves) {
         return CancelLeaves.isAmong(leaves)
-                ? leaves.stream()
-                        .filter(leaf -> !CancelLeaves.isCancel(leaf) || !isIdle(leaf, at(leaf.path(), leaves)))
-                        .toList()
-                : leaves;
+                && leaves.stream().anyMatch(leaf -> isIdle(leaf, leaves) || endsEarly(leaf, leaves));
     }
 
-    private static boolean isIdle(Leaf cancel, List<Leaf> ofCounter) {
+    /**
+     * The leaves of a row without its idle cancels, and with new ones for those that would expire before their shares.
+     *
+     * @param next as for {@link #with}
+     */
+    public static List<Leaf> tidied(List<Leaf> leaves, Dot next) {
+        return with(leaves.stream().filter(leaf -> !isIdle(leaf, leaves)).toList(), List.of(), next);
+    }
+
+    /** Whether it is a cancel that takes nothing away, or that a cancel with a higher dot repeats. */
+    private static boolean isIdle(Leaf cancel, List<Leaf> leaves) {
+        if (!CancelLeaves.isCancel(cancel)) {
+            return false;
+        }
+        List<Leaf> ofCounter = at(cancel.path(), leaves);
         List<Entry> listed = entriesIn(List.of(cancel));
         return sharesIn(ofCounter).stream()
                         .allMatch(share -> inForce(share, listed).isEmpty())
@@ -140,7 +167,7 @@ public final class Cancels {
 
     /**
      * The same counters without cancels and spans. Both name dots, so they must go before the leaves get other dots, as
-     * in a restore.
+     * in a restore. Backups have neither, so earlier releases can read them.
      */
     public static List<Leaf> applied(List<Leaf> leaves) {
         return leaves.stream()

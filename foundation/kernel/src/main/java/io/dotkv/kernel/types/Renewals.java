@@ -33,7 +33,9 @@ final class Renewals {
         }
 
         boolean isIncrement() {
-            return PlainLeaves.isMarked(payload) || ElementLeaves.isDecimal(path);
+            return PlainLeaves.isMarked(payload)
+                    || ElementLeaves.isDecimal(path)
+                    || (!path.isEmpty() && path.array()[0] == DataType.SORTED_SET.code());
         }
     }
 

@@ -275,8 +275,7 @@ public final class Staging {
             addRow(batch, keys, key, change);
             expiries.move(key, change.dueBeforeMillis(key), change.before(), change.after());
             summaries.written(key, change.after());
-            if (Cancels.withoutIdle(change.after().leaves()).size()
-                    < change.after().leaves().size()) {
+            if (Cancels.needTidying(change.after().leaves())) {
                 restate(key);
             }
         }
