@@ -1,5 +1,6 @@
 package io.dotkv.simulation.history;
 
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
@@ -49,6 +50,18 @@ public record ClientWrite(
     public boolean isElement() {
         return body instanceof Mutation.Typed<ContextToken>(Update update)
                 && update.steps().getFirst().change() instanceof TypeChange.Add;
+    }
+
+    /** The element of a set that it adds or removes, if it does nothing else. */
+    public Optional<Bytes> element() {
+        TypeChange change = body instanceof Mutation.Typed<ContextToken>(Update update)
+                        && update.steps().size() == 1
+                ? update.steps().getFirst().change()
+                : null;
+        if (change instanceof TypeChange.Add(Bytes element)) {
+            return Optional.of(element);
+        }
+        return change instanceof TypeChange.Remove(Bytes element) ? Optional.of(element) : Optional.empty();
     }
 
     /** What it adds to counters. */

@@ -1,5 +1,6 @@
 package io.dotkv.simulation.history;
 
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -30,6 +31,9 @@ public final class History {
     private final DiscardedEvents discardedEvents = new DiscardedEvents();
     private final Set<Key> commanded = new TreeSet<>();
     private final Map<Key, Set<Dot>> deleted = new TreeMap<>();
+    /** By request id, the element that a write adds to a set or removes from it. */
+    private final Map<String, Bytes> elements = new TreeMap<>();
+
     private final Set<NodeId> givenUp = new TreeSet<>();
     private final LongSupplier nowNanos;
     private final Attempts attempts;
@@ -84,6 +88,7 @@ public final class History {
     }
 
     public void add(ClientWrite write) {
+        write.element().ifPresent(element -> elements.put(write.requestId(), element));
         if (write.additions().isEmpty()) {
             keys.add(write.key());
         } else {
@@ -216,6 +221,17 @@ public final class History {
                                 write.dot().orElseThrow().actor());
     }
 
+    /**
+     * Whether one event replaces or deletes another. A change of one element also covers others that are gone already.
+     */
+    boolean replaces(IssuedDot later, IssuedDot earlier) {
+        if (!later.covers(earlier.dot())) {
+            return false;
+        }
+        Bytes changed = elements.get(later.requestId());
+        return changed == null || changed.equals(elements.getOrDefault(earlier.requestId(), changed));
+    }
+
     /** Whether a client's delete or removal has covered what that dot wrote. */
     boolean isDeleted(Key key, Dot dot) {
         return deleted.getOrDefault(key, Set.of()).contains(dot);
@@ -258,8 +274,9 @@ public final class History {
         return shows(values, dot)
                 || issue(key, dot).stream()
                         .flatMap(issue -> issue.written().stream())
-                        .anyMatch(written ->
-                                values.stream().anyMatch(leaf -> leaf.payload().equals(written.payload())));
+                        .anyMatch(written -> values.stream()
+                                .anyMatch(leaf -> leaf.path().equals(written.path())
+                                        && leaf.payload().equals(written.payload())));
     }
 
     public static boolean shows(Collection<Leaf> values, Dot dot) {

@@ -22,16 +22,16 @@ public record Successors(History history) {
      * shows, a delete or an expiry, and that write was not over before the first attempt of the value ran.
      */
     public Optional<String> lossOf(Key key, Dot dot, Collection<Leaf> shown) {
-        if (history.isDeleted(key, dot) || isShownOrCovered(key, dot, shown)) {
-            return Optional.empty();
-        }
-        return history.issue(key, dot).flatMap(value -> follow(value, shown));
+        return history.issue(key, dot)
+                .filter(value ->
+                        !(value.isOfPlainValue() && history.isDeleted(key, dot)) && !isShownOrReplaced(value, shown))
+                .flatMap(value -> follow(value, shown));
     }
 
-    private boolean isShownOrCovered(Key key, Dot dot, Collection<Leaf> shown) {
+    private boolean isShownOrReplaced(IssuedDot value, Collection<Leaf> shown) {
         for (Leaf leaf : shown) {
-            Optional<IssuedDot> issue = history.issue(key, leaf.dot());
-            if (leaf.dot().equals(dot) || (issue.isPresent() && issue.get().covers(dot))) {
+            Optional<IssuedDot> issue = history.issue(value.key(), leaf.dot());
+            if (leaf.dot().equals(value.dot()) || (issue.isPresent() && history.replaces(issue.get(), value))) {
                 return true;
             }
         }
@@ -53,7 +53,7 @@ public record Successors(History history) {
                 earlyEnds.add(attempt.requestId());
             }
             for (IssuedDot next : history.of(value.key())) {
-                if (next.covers(attempt.dot()) && writes.add(next.requestId())) {
+                if (history.replaces(next, attempt) && writes.add(next.requestId())) {
                     chain.addAll(history.attemptsOf(next));
                 }
             }
