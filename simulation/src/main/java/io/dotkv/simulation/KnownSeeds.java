@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The seeds that failed earlier. They run before all others, for ever: the resource {@code seeds.txt} has a line for
- * each, with {@code no-loss} or {@code data-loss}, the seed, and what it found.
+ * The seeds that have failed, and whose defects no test holds yet. They run before all others: the resource
+ * {@code seeds.txt} has a line for each, with {@code no-loss} or {@code data-loss}, the seed, and what it found.
  */
 public final class KnownSeeds {
     private KnownSeeds() {}

@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.Retirements;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.kernel.types.DataType;
@@ -13,8 +19,10 @@ import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.kernel.types.Update;
+import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
 import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
@@ -22,6 +30,7 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StorageDescription;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.ScriptedEngine;
+import io.dotkv.storage.api.feed.Retention;
 import io.dotkv.storage.identity.Identity;
 import io.dotkv.storage.identity.IdentityStore;
 import io.dotkv.storage.identity.MemoryIdentityStore;
@@ -29,13 +38,17 @@ import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.storage.ports.StoragePorts;
 import io.dotkv.storage.replica.store.StorageRecord;
+import io.dotkv.storage.shard.EngineHealth;
 import io.dotkv.storage.simulated.HeapEngine;
 import io.dotkv.storage.simulated.ScheduledWorkers;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,6 +57,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ScheduledStorageTest {
     private static final long MILLI = 1_000_000;
     private static final Key KEY = Key.of("key");
+    private static final Key KEPT = Key.of("with a history");
 
     private final SimulatedTime time = new SimulatedTime(1);
     private final SimulatedTime.SimulatedProcess process = time.process();
@@ -65,10 +79,11 @@ class ScheduledStorageTest {
     }
 
     private LocalStorage open(SimulatedTime.SimulatedProcess on) {
+        StorageSettings usual = StorageRig.settings(StorageSettings.Durability.SYNC);
         return new LocalStorage(
                 engine,
                 new FailingStore(),
-                StorageRig.settings(StorageSettings.Durability.SYNC),
+                usual.with(usual.replicas().with(new Retention(new TreeMap<>(Map.of(KEPT.bytes(), 600_000L)), 0))),
                 new StoragePorts(
                         time,
                         new SeededRandom(1),
@@ -105,11 +120,15 @@ class ScheduledStorageTest {
     }
 
     private StorageRig.Told put(String value) {
+        return put(KEY, value);
+    }
+
+    private StorageRig.Told put(Key key, String value) {
         StorageRig.Told told = new StorageRig.Told();
         storage.mutate(
                 new Requests.Mutate(
                         1,
-                        KEY,
+                        key,
                         Optional.of(Bytes.utf8(value)),
                         Optional.empty(),
                         value,
@@ -161,6 +180,30 @@ class ScheduledStorageTest {
         time.runFor(MILLI);
         assertThat(told.assigned).isCompleted();
         assertThat(told.ended).isCompletedWithValue(Outcome.done(new Confirmation(1, 0)));
+    }
+
+    @Test
+    void aRetryCarriesTheRecordOfItsFirstAttemptInTheHistory() {
+        time.runFor(10 * MILLI);
+        StorageRig.Told first = put(KEPT, "one");
+        time.runFor(10 * MILLI);
+        StorageRig.Told retry = put(KEPT, "one");
+        time.runFor(10 * MILLI);
+
+        assertThat(retry.assigned.join().delta().history().map(Delta::leaves))
+                .contains(first.assigned.join().delta().history().orElseThrow().leaves());
+    }
+
+    /** A journal takes no write after one has failed, so a second try would be in vain. */
+    @Test
+    void anEngineThatFailsWhileTheReplicasAreOpenedEndsTheProcess() {
+        process.kill();
+        engine.failForGood("the disk is full");
+
+        assertThat(assume(open(time.process()), 2)).isNotInstanceOf(Outcome.Done.class);
+        time.runFor(2 * EngineHealth.LOOK_NANOS);
+
+        assertThat(fatal).hasSize(1);
     }
 
     @Test
@@ -232,9 +275,12 @@ class ScheduledStorageTest {
     }
 
     private Outcome<AssignmentAck> assume(LocalStorage taking, int boot) {
-        CompletableFuture<Outcome<AssignmentAck>> answer = taking.call(
-                        new Requests.Assume(StorageRig.ofOnePartition(boot, 0)))
-                .toCompletableFuture();
+        return assume(taking, StorageRig.ofOnePartition(boot, 0));
+    }
+
+    private Outcome<AssignmentAck> assume(LocalStorage taking, Assignment assignment) {
+        CompletableFuture<Outcome<AssignmentAck>> answer =
+                taking.call(new Requests.Assume(assignment)).toCompletableFuture();
         time.runUntil(answer::isDone, 1000 * MILLI);
         return answer.join();
     }
@@ -255,5 +301,43 @@ class ScheduledStorageTest {
         assertThat(assume(open(time.process()), 7))
                 .as("a boot that the disk had before")
                 .isInstanceOf(Outcome.Refused.class);
+    }
+
+    private static Assignment amongThree(int boot, Retirements retirements) {
+        List<Integer> peers = List.of(2, 3);
+        HeldPartition held = new HeldPartition(new PartitionId(0), 1, false, peers, new HeldPartition.Donors(peers, 2));
+        return new Assignment(
+                StorageRig.ofOnePartition(boot, 0).clusterId(),
+                new NodeId("n1"),
+                1,
+                boot,
+                0,
+                1,
+                1,
+                List.of(held),
+                List.of(),
+                retirements);
+    }
+
+    @Test
+    void aReplicaThatWasGivenUpAsOutdatedIsEmptiedAlsoIfTheRetirementIsAborted() {
+        time.runFor(10 * MILLI);
+        put("one");
+        time.runFor(10 * MILLI);
+        storage.close();
+        LocalStorage next = open(time.process());
+        assume(next, amongThree(0, Retirements.NONE));
+        Retirements retired = new Retirements(1, new TreeMap<>(Map.of(1, 2)), new TreeMap<>());
+        assertThat(assume(next, amongThree(2, retired))).isInstanceOf(Outcome.Refused.class);
+        time.runFor(10 * MILLI);
+
+        assertThat(assume(next, amongThree(2, Retirements.NONE))).isInstanceOf(Outcome.Done.class);
+
+        Dot dot = new Dot(new Actor(2, 1), 1);
+        Delta delete = new Delta(KEY, List.of(), DotSet.of(dot), List.of(dot));
+        CompletionStage<Outcome<Confirmation>> applied =
+                next.call(new Requests.Apply(1, delete, "", time.monotonicNanos() + 1000 * MILLI));
+        time.runFor(10 * MILLI);
+        assertThat(applied).isCompletedWithValueMatching(Outcome.Done.class::isInstance);
     }
 }

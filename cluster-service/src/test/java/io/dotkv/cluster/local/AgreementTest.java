@@ -31,6 +31,8 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What nodes agree on through the cluster register, on virtual time. */
 class AgreementTest {
@@ -254,6 +256,47 @@ class AgreementTest {
                 "its place among the acceptors is given up",
                 10,
                 () -> !acceptors(cluster.node(1)).contains("a"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNodeThatHasNotJoinedYetCannotLeaveInPlaceOfItsEarlierLife(boolean hasThatLeft) {
+        SimulatedCluster cluster = formed(4, 3);
+        SimulatedNode node = cluster.node(3);
+        if (hasThatLeft) {
+            done(cluster, 5, node.cluster().leaveForGood(true));
+            cluster.until("it has stopped", 3, () -> !node.isUp());
+            movePartitions(cluster, cluster.node(0));
+        } else {
+            node.crash();
+        }
+        cluster.run(8);
+        cluster.loseDisk(node);
+        node.start();
+        cluster.until("it knows its cluster", 10, () -> node.agreement().isPresent());
+
+        assertThatThrownBy(() -> done(cluster, 5, node.cluster().leaveForGood(true)))
+                .hasMessageContaining("has not joined yet");
+    }
+
+    @Test
+    void acceptorsFindOutWhatWasChosenIfTheProposerDiesBeforeItTells() {
+        SimulatedCluster cluster = formed(3, 1);
+        SimulatedNode proposer = cluster.node(0);
+        cluster.run(15);
+        cluster.network().gossipIsDown(true);
+        boot(cluster, proposer, 5);
+        proposer.crash();
+
+        cluster.until(
+                "the others know the boot",
+                10,
+                () -> cluster.up().stream()
+                        .allMatch(node -> stateAt(node)
+                                        .member(proposer.id())
+                                        .orElseThrow()
+                                        .boot()
+                                == 1));
     }
 
     @Test

@@ -185,6 +185,20 @@ class WriteCoordinationTest {
     }
 
     @Test
+    void whatOthersKeepOfARetryHasItsRecordInTheHistory() {
+        WholeWrite write = new WholeWrite(
+                put(),
+                new Candidates(List.of(A, B, C), 0b001, Consistency.QUORUM).with(Map.of(1, new NodeId("f"))),
+                PARTITION,
+                TOKENS,
+                VERSION);
+        Delta recorded = DELTA.withHistory(DELTA);
+
+        assertThat(write.start()).containsExactly(new Mutate(0));
+        assertThat(write.assigned(new StampedWrite(recorded, 0, true))).contains(new Keep(1, recorded));
+    }
+
+    @Test
     void othersKeepAWriteForReplicasThatCannotBeReached() {
         NodeId fallback = new NodeId("f");
         WholeWrite write = new WholeWrite(

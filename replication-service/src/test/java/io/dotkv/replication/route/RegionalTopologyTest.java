@@ -69,6 +69,16 @@ class RegionalTopologyTest {
     }
 
     @Test
+    void aNodeThatHasNotJoinedYetHasNoTopologySinceItsRegionIsNotAgreed() {
+        ClusterView view = cluster.now();
+        TopologyTracker tracker =
+                new TopologyTracker(Optional.empty(), (_, _) -> Optional.empty(), ReplicationSettings.DEFAULTS.calls());
+
+        assertThat(tracker.of(new ClusterView(new NodeId("u4"), view.expect(), view.agreement(), view.members())))
+                .isEmpty();
+    }
+
+    @Test
     void eachLevelCountsItsOwnGroups() {
         moveOn(2);
         assertThat(isWritten("u1", Consistency.DEFAULT, "u2", "u3")).isTrue();

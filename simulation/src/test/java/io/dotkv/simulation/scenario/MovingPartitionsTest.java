@@ -14,8 +14,17 @@ import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.SimulatedCluster.Setup;
 import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.simulation.machine.ForwardingStorage;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PullMessage;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Storage;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,6 +68,33 @@ class MovingPartitionsTest {
             c.node("n1").leave();
             c.node("n2").kill();
             assertAll(c.node("n3"), "v");
+        }
+    }
+
+    @Test
+    void aPullMayEndAfterItsPeerHasDeparted() {
+        AtomicBoolean holdsNextPull = new AtomicBoolean();
+        CompletableFuture<Boolean> ends = new CompletableFuture<>();
+        FaultHooks hooks = new FaultHooks() {
+            @Override
+            public Storage client(NodeId caller, NodeId node, Storage storage) {
+                return new ForwardingStorage(storage) {
+                    @Override
+                    public CompletionStage<Outcome<Integer>> pull(
+                            Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
+                        return node.name().equals("n3") && holdsNextPull.getAndSet(false)
+                                ? real.pull(request, taker).thenCombine(ends, (outcome, _) -> outcome)
+                                : real.pull(request, taker);
+                    }
+                };
+            }
+        };
+        try (SimulatedCluster c = SimulatedCluster.of(Setup.of(4).with(hooks))) {
+            holdsNextPull.set(true);
+            c.passUntil(() -> !holdsNextPull.get());
+            c.node("n3").leave();
+            c.pass(SimulatedCluster.SECOND);
+            ends.complete(true);
         }
     }
 

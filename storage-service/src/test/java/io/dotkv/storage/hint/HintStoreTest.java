@@ -77,6 +77,16 @@ class HintStoreTest {
     }
 
     @Test
+    void aHintKeepsTheRecordOfItsWriteInTheHistory() {
+        Delta record = new Delta(Key.of("record"), put(1).leaves(), put(1).context(), List.of());
+        store.keep(new Requests.KeepHint(OPEN, 3, put(2).withHistory(record), "id", 0));
+
+        assertThat(store.next(new Requests.NextHints(0, 3, List.of())).hints())
+                .extracting(Hint::delta)
+                .containsExactly(put(2).withHistory(record));
+    }
+
+    @Test
     void nothingIsKeptUnderARegistrationThatIsOver() {
         assertThat(keep(OPEN - 1, 3, 1))
                 .isInstanceOfSatisfying(

@@ -12,6 +12,7 @@ public final class ScriptedEngine extends ForwardingEngine {
     private volatile Runnable beforeSync = () -> {};
     private volatile Runnable beforeRead = () -> {};
     private volatile boolean stalled;
+    private volatile boolean hasFailed;
     private final AtomicInteger openSnapshots = new AtomicInteger();
 
     public ScriptedEngine(Engine engine) {
@@ -36,6 +37,20 @@ public final class ScriptedEngine extends ForwardingEngine {
     /** What happens before each read of a key from now on. */
     public void beforeRead(Runnable happening) {
         beforeRead = happening;
+    }
+
+    /** From its next write on, it refuses all writes and syncs, and says that it has failed. */
+    public void failForGood(String why) {
+        beforeWrite = () -> {
+            hasFailed = true;
+            beforeSync = fails(why);
+            beforeSync.run();
+        };
+    }
+
+    @Override
+    public boolean hasFailed() {
+        return hasFailed || super.hasFailed();
     }
 
     /** To be run before something that then fails. */
