@@ -2,8 +2,11 @@ package io.dotkv.replication.backup;
 
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
+import io.dotkv.kernel.CancelLeaves;
+import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
@@ -185,6 +188,14 @@ public final class SnapshotReader {
                 });
     }
 
+    /** A cancel changes a share under its old dot. So its own dot goes into the context, and marks the row as new. */
+    private static Row saved(Delta delta, DotSet base) {
+        List<Leaf> leaves = SavedRows.isGroup(delta.key()) ? delta.leaves() : Cancels.applied(delta.leaves());
+        DotSet cancels = Row.dotsOf(
+                delta.leaves().stream().filter(CancelLeaves::isCancel).toList());
+        return new Row(leaves, delta.context().minus(base).union(cancels).minus(Row.dotsOf(leaves)));
+    }
+
     private CompletionStage<?> take(PullMessage message) {
         last = message;
         if (!(message instanceof PullMessage.Rows rows)) {
@@ -199,11 +210,7 @@ public final class SnapshotReader {
         }
         List<KeyedRow> saved = rows.deltas().stream()
                 .filter(delta -> isBackedUp(delta.key()))
-                .map(delta -> new KeyedRow(
-                        delta.key(),
-                        new Row(
-                                SavedRows.isGroup(delta.key()) ? delta.leaves() : Cancels.applied(delta.leaves()),
-                                delta.context().minus(rows.base()).minus(Row.dotsOf(delta.leaves())))))
+                .map(delta -> new KeyedRow(delta.key(), saved(delta, rows.base())))
                 .filter(keyed -> !keyed.row().leaves().isEmpty())
                 .toList();
         format.accumulateAndGet(BackupFormat.of(saved), Math::max);

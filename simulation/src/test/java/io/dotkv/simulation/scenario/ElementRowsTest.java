@@ -254,6 +254,11 @@ class ElementRowsTest {
             assertThat(rows)
                     .allSatisfy(row -> assertThat(row.row().leaves())
                             .isEqualTo(Cancels.applied(row.row().leaves())));
+            // An incremental backup must notice that a cancel has changed a share.
+            assertThat(moved)
+                    .filteredOn(CancelLeaves::isCancel)
+                    .allSatisfy(cancel ->
+                            assertThat(rows).anyMatch(row -> row.row().context().contains(cancel.dot())));
             restore(RestoreJob.Mode.MISSING, rows, true);
         }
         assertCountedOnce("copy");

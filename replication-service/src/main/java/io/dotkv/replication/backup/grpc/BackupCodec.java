@@ -45,7 +45,8 @@ final class BackupCodec {
     static ReadSnapshotResponse encode(List<KeyedRow> rows, DotSet since) {
         ReadSnapshotResponse.Builder message = ReadSnapshotResponse.newBuilder();
         for (KeyedRow keyed : rows) {
-            boolean isKnown = keyed.row().leaves().stream().allMatch(leaf -> leaf.isWithin(since));
+            boolean isKnown = keyed.row().leaves().stream().allMatch(leaf -> leaf.isWithin(since))
+                    && since.containsAll(keyed.row().context());
             BackupRow.Builder row = BackupRow.newBuilder()
                     .setKey(AlgebraCodec.encode(keyed.key().bytes()))
                     .setAbridged(isKnown);

@@ -33,6 +33,16 @@ class AbridgedRowsTest {
     }
 
     @Test
+    void aRowIsSentAgainOnceAfterACancelHasChangedIt() {
+        DotSet cancel = DotSet.of(new Dot(A, 3));
+        List<KeyedRow> rows = List.of(new KeyedRow(Key.of("k"), new Row(List.of(RENEWED), cancel)));
+        assertThat(BackupCodec.encode(rows, DotSet.upTo(A, 2)).getRows(0).getAbridged())
+                .isFalse();
+        assertThat(BackupCodec.encode(rows, DotSet.upTo(A, 3)).getRows(0).getAbridged())
+                .isTrue();
+    }
+
+    @Test
     void aRowIsSentAgainOnceAfterItsRenewal() {
         assertThat(since(1).getAbridged()).isFalse();
         assertThat(since(1).getLeaves(0).getExpiresMillis()).isEqualTo(7);
