@@ -52,7 +52,7 @@ public final class JobHistory implements CommandHistory {
     private final JobQueue queue;
     private final JobLedger ledger;
     /** The jobs that workers have got, and are going to finish. */
-    private final Queue<Job> held = new ArrayDeque<>();
+    private final Queue<TrackedJob> held = new ArrayDeque<>();
 
     public JobHistory(Settings settings, History history) {
         this.settings = settings;
@@ -77,9 +77,9 @@ public final class JobHistory implements CommandHistory {
     }
 
     private Pipeline add(int count, RandomSource random) {
-        List<Job> jobs = Stream.generate(ledger::newJob).limit(count).toList();
+        List<TrackedJob> jobs = Stream.generate(ledger::newJob).limit(count).toList();
         List<String> lines = new ArrayList<>();
-        for (Job job : jobs) {
+        for (TrackedJob job : jobs) {
             history.commanded(Key.of(queue.hashOf(job.name)));
             history.commanded(Key.of(queue.lockOf(job.name)));
             job.adding.sent();
@@ -115,7 +115,7 @@ public final class JobHistory implements CommandHistory {
         });
     }
 
-    private Pipeline finishByScript(Job job) {
+    private Pipeline finishByScript(TrackedJob job) {
         job.finishing.sent();
         return new Pipeline(settings.database, List.of(Script.FINISH.line(queue, job.name)), answer -> {
             boolean wasNotActive = answer.words().equals(List.of("0"));
@@ -123,7 +123,7 @@ public final class JobHistory implements CommandHistory {
         });
     }
 
-    private Pipeline finishByTransaction(Job job, RandomSource random) {
+    private Pipeline finishByTransaction(TrackedJob job, RandomSource random) {
         List<String> lines = new ArrayList<>(List.of(queue.deactivating(job.name)));
         lines.addAll(queue.finishing(job.name));
         job.finishing.sent();
@@ -141,7 +141,7 @@ public final class JobHistory implements CommandHistory {
         return all;
     }
 
-    private void note(Job.Step step, PipelineAnswer.Ending ending) {
+    private void note(TrackedJob.Step step, PipelineAnswer.Ending ending) {
         switch (ending) {
             case DONE -> step.acknowledged(history.nowNanos());
             case NOT_APPLIED -> step.notApplied();
@@ -149,7 +149,7 @@ public final class JobHistory implements CommandHistory {
         }
     }
 
-    private Pipeline read(List<Job> jobs, boolean isLast) {
+    private Pipeline read(List<TrackedJob> jobs, boolean isLast) {
         // The last reads begin after all answers, but can do so in the same instant.
         long beganNanos = isLast ? Long.MAX_VALUE : history.nowNanos();
         return new Pipeline(settings.database, QueueSnapshot.lines(queue, jobs), answer -> {

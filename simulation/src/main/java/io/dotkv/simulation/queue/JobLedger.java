@@ -23,7 +23,7 @@ final class JobLedger {
     private final String prefix;
     private final boolean isAtomic;
     private final Excuses excuses;
-    private final Map<String, Job> jobs = new LinkedHashMap<>();
+    private final Map<String, TrackedJob> jobs = new LinkedHashMap<>();
     private @Nullable String violation;
 
     JobLedger(JobQueue queue, boolean isAtomic, Excuses excuses) {
@@ -32,28 +32,28 @@ final class JobLedger {
         this.excuses = excuses;
     }
 
-    Job newJob() {
-        Job job = new Job("j" + (jobs.size() + 1));
+    TrackedJob newJob() {
+        TrackedJob job = new TrackedJob("j" + (jobs.size() + 1));
         jobs.put(job.name, job);
         return job;
     }
 
     /** The oldest first. */
-    List<Job> jobs() {
+    List<TrackedJob> jobs() {
         return List.copyOf(jobs.values());
     }
 
     /** The job that a client has been shown. If nobody has added it, that is a violation. */
-    Optional<Job> shown(String name) {
-        Optional<Job> job = Optional.ofNullable(jobs.get(name));
+    Optional<TrackedJob> shown(String name) {
+        Optional<TrackedJob> job = Optional.ofNullable(jobs.get(name));
         require(job.isPresent(), name, "appears, but nobody has added it");
         return job;
     }
 
     /** Judges what a read has shown of these jobs. Unless programs are atomic, the cluster must have been at rest. */
-    void judge(QueueSnapshot snapshot, List<Job> asked, long beganNanos) {
+    void judge(QueueSnapshot snapshot, List<TrackedJob> asked, long beganNanos) {
         snapshot.names().forEach(this::shown);
-        for (Job job : asked) {
+        for (TrackedJob job : asked) {
             QueueSnapshot.Seen seen = snapshot.seen(job);
             requireKept(job, seen, beganNanos);
             require(
@@ -74,7 +74,7 @@ final class JobLedger {
         }
     }
 
-    private void requireKept(Job job, QueueSnapshot.Seen seen, long beganNanos) {
+    private void requireKept(TrackedJob job, QueueSnapshot.Seen seen, long beganNanos) {
         if (job.finishing.wasAcknowledgedBefore(beganNanos)) {
             require(seen.isDone() && seen.hasResult(), job.name, "was finished, but is not done: " + seen);
         }
@@ -89,8 +89,8 @@ final class JobLedger {
     }
 
     /** Judges how often workers have got these jobs, by a read that began after the last of them had its answer. */
-    void judgeTakes(QueueSnapshot snapshot, List<Job> asked) {
-        for (Job job : asked) {
+    void judgeTakes(QueueSnapshot snapshot, List<TrackedJob> asked) {
+        for (TrackedJob job : asked) {
             int stalls = snapshot.seen(job).stalls();
             require(
                     !isAtomic || job.takes <= 1 + stalls,

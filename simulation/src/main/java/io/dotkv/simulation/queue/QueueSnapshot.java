@@ -34,13 +34,13 @@ record QueueSnapshot(List<String> listed, List<String> done, Map<String, Hash> h
     }
 
     /** The requests. An answer has no structure, so the size of each collection is read too. */
-    static List<String> lines(JobQueue queue, List<Job> jobs) {
+    static List<String> lines(JobQueue queue, List<TrackedJob> jobs) {
         List<String> lines = new ArrayList<>(List.of("MULTI"));
         for (String list : List.of(queue.waiting(), queue.active())) {
             lines.addAll(List.of("LLEN " + list, "LRANGE " + list + " 0 -1"));
         }
         lines.addAll(List.of("ZCARD " + queue.done(), "ZRANGE " + queue.done() + " 0 -1"));
-        for (Job job : jobs) {
+        for (TrackedJob job : jobs) {
             lines.add(
                     String.join(" ", "HMGET", queue.hashOf(job.name), JobQueue.DATA, JobQueue.RESULT, JobQueue.STALLS));
         }
@@ -48,13 +48,13 @@ record QueueSnapshot(List<String> listed, List<String> done, Map<String, Hash> h
         return lines;
     }
 
-    static QueueSnapshot of(PipelineAnswer answer, List<Job> jobs) {
+    static QueueSnapshot of(PipelineAnswer answer, List<TrackedJob> jobs) {
         Iterator<String> words = answer.words().iterator();
         List<String> listed = elements(words);
         listed.addAll(elements(words));
         List<String> done = elements(words);
         Map<String, Hash> hashes = new TreeMap<>();
-        for (Job job : jobs) {
+        for (TrackedJob job : jobs) {
             boolean hasData = words.next().equals(job.name);
             boolean hasResult = !words.next().equals(PipelineAnswer.NIL);
             String stalls = words.next();
@@ -78,7 +78,7 @@ record QueueSnapshot(List<String> listed, List<String> done, Map<String, Hash> h
         return Stream.concat(listed.stream(), done.stream());
     }
 
-    Seen seen(Job job) {
+    Seen seen(TrackedJob job) {
         Hash hash = Objects.requireNonNull(hashes.get(job.name));
         return new Seen(
                 Collections.frequency(listed, job.name),

@@ -36,7 +36,7 @@ class JobLedgerTest {
             """)
     void aJobIsJudgedByWhatItsClientsWereTold(boolean isAtomic, String events, String answer, String verdict) {
         JobLedger ledger = new JobLedger(new JobQueue("q:"), isAtomic, excuses);
-        List<Job> jobs = List.of(ledger.newJob());
+        List<TrackedJob> jobs = List.of(ledger.newJob());
         List.of(events.split(" ", -1)).forEach(event -> tell(jobs.getFirst(), event));
         QueueSnapshot snapshot =
                 QueueSnapshot.of(new PipelineAnswer(PipelineAnswer.Ending.DONE, List.of(answer.split(" ", -1))), jobs);
@@ -48,7 +48,7 @@ class JobLedgerTest {
         assertThat(ledger.violation().orElse(isExcused ? "excused" : "fine")).contains(verdict);
     }
 
-    private static void tell(Job job, String event) {
+    private static void tell(TrackedJob job, String event) {
         switch (event) {
             case "added" -> acknowledge(job.adding);
             case "unknown" -> job.adding.sent();
@@ -67,7 +67,7 @@ class JobLedgerTest {
         }
     }
 
-    private static void acknowledge(Job.Step step) {
+    private static void acknowledge(TrackedJob.Step step) {
         step.sent();
         step.acknowledged(0);
     }

@@ -1,7 +1,7 @@
 package io.dotkv.simulation.queue;
 
 /** What the clients know of one job. */
-final class Job {
+final class TrackedJob {
 
     /** What the answers tell of a step of the job. */
     static final class Step {
@@ -41,7 +41,7 @@ final class Job {
     /** Whether a transaction that finishes it has had an unknown outcome. */
     boolean mayBeFinishedInPart;
 
-    Job(String name) {
+    TrackedJob(String name) {
         this.name = name;
     }
 }
