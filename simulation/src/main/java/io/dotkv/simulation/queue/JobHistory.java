@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /**
  * The producers, workers and reapers of one job queue. A producer adds jobs by a transaction. A worker takes one by a
  * blocking move or a script, and finishes it by a transaction or a script. Some workers drop their job, and a reaper's
- * script puts it back. The {@link JobLedger} has the rules.
+ * script puts it back. Others take a job by {@code BRPOP}. The {@link JobLedger} has the rules.
  */
 public final class JobHistory implements CommandHistory {
 
@@ -67,10 +67,11 @@ public final class JobHistory implements CommandHistory {
         if (!held.isEmpty() && random.nextInt(2) == 0) {
             return random.nextInt(2) == 0 ? finishByScript(held.remove()) : finishByTransaction(held.remove(), random);
         }
-        return switch (random.nextInt(settings.isAtomic ? 11 : 9)) {
+        return switch (random.nextInt(settings.isAtomic ? 12 : 10)) {
             case 0, 1, 2 -> add(random.nextInt(8) == 0 ? 1 + random.nextInt(settings.mostAtOnce) : 1, random);
             case 3, 4, 5, 6 -> take(Take.values()[random.nextInt(Take.values().length)], random);
             case 7, 8 -> new Pipeline(settings.database, List.of(Script.REAP.line(queue, 0)), _ -> {});
+            case 9 -> settings.database == 0 ? pop() : take(Take.BLMOVE, random);
             default ->
                 read(ledger.jobs().reversed().stream().limit(JOBS_OF_LOOK).toList(), false);
         };
@@ -104,15 +105,29 @@ public final class JobHistory implements CommandHistory {
             case POPPING_SCRIPT -> Script.POP.line(queue, lockMillis);
         };
         return new Pipeline(settings.database, List.of(line), answer -> {
-            if (answer.isDone() && !answer.words().getLast().equals(PipelineAnswer.NIL)) {
-                ledger.shown(answer.words().getLast()).ifPresent(job -> {
-                    job.takes++;
-                    if (!isDropped) {
-                        held.add(job);
-                    }
-                });
-            }
+            jobIn(answer).ifPresent(job -> {
+                job.takes++;
+                if (!isDropped) {
+                    held.add(job);
+                }
+            });
         });
+    }
+
+    /** As Sidekiq does. The strict database is left out, because there a node that dies can lose the job. */
+    private Pipeline pop() {
+        return new Pipeline(
+                settings.database,
+                List.of("BRPOP " + queue.waiting() + " " + BLOCK_SECONDS),
+                answer -> jobIn(answer).ifPresent(job -> job.takes++),
+                answer -> jobIn(answer)
+                        .ifPresent(job -> job.poppedNanos = Math.min(job.poppedNanos, history.nowNanos())));
+    }
+
+    private Optional<TrackedJob> jobIn(PipelineAnswer answer) {
+        return answer.isDone() && !answer.words().getLast().equals(PipelineAnswer.NIL)
+                ? ledger.shown(answer.words().getLast())
+                : Optional.empty();
     }
 
     private Pipeline finishByScript(TrackedJob job) {

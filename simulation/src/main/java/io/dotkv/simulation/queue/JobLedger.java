@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * The jobs of one queue as its clients know them, and the rules that the queue must keep.
  *
  * <ul>
- *   <li>An acknowledged job has its data, and is waiting, active or done. An acknowledged finish stays.
- *   <li>No job appears that nobody has added, and none is done that nobody has finished.
- *   <li>If programs are atomic, each is seen whole or not at all. A job is then taken again only after a reaper has put
- *       it back.
+ * <li>An acknowledged job has its data, and is waiting, active or done, unless a {@code BRPOP} has sent it to a worker.
+ * An acknowledged finish stays. <li>No job appears that nobody has added, and none is done that nobody has finished.
+ * <li>If programs are atomic, each is seen whole or not at all. A job is then taken again only after a reaper has put
+ * it back.
  * </ul>
  */
 final class JobLedger {
@@ -67,10 +67,14 @@ final class JobLedger {
             require(
                     !isAtomic
                             || (seen.copies() <= 1
-                                    && seen.hasData() == seen.isKept()
+                                    && (seen.hasData() == seen.isKept() || job.isPopped())
                                     && seen.hasResult() == seen.isDone()),
                     job.name,
                     "shows a part of a program: " + seen);
+            require(
+                    !isAtomic || job.poppedNanos >= beganNanos || seen.copies() == 0 || seen.isDone(),
+                    job.name,
+                    "was popped, but is still there: " + seen);
         }
     }
 
@@ -80,10 +84,11 @@ final class JobLedger {
         }
         if (job.adding.wasAcknowledgedBefore(beganNanos)) {
             require(seen.hasData(), job.name, "has lost its data: " + seen);
-            if (!seen.isKept() && !isAtomic && job.mayBeFinishedInPart) {
+            boolean isKept = seen.isKept() || job.isPopped();
+            if (!isKept && !isAtomic && job.mayBeFinishedInPart) {
                 excuses.use(Excuse.PARTIAL_TRANSACTION, prefix + job.name);
             } else {
-                require(seen.isKept(), job.name, "is lost: " + seen);
+                require(isKept, job.name, "is lost: " + seen);
             }
         }
     }

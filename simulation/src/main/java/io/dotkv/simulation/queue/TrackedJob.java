@@ -38,10 +38,17 @@ final class TrackedJob {
 
     /** How often a worker has got it. */
     int takes;
+    /** When the first reply of a {@code BRPOP} with it has left its node. The job is in no list afterwards. */
+    long poppedNanos = Long.MAX_VALUE;
+
     /** Whether a transaction that finishes it has had an unknown outcome. */
     boolean mayBeFinishedInPart;
 
     TrackedJob(String name) {
         this.name = name;
+    }
+
+    boolean isPopped() {
+        return poppedNanos != Long.MAX_VALUE;
     }
 }

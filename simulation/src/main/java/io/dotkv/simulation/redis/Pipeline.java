@@ -11,8 +11,14 @@ import java.util.stream.Stream;
  *
  * @param lines each with its words between spaces
  * @param ended is told once what became of them
+ * @param left is told of the replies when they leave their node, whether or not they arrive
  */
-public record Pipeline(int database, List<String> lines, Consumer<PipelineAnswer> ended) {
+public record Pipeline(
+        int database, List<String> lines, Consumer<PipelineAnswer> ended, Consumer<PipelineAnswer> left) {
+
+    public Pipeline(int database, List<String> lines, Consumer<PipelineAnswer> ended) {
+        this(database, lines, ended, _ -> {});
+    }
 
     /** The requests, after the one that selects the database. */
     public List<Request> requests() {

@@ -60,7 +60,7 @@ final class RedisSessions {
     /** Sends a pipeline to a random node, on a new connection. */
     void send(ClientPorts from, Pipeline pipeline, Consumer<PipelineAnswer> taker) {
         String what = "database " + pipeline.database() + " " + pipeline.lines();
-        from.call(what, 3 * OPERATION_NANOS, (node, _) -> run(node, pipeline.requests()), replies -> {
+        from.call(what, 3 * OPERATION_NANOS, (node, _) -> run(node, pipeline), replies -> {
             PipelineAnswer answer = replies.map(PipelineAnswer::of).orElse(PipelineAnswer.NONE);
             ports.world().trace().event("redis", what + " answers " + answer);
             if (answer.words().stream()
@@ -71,11 +71,13 @@ final class RedisSessions {
         });
     }
 
-    private CompletionStage<List<Reply>> run(SimulatedNode node, List<Request> requests) {
+    private CompletionStage<List<Reply>> run(SimulatedNode node, Pipeline pipeline) {
         if (!isUsed.test(node.id())) {
             return CompletableFuture.completedFuture(List.of(new Reply.Failed(Errors.NOT_APPLIED)));
         }
+        List<Request> requests = pipeline.requests();
         Replies replies = new Replies(requests.size());
+        var _ = replies.all.thenAccept(all -> pipeline.left().accept(PipelineAnswer.of(all)));
         Session session = sessionsOf(node).open(replies, node.endpoint().scheduler(), ANYBODY);
         requests.forEach(session::submit);
         session.dispatch();
