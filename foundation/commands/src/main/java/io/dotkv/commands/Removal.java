@@ -117,7 +117,7 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
         long bytes = 0;
         Iterable<Bytes> names = edit.clears()
                 ? namesOf(elements.all())
-                : edit.elements().sequencedKeySet().stream().skip(passed)::iterator;
+                : edit.elements().sequencedKeySet().stream().skip(passed).toList();
         for (Bytes name : names) {
             bytes += name.length();
             if (bytes > MAX_BYTES) {

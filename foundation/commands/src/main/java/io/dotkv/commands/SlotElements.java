@@ -99,8 +99,9 @@ final class SlotElements {
         List<Element> popped = take(
                 gone.isEmpty()
                         ? walk
-                        : StreamSupport.stream(walk.spliterator(), false).filter(each -> !gone.containsKey(each.name()))
-                                ::iterator,
+                        : () -> StreamSupport.stream(walk.spliterator(), false)
+                                .filter(each -> !gone.containsKey(each.name()))
+                                .iterator(),
                 most);
         popped.forEach(this::remove);
         return popped;
