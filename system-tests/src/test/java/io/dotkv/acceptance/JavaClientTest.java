@@ -40,7 +40,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @Tag("soak")
 final class JavaClientTest {
     private static final int IN_FLIGHT = 64;
-    private static final int ADDITIONS = 100_000;
+    private static final int ADDITIONS = Math.min(100_000, 40_000 * Program.SCALE);
     private static final int COUNTERS = 100;
     private static final int KEYS = 20_000;
     private static final byte[] VALUE = new byte[1024];
