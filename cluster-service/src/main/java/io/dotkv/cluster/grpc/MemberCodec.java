@@ -8,6 +8,9 @@ import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.proto.cluster.v1.MemberRecord;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Converts member records between messages and the core's types. Decoding refuses with an
@@ -76,12 +79,14 @@ final class MemberCodec {
                 .build();
     }
 
+    /** Most members run all layers at one address, which each node then keeps only once. */
     private static Addresses decode(io.dotkv.proto.cluster.v1.Addresses addresses) {
+        Map<String, Optional<String>> distinct = new TreeMap<>();
         return new Addresses(
-                WireText.address(addresses.getStorage()),
-                WireText.address(addresses.getGossip()),
-                WireText.address(addresses.getCluster()),
-                WireText.address(addresses.getReplication()));
+                distinct.computeIfAbsent(addresses.getStorage(), WireText::address),
+                distinct.computeIfAbsent(addresses.getGossip(), WireText::address),
+                distinct.computeIfAbsent(addresses.getCluster(), WireText::address),
+                distinct.computeIfAbsent(addresses.getReplication(), WireText::address));
     }
 
     static io.dotkv.proto.cluster.v1.Health encode(Health health) {
