@@ -127,17 +127,17 @@ public final class TokenCodec {
         ByteWriter writer = begin(writesTimes ? TIMED_CONTEXT : CONTEXT, 56);
         writeHead(writer, partition, newest);
         Encoding.writeDotSet(writer, context);
-        String listed = finish(writer, shown);
+        String listed = finishContext(writer, shown);
         if (listed.length() <= MAX_LISTED_CHARACTERS) {
             return new ContextToken(listed);
         }
         ByteWriter ranged = begin(writesTimes ? TIMED_RANGED_CONTEXT : RANGED_CONTEXT, 256);
         writeHead(ranged, partition, newest);
         BootRanges.write(ranged, context);
-        return new ContextToken(finish(ranged, shown));
+        return new ContextToken(finishContext(ranged, shown));
     }
 
-    private String finish(ByteWriter context, @Nullable DotSet shown) {
+    private String finishContext(ByteWriter context, @Nullable DotSet shown) {
         if (shown != null) {
             Encoding.writeDotSet(context, shown);
         }
