@@ -6,9 +6,11 @@ import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.Content;
 import io.dotkv.proto.replication.v1.CounterChange;
 import io.dotkv.proto.replication.v1.PutRequest;
+import io.dotkv.proto.replication.v1.PutResponse;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc.ReplicationServiceBlockingStub;
 import io.dotkv.proto.replication.v1.SetChange;
 import io.dotkv.proto.replication.v1.UpdateRequest;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -21,7 +23,8 @@ import java.util.function.Function;
 
 /**
  * Clients repeat each write under its request id, through any node, until it is acknowledged. Each counts once. Only
- * while a cluster has nodes of an older release can a further attempt of an addition stay counted.
+ * while a cluster has nodes of an older release can a further attempt stay: an addition then counts again, and a
+ * replaced value returns.
  */
 final class RetriedWrites implements Workload {
     private static final int COUNTERS = 8;
@@ -37,6 +40,9 @@ final class RetriedWrites implements Workload {
     /** By counter, the further attempts of the additions that began beside older nodes. */
     private final Map<String, Long> mayCountAgain = new ConcurrentHashMap<>();
 
+    /** The values whose puts began beside older nodes, and had further attempts. */
+    private final Set<String> mayStay = ConcurrentHashMap.newKeySet();
+
     private final Map<String, String> lastValues = new ConcurrentHashMap<>();
 
     RetriedWrites(Faults faults, BooleanSupplier hasOlderNodes) {
@@ -51,6 +57,8 @@ final class RetriedWrites implements Workload {
         return () -> {
             long write = writes.incrementAndGet();
             String id = "write-" + write;
+            boolean isBesideOlder = hasOlderNodes.getAsBoolean();
+            AtomicLong attempts = new AtomicLong();
             UpdateRequest.Builder update = UpdateRequest.newBuilder().setRequestId(id);
             if (write % 3 == 0) {
                 update.setKey("count-" + write % COUNTERS)
@@ -65,12 +73,18 @@ final class RetriedWrites implements Workload {
                         .setContext(context.get())
                         .setRequestId(id)
                         .build();
-                context.set(again(random, stub -> stub.put(put)).getContext());
+                PutResponse answer = again(random, stub -> {
+                    attempts.incrementAndGet();
+                    return stub.put(put);
+                });
+                context.set(answer.getContext());
+                if (isBesideOlder && attempts.get() > 1) {
+                    mayStay.add(id);
+                }
                 lastValues.put(put.getKey(), id);
                 return true;
             }
-            boolean isExcused = update.hasCounter() && hasOlderNodes.getAsBoolean();
-            AtomicLong attempts = new AtomicLong();
+            boolean isExcused = update.hasCounter() && isBesideOlder;
             again(random, stub -> {
                 attempts.incrementAndGet();
                 return stub.update(update.build());
@@ -101,10 +115,14 @@ final class RetriedWrites implements Workload {
                 assertThat(surplus).as("the surplus of %s", key).isNotNegative();
                 return surplus <= mayCountAgain.getOrDefault(key, 0L);
             }));
-            lastValues.forEach((key, value) -> Calls.await(
-                    key + " is " + value + " through " + node.name(),
-                    () -> Set.copyOf(Calls.values(Calls.get(node, key, Consistency.ALL)))
-                            .equals(Set.of(value))));
+            lastValues.forEach((key, value) -> Calls.await(key + " is " + value + " through " + node.name(), () -> {
+                List<String> found = Calls.values(Calls.get(node, key, Consistency.ALL));
+                assertThat(found).as("the values of %s", key).contains(value);
+                if (found.size() > 1) {
+                    System.out.println(key + " has " + found + ", and these may stay: " + mayStay);
+                }
+                return found.stream().allMatch(each -> each.equals(value) || mayStay.contains(each));
+            }));
         }
     }
 }
