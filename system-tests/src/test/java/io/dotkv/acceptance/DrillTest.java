@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -28,15 +27,15 @@ final class DrillTest {
 
     /** The nodes need a Redis port. */
     static List<Workload> workloads(Faults faults, long seed) {
-        return workloads(faults, seed, () -> false);
+        return workloads(faults, seed, new OlderNodes(0));
     }
 
-    static List<Workload> workloads(Faults faults, long seed, BooleanSupplier hasOlderNodes) {
+    static List<Workload> workloads(Faults faults, long seed, OlderNodes older) {
         return List.of(
                 new SiblingPuts(faults),
-                new RetriedWrites(faults, hasOlderNodes),
+                new RetriedWrites(faults, older),
                 new StrictCalls(faults),
-                RedisCalls.merging(faults, seed),
+                RedisCalls.merging(faults, seed, older),
                 RedisCalls.strict(faults, seed));
     }
 

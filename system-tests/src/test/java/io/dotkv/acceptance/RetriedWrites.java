@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -31,7 +32,7 @@ final class RetriedWrites implements Workload {
     private static final int WRITES_OF_SET = 1_000;
 
     private final Faults faults;
-    private final BooleanSupplier hasOlderNodes;
+    private final OlderNodes older;
     private final AtomicLong writes = new AtomicLong();
 
     /** By key, the sum of a counter or the size of a set. */
@@ -40,13 +41,13 @@ final class RetriedWrites implements Workload {
     /** By counter, the further attempts of the additions that began beside older nodes. */
     private final Map<String, Long> mayCountAgain = new ConcurrentHashMap<>();
 
-    /** The values whose puts began beside older nodes, and had further attempts. */
+    /** The values whose puts had further attempts, and began or got their context beside older nodes. */
     private final Set<String> mayStay = ConcurrentHashMap.newKeySet();
 
     private final Map<String, String> lastValues = new ConcurrentHashMap<>();
 
-    RetriedWrites(Faults faults, BooleanSupplier hasOlderNodes) {
-        this.hasOlderNodes = hasOlderNodes;
+    RetriedWrites(Faults faults, OlderNodes older) {
+        this.older = older;
         this.faults = faults;
     }
 
@@ -54,10 +55,11 @@ final class RetriedWrites implements Workload {
     @Override
     public BooleanSupplier client(int number, Random random) {
         AtomicReference<String> context = new AtomicReference<>("");
+        AtomicBoolean isContextOld = new AtomicBoolean();
         return () -> {
             long write = writes.incrementAndGet();
             String id = "write-" + write;
-            boolean isBesideOlder = hasOlderNodes.getAsBoolean();
+            boolean isBesideOlder = older.exist();
             AtomicLong attempts = new AtomicLong();
             UpdateRequest.Builder update = UpdateRequest.newBuilder().setRequestId(id);
             if (write % 3 == 0) {
@@ -78,7 +80,8 @@ final class RetriedWrites implements Workload {
                     return stub.put(put);
                 });
                 context.set(answer.getContext());
-                if (isBesideOlder && attempts.get() > 1) {
+                boolean hadOldContext = isContextOld.getAndSet(isBesideOlder);
+                if ((isBesideOlder || hadOldContext) && attempts.get() > 1) {
                     mayStay.add(id);
                 }
                 lastValues.put(put.getKey(), id);

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,8 +40,8 @@ final class RollingUpgradeTest {
         try (RunningCluster cluster =
                 new RunningCluster(3, node -> ofRelease(node).withRedis().start(), "--partitions", "16")) {
             Faults faults = new Faults(cluster.nodes(), random);
-            AtomicBoolean hasOlderNodes = new AtomicBoolean(true);
-            List<Workload> workloads = DrillTest.workloads(faults, seed, hasOlderNodes::get);
+            OlderNodes older = new OlderNodes(cluster.nodes().size());
+            List<Workload> workloads = DrillTest.workloads(faults, seed, older);
             JobsInDatabases jobs = new JobsInDatabases(cluster.nodes());
             boolean hasFamilies = Feature.REDIS_FAMILIES.isIn(formatOf(cluster.node(1)));
             try (Clients clients = new Clients(workloads, random)) {
@@ -51,13 +50,13 @@ final class RollingUpgradeTest {
                     jobs.workThroughEachNode();
                 }
                 for (RunningNode node : cluster.nodes()) {
-                    assertThat(node.stop()).isZero();
+                    older.stop(() -> assertThat(node.stop()).isZero());
                     clients.awaitProgress();
                     node.through().start().awaitServing();
                     awaitWhole(cluster);
                     assertStatusTellsFormats(cluster);
-                    hasOlderNodes.set(!node.equals(cluster.nodes().getLast()));
-                    if (hasFamilies || node.equals(cluster.nodes().getLast())) {
+                    older.oneIsUpgraded();
+                    if (hasFamilies || !older.exist()) {
                         jobs.workThroughEachNode();
                     } else {
                         assertFurtherDatabasesAreRefused(node);
@@ -66,7 +65,7 @@ final class RollingUpgradeTest {
                 }
             }
             workloads.forEach(Workload::check);
-            Calls.command(cluster.endpoints(), "cluster", "converge", "--wait");
+            Calls.command(cluster.endpoints(), "cluster", "converge", "--wait", "--timeout", "3m");
             assertThat(JsonFacts.VALUES.of(Calls.command(cluster.endpoints(), "scrub", "-o", "json")))
                     .contains("[0].damagedRows = 0", "[0].differences = 0");
         }

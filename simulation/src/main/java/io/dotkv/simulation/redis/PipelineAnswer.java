@@ -12,8 +12,9 @@ import java.util.List;
  * What became of a pipeline. Only its last request may change anything.
  *
  * @param words the numbers, strings and nils of all replies; of a failure, its text
+ * @param mayStayTwice whether a second attempt may have run that no replica settles, as during an upgrade
  */
-public record PipelineAnswer(Ending ending, List<String> words) {
+public record PipelineAnswer(Ending ending, List<String> words, boolean mayStayTwice) {
 
     public static final String NIL = "nil";
     public static final PipelineAnswer NONE = new PipelineAnswer(Ending.UNKNOWN, List.of("no answer"));
@@ -23,6 +24,14 @@ public record PipelineAnswer(Ending ending, List<String> words) {
         DONE,
         NOT_APPLIED,
         UNKNOWN
+    }
+
+    public PipelineAnswer(Ending ending, List<String> words) {
+        this(ending, words, false);
+    }
+
+    public PipelineAnswer perhapsTwice() {
+        return new PipelineAnswer(ending, words, ending != Ending.NOT_APPLIED);
     }
 
     public static PipelineAnswer of(List<Reply> replies) {
