@@ -6,7 +6,6 @@ import io.dotkv.engine.journal.table.EncodedBatch;
 import io.dotkv.engine.journal.wal.FileJournal;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.engine.CopyReason;
-import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.RebuildKeys;
 import java.io.IOException;
@@ -17,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -163,23 +163,17 @@ final class LaneRecovery {
         deleteJournals(count);
     }
 
-    /** In order, the keys of the marks for the replicas of these lanes that are not known to lack writes yet. */
+    /**
+     * In order, the keys of the marks for the replicas of these lanes that are not known to lack writes yet. It asks
+     * for each possible partition, because a scan would also read rows and events, which may be damaged too.
+     */
     private List<byte[]> missingMarks(BitSet damaged) {
-        List<byte[]> marks = new ArrayList<>();
-        try (Cursor cursor = behind.scan(new byte[0], RebuildKeys.startOfStorage())) {
-            for (boolean isAtKey = cursor.next(); isAtKey; ) {
-                int partition = RebuildKeys.prefixOf(cursor.key()) >>> Byte.SIZE;
-                RebuildKeys keys = new RebuildKeys(new PartitionId(partition));
-                if (damaged.get(partition % lanes.size())
-                        && behind.get(keys.replica()) != null
-                        && !isKnownToLackWrites(keys)) {
-                    marks.add(keys.catchingUp());
-                }
-                isAtKey = partition + 1 < PartitionId.MAX_PARTITIONS
-                        && cursor.seek(new RebuildKeys(new PartitionId(partition + 1)).start());
-            }
-        }
-        return marks;
+        return IntStream.range(0, PartitionId.MAX_PARTITIONS)
+                .filter(partition -> damaged.get(partition % lanes.size()))
+                .mapToObj(partition -> new RebuildKeys(new PartitionId(partition)))
+                .filter(keys -> behind.get(keys.replica()) != null && !isKnownToLackWrites(keys))
+                .map(RebuildKeys::catchingUp)
+                .toList();
     }
 
     private boolean isKnownToLackWrites(RebuildKeys keys) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Four replicas in two lanes, with ten rows each that only the journals have, when the process is killed. */
 class LaneRecoveryTest {
     private static final long MEMORY = 8 << 20;
+    private static final int LOG_RECORDS = 2;
 
     @AutoClose
     private final LaneRig rig = killed();
@@ -153,11 +154,37 @@ class LaneRecoveryTest {
     }
 
     @Test
-    void aMissingJournalTakesTheVotesOfItsLaneOnce() throws IOException {
-        Disk folder = rig.disk.folder("journal").folder("0");
+    void aMissingJournalIsReplacedAlsoBesideEventFilesWhoseDamageNobodyHasMet() throws IOException {
+        try (LaneRig stack = new LaneRig(new SeededRandom(1))) {
+            write(
+                    stack.openStack(),
+                    true,
+                    batch -> partitions().forEach(each -> {
+                        batch.put(keys(each).replica(), new byte[1]);
+                        batch.put(key(each, LOG_RECORDS, 1), new byte[20]);
+                    }));
+            stack.close();
+            List<String> events = stack.disk.paths().stream()
+                    .filter(path -> path.endsWith(".events"))
+                    .toList();
+            assertThat(events).isNotEmpty();
+            events.forEach(path -> stack.disk.flip(path, 3));
+            deleteJournal(stack, 0);
+
+            assertThat(withoutVote(stack.openStack())).contains(0, 2);
+        }
+    }
+
+    private static void deleteJournal(LaneRig rig, int lane) throws IOException {
+        Disk folder = rig.disk.folder("journal").folder(Integer.toString(lane));
         for (String name : folder.list()) {
             folder.delete(name);
         }
+    }
+
+    @Test
+    void aMissingJournalTakesTheVotesOfItsLaneOnce() throws IOException {
+        deleteJournal(rig, 0);
 
         Engine engine = rig.open(2, MEMORY);
         assertThat(rows(engine)).containsExactly(0, 10, 0, 10);
