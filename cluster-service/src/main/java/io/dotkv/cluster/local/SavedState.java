@@ -25,7 +25,7 @@ final class SavedState {
     private final Bootstrap bootstrap;
     private final RegisterNode register;
     private DurableState own;
-    private SavedFormats formats;
+    private List<Member> savedOthers;
     private Optional<Accepted> agreed;
     private AcceptorRecord acceptor;
     private KeptGrants grants;
@@ -47,7 +47,7 @@ final class SavedState {
         this.bootstrap = bootstrap;
         this.register = register;
         this.own = state(List.of());
-        this.formats = SavedFormats.of(others());
+        this.savedOthers = others();
         this.agreed = agreed;
         this.acceptor = acceptor;
         this.grants = register.grants();
@@ -74,10 +74,10 @@ final class SavedState {
             own = newest;
             List<Member> others = others();
             SavedFormats known = SavedFormats.of(others);
-            if (!known.equals(formats)) {
-                formats = known;
+            if (!known.equals(SavedFormats.of(savedOthers))) {
                 saves.add(new ClusterEffect.SaveFormats(known));
             }
+            savedOthers = others;
             saves.add(new ClusterEffect.Save(state(others)));
         }
         if (!register.chosen().equals(agreed)) {

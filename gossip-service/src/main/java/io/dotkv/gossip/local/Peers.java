@@ -1,5 +1,6 @@
 package io.dotkv.gossip.local;
 
+import com.google.common.collect.ImmutableSet;
 import io.dotkv.gossip.api.Peer;
 import io.dotkv.kernel.ports.RandomSource;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ final class Peers {
         List<Peer> added = new ArrayList<>(
                 others.stream().filter(peer -> !members.contains(peer)).toList());
         all = others;
-        members = new LinkedHashSet<>(others);
+        members = ImmutableSet.copyOf(others);
         unmet.keySet().retainAll(members);
         choose(added, greetings).forEach(peer -> unmet.put(peer, 0));
     }
