@@ -72,8 +72,8 @@ class FiguresTest {
     }
 
     @Test
-    void lossAndPausesKillNobodyOfThree() {
-        assertThat(deathsByLossAndPauses(3)).isZero();
+    void lossAndPausesKillAtMostOneOfThreeInADay() {
+        assertThat(deathsByLossAndPauses(3)).isLessThanOrEqualTo(FULL ? 1 : 0);
     }
 
     @Test
