@@ -371,7 +371,6 @@ public final class World implements SimulationContext {
                         history.givenUpWithRegion(node.id());
                     });
             if (isMove) {
-                history.partitionsMove();
                 trace.event("", layout + ": " + layout.which(Placement::isMoving) + " move, " + layout.placementOf(0));
             }
         }

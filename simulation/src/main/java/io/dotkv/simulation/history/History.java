@@ -37,7 +37,6 @@ public final class History {
     private final Set<NodeId> givenUp = new TreeSet<>();
     private final LongSupplier nowNanos;
     private final Attempts attempts;
-    private boolean moves;
 
     /** @param losses how many replicas may lose what they have before the others have it again */
     public History(int partitions, int losses, LongSupplier nowNanos) {
@@ -45,15 +44,6 @@ public final class History {
         this.losses = losses;
         this.nowNanos = nowNanos;
         this.attempts = new Attempts(nowNanos);
-    }
-
-    /** Partitions move to other members. */
-    public void partitionsMove() {
-        moves = true;
-    }
-
-    public boolean havePartitionsMoved() {
-        return moves;
     }
 
     /** The true time. */

@@ -137,9 +137,7 @@ public final class FeedConsumer implements CheckedClients {
 
     /** Whichever replica serves the watch has the writes that all replicas acknowledged before it began. */
     private void checkCaughtUp() {
-        if (mode == FeedFilter.Mode.STATES
-                || ports.history().losses() > 0
-                || ports.history().havePartitionsMoved()) {
+        if (mode == FeedFilter.Mode.STATES) {
             return;
         }
         for (Key key : ports.history().allKeys()) {
