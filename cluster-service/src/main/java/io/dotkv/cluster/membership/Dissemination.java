@@ -5,7 +5,6 @@ import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.RandomSource;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,7 @@ public final class Dissemination {
 
     private final NodeId self;
     private final RandomSource random;
-    private final Map<NodeId, Member> gossiped = new HashMap<>();
+    private final Map<NodeId, Member> gossiped = new TreeMap<>();
     private final Map<NodeId, Long> correctionDueNanos = new TreeMap<>();
 
     public Dissemination(NodeId self, RandomSource random) {
