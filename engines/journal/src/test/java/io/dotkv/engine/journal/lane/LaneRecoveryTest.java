@@ -156,14 +156,15 @@ class LaneRecoveryTest {
     @Test
     void aMissingJournalIsReplacedAlsoBesideEventFilesWhoseDamageNobodyHasMet() throws IOException {
         try (LaneRig stack = new LaneRig(new SeededRandom(1))) {
-            write(
-                    stack.openStack(),
-                    true,
-                    batch -> partitions().forEach(each -> {
-                        batch.put(keys(each).replica(), new byte[1]);
-                        batch.put(key(each, LOG_RECORDS, 1), new byte[20]);
-                    }));
-            stack.close();
+            try (Engine engine = stack.openStack()) {
+                write(
+                        engine,
+                        true,
+                        batch -> partitions().forEach(each -> {
+                            batch.put(keys(each).replica(), new byte[1]);
+                            batch.put(key(each, LOG_RECORDS, 1), new byte[20]);
+                        }));
+            }
             List<String> events = stack.disk.paths().stream()
                     .filter(path -> path.endsWith(".events"))
                     .toList();
