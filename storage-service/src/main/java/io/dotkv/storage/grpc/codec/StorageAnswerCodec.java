@@ -295,14 +295,18 @@ public final class StorageAnswerCodec {
                 .toList();
     }
 
-    private static SortedMap<PartitionId, Vote> lackingVotes(DescribeResponse response) {
+    private static SortedMap<PartitionId, Vote> lackingVotes(DescribeResponse response) throws MalformedException {
         SortedMap<PartitionId, Vote> votes = new TreeMap<>();
-        response.getWithoutVoteList().forEach(number -> votes.put(new PartitionId(number), Vote.LOCAL));
-        response.getWithoutLocalVoteList().forEach(number -> votes.put(new PartitionId(number), Vote.NONE));
+        for (int number : response.getWithoutVoteList()) {
+            votes.put(StorageRequestCodec.partition(number), Vote.LOCAL);
+        }
+        for (int number : response.getWithoutLocalVoteList()) {
+            votes.put(StorageRequestCodec.partition(number), Vote.NONE);
+        }
         return votes;
     }
 
-    public static StorageDescription decode(DescribeResponse response) {
+    public static StorageDescription decode(DescribeResponse response) throws MalformedException {
         return new StorageDescription(
                 response.getClusterId(),
                 response.getNode(),
