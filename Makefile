@@ -95,11 +95,16 @@ RELEASE_HOME ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/dotkv/release-$(RELEASE)
 release: jdk ## build the last release from git into RELEASE_HOME, unless it is there
 	@system-tests/releases/build $(RELEASE) "$(RELEASE_HOME)" || [ $$? = 77 ]
 
+# The release is built while the first modules leave a processor idle. The rolling upgrade waits for it.
 .PHONY: test
-test: jdk $(DISTRIBUTION) $(if $(TAG)$(TESTS),,release) ## run the tests of the gate, one TAG, or TESTS=RowTest (ARGS=-Ddotkv.seed=17)
+test: jdk $(DISTRIBUTION) ## run the tests of the gate, one TAG, or TESTS=RowTest (ARGS=-Ddotkv.seed=17)
 	@echo "running the tests; a line follows for each module that is done"
-	@$(TEST_MVN) --fail-at-end -Dmaven.test.failure.ignore $(FORM) test $(BUILT) $(SELECTION) \
-	  "-Ddotkv.release=$$(ls "$(RELEASE_HOME)/bin/dotkv" 2>/dev/null)" $(ARGS)
+	@release=$$(ls "$(RELEASE_HOME)/bin/dotkv" 2>/dev/null); trap wait EXIT; \
+	if [ -z "$(if $(TAG)$(TESTS),some)$$release" ] && git cat-file -e $(RELEASE) 2>/dev/null; then \
+	  release="$(RELEASE_HOME)/bin/dotkv"; nice -n 10 system-tests/releases/build $(RELEASE) "$(RELEASE_HOME)" & \
+	fi; \
+	$(TEST_MVN) --fail-at-end -Dmaven.test.failure.ignore $(FORM) test $(BUILT) $(SELECTION) \
+	  "-Ddotkv.release=$$release" $(ARGS)
 
 .PHONY: soak
 soak: jdk $(SBOM) release ## run the stages of the soak that have not passed on this commit, or STAGES="fuzz packages"

@@ -7,7 +7,9 @@ import io.dotkv.launcher.RespClient;
 import io.dotkv.launcher.Run;
 import io.dotkv.proto.storage.v1.DescribeRequest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Order;
@@ -26,6 +28,9 @@ import org.junit.jupiter.api.condition.EnabledIf;
 final class RollingUpgradeTest {
     private static final String RELEASE = System.getProperty("dotkv.release", "");
 
+    /** The release is built beside the tests. */
+    private static final Duration BUILD_TIME = Duration.ofMinutes(10);
+
     /** A copy without the history of git cannot build the release. In CI, that is a failure. */
     static boolean hasReleaseOrMustHave() {
         return !RELEASE.isEmpty() || !System.getenv().getOrDefault("CI", "").isEmpty();
@@ -33,7 +38,8 @@ final class RollingUpgradeTest {
 
     @Test
     void everyWorkloadKeepsItsPromisesWhileTheNodesAreUpgraded() throws IOException {
-        assertThat(Path.of(RELEASE)).as("the start script of the last release").isRegularFile();
+        assertThat(RELEASE).as("the start script of the last release").isNotEmpty();
+        Calls.await(BUILD_TIME, "the build of " + RELEASE, () -> Files.isRegularFile(Path.of(RELEASE)));
         long seed = Long.getLong("dotkv.seed", System.nanoTime());
         System.out.println("The upgrade has -Ddotkv.seed=" + seed);
         Random random = new Random(seed);
