@@ -199,6 +199,24 @@ class DeliveryTest {
         }
 
         @Test
+        void anElementReturnsToADeletedKey() {
+            SessionClient worker = workerWithAJob(0);
+            redis.client(1, 0).expect("DEL q > 1");
+            worker.disconnect();
+            redis.pass(A_MOMENT);
+            redis.client(1, 0).expect("LRANGE q 0 -1 > [a]");
+        }
+
+        @Test
+        void anElementLeavesAKeyOfAnotherTypeAlone() {
+            SessionClient worker = workerWithAJob(0);
+            redis.client(1, 0).expect("SET q text > OK");
+            worker.disconnect();
+            redis.pass(LONGER_THAN_A_LEASE);
+            redis.client(1, 0).expect("GET q > text");
+        }
+
+        @Test
         void theNextCommandConfirmsAPop() {
             SessionClient worker = workerWithAJob(0);
             worker.expect("PING > PONG");
