@@ -78,9 +78,8 @@ final class CommandCoordination {
     }
 
     static String subjectOf(Command command) {
-        String what = command.isLatchOperation()
-                ? "The latching of"
-                : "The command " + command.verb().name() + " on";
+        String name = command.verb().isInternal() ? "" : " " + command.verb().name();
+        String what = command.isLatchOperation() ? "The latching of" : "The command" + name + " on";
         return what + " key " + KeyText.of(command.key());
     }
 
