@@ -105,7 +105,7 @@ final class ClockAudit {
     }
 
     private static List<ReplicaClient> reachable(Topology topology, String region) {
-        return ClockComparison.readersOf(topology, region).stream()
+        return ClockComparison.replicasOf(topology, region).stream()
                 .filter(ReplicaClient::isReachable)
                 .toList();
     }

@@ -1,5 +1,8 @@
 package io.dotkv.replication.link;
 
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.TreeMultimap;
+import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.NodeId;
@@ -14,6 +17,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The events that the replicas of one region had at one time, and whether another region has them. Immutable.
@@ -36,15 +40,25 @@ final class ClockComparison {
         Arrays.fill(events, DotSet.EMPTY);
     }
 
-    /** The nodes whose replicas answer the local reads of a region. */
-    static List<ReplicaClient> readersOf(Topology topology, String region) {
-        Regions regions = topology.agreement().state().regions();
-        int[] numbers = IntStream.range(0, topology.layout().partitions())
-                .flatMap(number -> Arrays.stream(regions.home(
-                        topology.layout().placementOf(new PartitionId(number)).readers(), region)))
+    /** The nodes whose replicas serve the local requests of a region. */
+    static List<ReplicaClient> replicasOf(Topology topology, String region) {
+        return IntStream.range(0, topology.layout().partitions())
+                .boxed()
+                .flatMap(number -> setsOf(topology, number, region).stream())
+                .flatMap(List::stream)
                 .distinct()
-                .toArray();
-        return topology.layout().named(numbers).stream().map(topology::replica).toList();
+                .map(topology::replica)
+                .toList();
+    }
+
+    /** The replicas that answer the local reads, and while the partition moves also its other set. */
+    private static List<List<NodeId>> setsOf(Topology topology, int partition, String region) {
+        Regions regions = topology.agreement().state().regions();
+        Placement placement = topology.layout().placementOf(new PartitionId(partition));
+        return Stream.of(placement.current(), placement.next())
+                .limit(placement.isMoving() ? 2 : 1)
+                .map(set -> topology.layout().named(regions.home(set, region)))
+                .toList();
     }
 
     /** Empty unless so many voting replicas of each partition have told that one is in every majority of the region. */
@@ -65,23 +79,29 @@ final class ClockComparison {
 
     /** Compares the events with the clocks that the nodes of another region have told. */
     Verdict with(String region, Map<NodeId, List<PartitionClock>> told) {
-        int[] having = new int[events.length];
+        SetMultimap<Integer, NodeId> having = TreeMultimap.create();
         SortedSet<NodeId> lacking = new TreeSet<>();
         told.forEach((node, clocks) -> clocks.stream().filter(this::isKnown).forEach(clock -> {
             int number = clock.partition().number();
-            if (!homeOf(number, region).contains(node)) {
+            // Under a newer placement, other replicas may count.
+            if (clock.placement() > placement()
+                    || setsOf(topology, number, region).stream().noneMatch(set -> set.contains(node))) {
                 return;
             }
             if (events[number].minus(clock.clock()).isEmpty()) {
-                having[number]++;
+                having.put(number, node);
             } else {
                 lacking.add(node);
             }
         }));
         return new Verdict(
-                IntStream.range(0, having.length)
-                        .allMatch(number ->
-                                2 * having[number] > homeOf(number, region).size()),
+                IntStream.range(0, events.length)
+                        .allMatch(number -> setsOf(topology, number, region).stream()
+                                .allMatch(set -> 2
+                                                * set.stream()
+                                                        .filter(having.get(number)::contains)
+                                                        .count()
+                                        > set.size())),
                 lacking);
     }
 

@@ -1,5 +1,7 @@
 package io.dotkv.replication.link;
 
+import io.dotkv.cluster.api.layout.Layout;
+import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.LinkMessage;
 import io.dotkv.storage.api.Requests;
@@ -22,6 +24,9 @@ final class Crossing {
     /** The replicas of the region that answer reads. A majority of them confirms the write. */
     private final long readers;
 
+    /** While the partition moves, its other set of replicas in the region, which may answer reads next. */
+    private final long others;
+
     private long unanswered;
     private long confirmed;
     private long direct;
@@ -31,18 +36,26 @@ final class Crossing {
      * @param targets those that are to get the delta. The others have it
      */
     Crossing(FarWrite write, long replicas, long targets, long nowNanos) {
-        List<NodeId> reading = write.topology().layout().readersOf(write.partition());
-        long found = 0;
-        for (long left = replicas; left != 0; left &= left - 1) {
-            int replica = Long.numberOfTrailingZeros(left);
-            found |= reading.contains(write.replicas().get(replica).node()) ? 1L << replica : 0;
-        }
+        Layout layout = write.topology().layout();
+        Placement placement = layout.placementOf(write.partition());
         this.write = write;
         this.beganNanos = nowNanos;
         this.sizeBytes = OVERHEAD_BYTES + write.apply().delta().weightBytes();
-        this.readers = found;
+        this.readers = among(replicas, layout.readersOf(write.partition()));
+        this.others = placement.isMoving()
+                ? among(replicas, layout.named(placement.isReadAtNext() ? placement.current() : placement.next()))
+                : 0;
         this.unanswered = targets;
         this.confirmed = replicas & ~targets;
+    }
+
+    private long among(long replicas, List<NodeId> nodes) {
+        long found = 0;
+        for (long left = replicas; left != 0; left &= left - 1) {
+            int replica = Long.numberOfTrailingZeros(left);
+            found |= nodes.contains(write.replicas().get(replica).node()) ? 1L << replica : 0;
+        }
+        return found;
     }
 
     long unanswered() {
@@ -66,7 +79,11 @@ final class Crossing {
 
     /** Whether a majority of the region has the write. */
     boolean isConfirmed() {
-        return 2 * Long.bitCount(confirmed & readers) > Long.bitCount(readers);
+        return isConfirmedIn(readers) && (others == 0 || isConfirmedIn(others));
+    }
+
+    private boolean isConfirmedIn(long set) {
+        return 2 * Long.bitCount(confirmed & set) > Long.bitCount(set);
     }
 
     /** The index of a node among the replicas that have not answered; -1 if it is none of them. */

@@ -4,6 +4,7 @@ import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.replication.api.RegionLag;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
@@ -77,6 +78,27 @@ class RegionLagTest {
                 c.pass(250 * MILLI);
                 assertThat(lagAt(c.node("us1")).atMostNanos().orElseThrow()).isLessThan(5 * SECOND);
             }
+        }
+    }
+
+    @Test
+    void whileARegionGetsFewerReplicasTheLagWaitsForAMajorityOfThoseThatStay() {
+        try (SimulatedCluster c = SimulatedCluster.ofRegions("eu=3,us=3")) {
+            c.setCounts("eu=3,us=2");
+            c.passUntil(() -> c.layout().placementOf(c.partitionOf("k")).isMoving());
+            Placement move = c.layout().placementOf(c.partitionOf("k"));
+            c.region("us").nodes().stream()
+                    .filter(node -> c.layout().named(move.next()).contains(node.id()))
+                    .findFirst()
+                    .orElseThrow()
+                    .kill();
+            c.pass(SECOND);
+            c.node("eu1").locally().put("k", "v");
+            long writtenNanos = c.nowNanos();
+            c.pass(6 * SECOND);
+            assertThat(c.layout().placementOf(c.partitionOf("k")).phase()).isEqualTo(Placement.Phase.JOINING);
+            assertThat(lagAt(c.node("eu1")).atMostNanos().orElseThrow())
+                    .isGreaterThanOrEqualTo(c.nowNanos() - writtenNanos);
         }
     }
 
