@@ -40,7 +40,7 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
         if (topology.hasEnough(partition, level, command.verb().writes())) {
             return null;
         }
-        Candidates candidates = topology.candidates(partition, topology.preferred(partition), level);
+        Candidates candidates = topology.candidates(partition, topology.targetsOfWrite(partition, level), level);
         Quorum quorum = command.verb().writes() ? candidates.writes() : candidates.reads();
         return FailureMessages.tooFew(
                 CommandCoordination.subjectOf(command), candidates, quorum, candidates.reachable());

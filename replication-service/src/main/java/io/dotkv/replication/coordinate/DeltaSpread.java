@@ -13,6 +13,7 @@ import io.dotkv.replication.route.Candidates;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.StampedWrite;
 import java.util.ArrayList;
 import java.util.List;
@@ -181,7 +182,7 @@ final class DeltaSpread {
     }
 
     private List<SpreadEffect> settled(int replica, Outcome<?> outcome) {
-        if (outcome instanceof Outcome.Done) {
+        if (outcome instanceof Outcome.Done || (candidates.isFormer(replica) && hasReleased(outcome))) {
             acks.done(replica);
             return judge("");
         }
@@ -190,6 +191,11 @@ final class DeltaSpread {
         effects.add(new SpreadEffect.Unconfirmed(replica));
         effects.addAll(judge(candidates.nodes().get(replica) + ": " + outcome.trouble()));
         return effects;
+    }
+
+    private static boolean hasReleased(Outcome<?> outcome) {
+        return outcome instanceof Outcome.Refused<?>(Refusal refusal)
+                && refusal.reason() == Refusal.Reason.NOT_A_REPLICA;
     }
 
     private void note(long told) {
@@ -243,7 +249,8 @@ final class DeltaSpread {
 
     /** The replicas that have it, without those for which others keep it. */
     private List<NodeId> storedBy() {
-        return candidates.which(replica -> acks.isDone(replica) && (keptFor >>> replica & 1) == 0);
+        return candidates.which(
+                replica -> acks.isDone(replica) && (keptFor >>> replica & 1) == 0 && !candidates.isFormer(replica));
     }
 
     private List<NodeId> keepers() {

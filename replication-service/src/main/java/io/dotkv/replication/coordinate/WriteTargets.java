@@ -21,7 +21,7 @@ record WriteTargets(
 
     static WriteTargets of(Topology topology, Key key, Consistency level, boolean isSloppy) {
         PartitionId partition = topology.partitionOf(key);
-        ReplicaClient[] replicas = topology.preferred(partition);
+        ReplicaClient[] replicas = isSloppy ? topology.preferred(partition) : topology.targetsOfWrite(partition, level);
         Candidates candidates = topology.candidates(partition, replicas, level);
         Map<Integer, Topology.Fallback> fallbacks = Map.of();
         if (isSloppy && !candidates.writes().isReachedBy(candidates.reachable())) {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param next those of which it must reach its level, too; the same while the partition does not move
  * @param fallbacks by index of a replica that cannot be reached, who can keep writes for it; usually empty
  * @param regions the replicas of each region, if a write must reach its level in each; usually empty
+ * @param former the {@linkplain Topology#targetsOfWrite former replicas} that a write must reach too; usually none
  */
 public record Candidates(
         List<NodeId> nodes,
@@ -30,10 +31,11 @@ public record Candidates(
         long current,
         long next,
         Map<Integer, NodeId> fallbacks,
-        List<Long> regions) {
+        List<Long> regions,
+        long former) {
     /** Without fallbacks. */
     public Candidates(List<NodeId> nodes, long reachable, Consistency level, long readers, long current, long next) {
-        this(nodes, reachable, level, readers, current, next, Map.of(), List.of());
+        this(nodes, reachable, level, readers, current, next, Map.of(), List.of(), 0);
     }
 
     /** The replicas of a partition that does not move. */
@@ -66,7 +68,8 @@ public record Candidates(
 
     /** What a write needs at this level. */
     public Quorum writes(Consistency at) {
-        Quorum ofNext = current == next ? null : among(next, at, null);
+        Quorum ofFormer = former == 0 ? null : new Quorum(former, Long.bitCount(former));
+        Quorum ofNext = current == next ? ofFormer : among(next, at, ofFormer);
         return among(current, at, ofNext);
     }
 
@@ -85,7 +88,7 @@ public record Candidates(
     public Candidates with(Map<Integer, NodeId> others) {
         return others.isEmpty()
                 ? this
-                : new Candidates(nodes, reachable, level, readers, current, next, others, regions);
+                : new Candidates(nodes, reachable, level, readers, current, next, others, regions, former);
     }
 
     /** These replicas, and those for which others can keep writes. */
@@ -95,6 +98,10 @@ public record Candidates(
             all |= 1L << replica;
         }
         return all;
+    }
+
+    public boolean isFormer(int replica) {
+        return (former >>> replica & 1) != 0;
     }
 
     public boolean isReachable(int replica) {

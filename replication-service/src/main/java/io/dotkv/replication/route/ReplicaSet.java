@@ -1,5 +1,6 @@
 package io.dotkv.replication.route;
 
+import com.google.common.collect.ObjectArrays;
 import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.cluster.api.layout.Regions;
@@ -21,6 +22,9 @@ final class ReplicaSet {
     /** First those that answer reads, and in both groups the own one first. */
     private final ReplicaClient[] replicas;
 
+    /** The members that hold the partition no more, and may not have handed it over. */
+    private final ReplicaClient[] former;
+
     private final int readers;
     private final Placement placement;
     private final Layout layout;
@@ -37,6 +41,12 @@ final class ReplicaSet {
         this.readers = layout.readersOf(partition).size();
         this.replicas =
                 layout.holdersOf(partition).stream().map(topology::replica).toArray(ReplicaClient[]::new);
+        this.former = topology.agreement().state().members().stream()
+                .filter(member -> member.isFallback()
+                        && placement.former().containsKey(member.number())
+                        && !placement.isHeldBy(member.number()))
+                .map(member -> topology.replica(member.node()))
+                .toArray(ReplicaClient[]::new);
         Comparator<ReplicaClient> ownFirst = Comparator.comparing(replica -> !replica.isOwn());
         Arrays.sort(replicas, 0, readers, ownFirst);
         Arrays.sort(replicas, readers, replicas.length, ownFirst);
@@ -88,8 +98,24 @@ final class ReplicaSet {
         return sorted;
     }
 
+    /** See {@link Topology#targetsOfWrite}. */
+    ReplicaClient[] targetsOfWrite(Consistency level) {
+        return needsFormer(level) ? ObjectArrays.concat(preferred(), former, ReplicaClient.class) : preferred();
+    }
+
+    private boolean needsFormer(Consistency level) {
+        return former.length > 0
+                && readers > 1
+                && level != Consistency.LOCAL_QUORUM
+                && level != Consistency.EACH_QUORUM
+                && level.required(readers) == readers;
+    }
+
     /** Whether as many replicas can be reached as a level needs; also when there can never be that many. */
     boolean hasEnough(Consistency level, boolean isWrite) {
+        if (isWrite && needsFormer(level) && !Arrays.stream(former).allMatch(ReplicaClient::isReachable)) {
+            return false;
+        }
         // Every request asks this, and a scan for each partition: the usual cases make nothing.
         if (countsAll(level)) {
             return hasEnough(ranked, level);
@@ -129,7 +155,7 @@ final class ReplicaSet {
         return false;
     }
 
-    /** What a request knows of the replicas in that order. */
+    /** What a request knows of the replicas in that order. Former replicas come last. */
     Candidates candidates(ReplicaClient[] preferred, Consistency level) {
         NodeId[] nodes = new NodeId[preferred.length];
         long reachable = 0;
@@ -138,7 +164,7 @@ final class ReplicaSet {
             reachable |= preferred[index].isReachable() ? 1L << index : 0;
         }
         List<NodeId> named = Arrays.asList(nodes);
-        if (countsAll(level)) {
+        if (countsAll(level) && preferred.length == replicas.length) {
             return new Candidates(named, reachable, level);
         }
         boolean isLocal = level == Consistency.LOCAL_QUORUM;
@@ -156,7 +182,8 @@ final class ReplicaSet {
                 current,
                 next,
                 Map.of(),
-                level == Consistency.EACH_QUORUM ? byRegion(preferred) : List.of());
+                level == Consistency.EACH_QUORUM ? byRegion(preferred) : List.of(),
+                Candidates.all(preferred.length) & ~Candidates.all(replicas.length));
     }
 
     private static long inOwnZone(ReplicaClient[] replicas) {

@@ -211,6 +211,15 @@ public final class Topology {
     }
 
     /**
+     * The {@linkplain #preferred replicas}, followed by the former ones that may not have handed the partition over,
+     * if the level needs all replicas. A former replica that has missed the move still answers reads at {@code ONE}.
+     * So it must take such a write, or say that it holds the partition no more.
+     */
+    public ReplicaClient[] targetsOfWrite(PartitionId partition, Consistency level) {
+        return setOf(partition).targetsOfWrite(level.in(hasRegions));
+    }
+
+    /**
      * Whether as many replicas can be reached as an operation needs, of every partition when it is a scan; also when
      * there can never be that many.
      */

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.cluster.api.layout.Layout;
+import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.ReplicationSettings;
+import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.MoveFaults;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
@@ -155,6 +157,42 @@ class MovingPartitionsTest {
     }
 
     @Test
+    void aWriteAtAllNeedsAFormerReplicaThatStillAnswersReadsUntilItHasHandedOver() {
+        try (SimulatedCluster c = SimulatedCluster.of(Setup.of(3).withLateNodes(1))) {
+            ScriptedNode leaving = leaveAlone(c, _ -> {});
+            assertThat(leaving.at(ONE).get("k")).contains("only here");
+            assertThat(c.await(c.node("n1").at(ALL).beginPut("k", "missed")))
+                    .isInstanceOfSatisfying(
+                            Result.NotApplied.class,
+                            refused -> assertThat(refused.failure().message()).contains("not n4"));
+            c.node("n1").put("k", "at a quorum");
+            c.heal();
+            c.passUntil(() -> leaving.machine().departure().isPresent());
+            c.node("n1").at(ALL).put("k", "new");
+        }
+    }
+
+    @Test
+    void aFormerReplicaThatKnowsTheMoveDoesNotHoldUpAWriteAtAll() {
+        try (SimulatedCluster c = SimulatedCluster.of(Setup.of(3).withLateNodes(1))) {
+            ScriptedNode leaving = c.node("n4");
+            leaving.start();
+            c.passUntil(() -> c.holdersOf("k").contains("n4"));
+            c.awaitMoves();
+            c.await(leaving.machine().endpoint().services().members().leaveForGood(false));
+            c.passUntil(() -> c.nodes().stream()
+                    .noneMatch(node -> node.agreed()
+                            .layout()
+                            .placementOf(c.partitionOf("k").number())
+                            .isHeldBy(4)));
+            assertThat(c.node("n1").at(ALL).put("k", "v").acknowledgedBy())
+                    .hasSize(3)
+                    .doesNotContain(leaving.id());
+            assertThat(c.node("n1").agreed().member(leaving.id())).get().matches(RegisteredMember::isFallback);
+        }
+    }
+
+    @Test
     void removingALeavingNodeGivesItsWritesUp() {
         try (SimulatedCluster c =
                 SimulatedCluster.of(Setup.of(3).withLateNodes(1).withDataLoss())) {
@@ -163,6 +201,7 @@ class MovingPartitionsTest {
             c.passUntil(() -> leaving.machine().departure().isPresent());
 
             assertThat(c.node("n1").get("k")).containsExactly("old");
+            c.node("n1").at(ALL).put("k", "new");
         }
     }
 
