@@ -389,12 +389,19 @@ public final class World implements SimulationContext {
     }
 
     /**
-     * Whether some partition still has a place for a member that has departed, and so a copy less than it is to have.
+     * Whether a departure has left some partition with a copy less than it is to have. The departed member keeps its
+     * place, unless it was one of two replicas: then the other one goes on alone.
      */
     boolean lacksCopies() {
         ClusterState known = newest;
         return known == null
-                || known.departures().stream().anyMatch(gone -> known.layout().isHolder(gone.number()));
+                || known.departures().stream().anyMatch(gone -> known.layout().isHolder(gone.number()))
+                || (!known.departures().isEmpty() && hasLoneReplica(known.layout()));
+    }
+
+    private static boolean hasLoneReplica(NumberedLayout layout) {
+        return layout.replicas() > 1
+                && !layout.which(placement -> placement.readers().length == 1).isEmpty();
     }
 
     /** How many partitions the layout places on a node. */
