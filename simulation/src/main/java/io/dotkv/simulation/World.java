@@ -389,14 +389,23 @@ public final class World implements SimulationContext {
     }
 
     /**
-     * Whether a departure has left some partition with a copy less than it is to have. The departed member keeps its
-     * place, unless it was one of two replicas: then the other one goes on alone.
+     * Whether some partition has fewer copies than it is to have, after a departure or in a new region. A departed
+     * member keeps its place, unless it was one of two replicas: then the other one goes on alone.
      */
     boolean lacksCopies() {
         ClusterState known = newest;
         return known == null
                 || known.departures().stream().anyMatch(gone -> known.layout().isHolder(gone.number()))
-                || (!known.departures().isEmpty() && hasLoneReplica(known.layout()));
+                || (!known.departures().isEmpty() && hasLoneReplica(known.layout()))
+                || hasLoneReplicaInRegion(known);
+    }
+
+    private static boolean hasLoneReplicaInRegion(ClusterState state) {
+        return state.regions().replicas().counts().stream()
+                .filter(count -> count.replicas() > 1)
+                .anyMatch(count -> !state.layout()
+                        .which(placement -> state.regions().within(placement.readers(), count.region()).length == 1)
+                        .isEmpty());
     }
 
     private static boolean hasLoneReplica(NumberedLayout layout) {
