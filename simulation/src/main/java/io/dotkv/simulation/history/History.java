@@ -201,9 +201,13 @@ public final class History {
         return write.dot().isPresent() && write.copies() > losses && !isGivenUp(write);
     }
 
+    /** Whether all replicas that had confirmed a write were given up with their region. Others may have its value. */
+    public boolean isConfirmedOnlyByGivenUp(ClientWrite write) {
+        return !givenUp.isEmpty() && givenUp.containsAll(write.acknowledgedBy());
+    }
+
     private boolean isGivenUp(ClientWrite write) {
-        return !givenUp.isEmpty()
-                && givenUp.containsAll(write.acknowledgedBy())
+        return isConfirmedOnlyByGivenUp(write)
                 && !attempts.names()
                         .isKept(
                                 write.requestId(),

@@ -174,9 +174,17 @@ public final class FeedConsumer implements CheckedClients {
                     .filter(theirs -> !theirs.equals(own))
                     .forEach(theirs -> violated("it has " + own + " of " + key + ", and a replica " + theirs));
         } else {
-            undelivered(key, write -> true)
+            undelivered(key, write -> !isDeliveredAsLaterState(write))
                     .forEach(dot -> violated("the acknowledged write " + dot + " of " + key + " was never delivered"));
         }
+    }
+
+    /** The record of a write can be given up with its region, while a pull or a repair has brought its value. */
+    private boolean isDeliveredAsLaterState(ClientWrite write) {
+        return ports.history().isConfirmedOnlyByGivenUp(write)
+                && write.dot()
+                        .filter(states.getOrDefault(write.key(), Row.EMPTY).context()::contains)
+                        .isPresent();
     }
 
     /** A position ends at a record, whose dot precedes that of its write. */

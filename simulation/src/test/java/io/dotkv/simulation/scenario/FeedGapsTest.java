@@ -94,8 +94,32 @@ class FeedGapsTest {
         consumer.readFor(20);
         c.node("n2").remove(n1);
         assertThat(consumer.readFor(60).isCaughtUp()).isTrue();
-        assertThat(consumer.changes).hasSize(1);
+        // The row covers a discarded event, so each of the two replicas writes it again.
+        assertThat(consumer.changes)
+                .hasSize(3)
+                .allMatch(change -> change.row().hasLeavesOf(c.node("n2").row("k")));
         assertThat(consumer.resyncs).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EVENTS", "CAUSAL_EVENTS"})
+    void aValueThatOutlivesItsRecordIsDeliveredWhenItsWriterIsRetired(FeedFilter.Mode mode) {
+        losesPulls = true;
+        losesDeltas = true;
+        n1.at(Consistency.ONE).put("k", "repaired");
+        c.pass(5 * SECOND);
+        losesDeltas = false;
+        n1.at(Consistency.ALL).monotonically().get("k");
+        n1.kill();
+        losesPulls = false;
+        ScriptedConsumer consumer = watch(mode, "k", new Watch.FromBeginning());
+        c.node("n2").remove(n1);
+        assertThat(consumer.catchesUpWithin(400, () -> {})).isTrue();
+        consumer.readFor(10);
+        assertThat(c.node("n2").get("k")).containsExactly("repaired");
+        assertThat(consumer.changes)
+                .isNotEmpty()
+                .allMatch(change -> change.row().hasLeavesOf(c.node("n2").row("k")));
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.dotkv.kernel.Retirements;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.feed.FeedPosition;
+import io.dotkv.storage.feed.HistoryWriter;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.store.RetiredActors;
@@ -29,6 +30,7 @@ final class ActorRetirement {
 
     private final PartitionId partition;
     private final RowWriter rows;
+    private final HistoryWriter history;
     private final RetiredActors retired;
     private final EventLog log;
     private final List<Closed> recent = new CopyOnWriteArrayList<>();
@@ -36,9 +38,10 @@ final class ActorRetirement {
     /** The actors before one were retired when the replica had these events of their node, and this floor. */
     private record Closed(Actor first, int floor, DotSet ends) {}
 
-    ActorRetirement(PartitionId partition, RowWriter rows, RetiredActors retired, EventLog log) {
+    ActorRetirement(PartitionId partition, RowWriter rows, HistoryWriter history, RetiredActors retired, EventLog log) {
         this.partition = partition;
         this.rows = rows;
+        this.history = history;
         this.retired = retired;
         this.log = log;
     }
@@ -77,7 +80,7 @@ final class ActorRetirement {
      *
      * @param own who writes here; null while there is no boot
      */
-    void retire(Retirements agreed, @Nullable Actor own, long nowNanos) {
+    void retire(Retirements agreed, @Nullable Actor own, long nowNanos, long wallMillis) {
         rows.answers().giveUpIf(covered -> RetiredActors.isOutdated(covered, partition, agreed));
         retired.learn(agreed, log.clock(), rows.writeIds().awaited(nowNanos));
         for (Retirement retirement : retired.ready(log.clock())) {
@@ -89,7 +92,7 @@ final class ActorRetirement {
                 return;
             }
             if (showing.isEmpty() || (own != null && !isRetired(own))) {
-                showing.forEach(key -> rewrite(key, own));
+                showing.forEach(key -> rewrite(key, own, wallMillis));
                 recent.add(new Closed(
                         retirement.first(), log.clock().floorOf(retirement.node()), retirement.endOf(partition)));
                 if (recent.size() > REMEMBERED) {
@@ -100,13 +103,16 @@ final class ActorRetirement {
         }
     }
 
-    private void rewrite(Key key, @Nullable Actor own) {
+    /**
+     * It is recorded in the history of the key, because the record of a value that stays may be among the discarded.
+     */
+    private void rewrite(Key key, @Nullable Actor own, long wallMillis) {
         if (own == null) {
             return;
         }
         try {
             Row row = rows.row(key);
-            rows.rewrite(own, key, row, row.leaves());
+            history.rewrite(own, key, row, row.leaves(), wallMillis, false);
         } catch (DamagedRowException e) {
             // Its reader is told.
         }

@@ -97,10 +97,10 @@ public final class Replica {
         this.retired = new RetiredActors(partition, store, engine);
         FullAnswers answers = new FullAnswers(engine, store.keys());
         this.rows = new RowWriter(engine, store, log, retired, answers);
-        ActorRetirement retirement = new ActorRetirement(partition, rows, retired, log);
+        HistoryWriter history = new HistoryWriter(partition, rows, settings.history());
+        ActorRetirement retirement = new ActorRetirement(partition, rows, history, retired, log);
         PullTaker pulls = new PullTaker(rows, log, catchUp, retired, answers);
         this.replicatedWrites = new ReplicatedWrites(rows, retirement, pulls, engine, settings.rangeBytes());
-        HistoryWriter history = new HistoryWriter(partition, rows, settings.history());
         PeerFormats formats = new PeerFormats(engine, store.keys());
         PeerProgress peers = new PeerProgress(formats);
         this.indexes = new ElementIndexes(rows, engine, store.keys());

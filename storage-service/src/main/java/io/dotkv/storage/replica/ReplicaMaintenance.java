@@ -132,10 +132,10 @@ public final class ReplicaMaintenance {
      * together with new writes of the rows that show what discarded events did. Damaged rows are left to whoever mends
      * them.
      */
-    public void retire(long nowNanos) {
+    public void retire(long nowNanos, long wallMillis) {
         Agreed now = agreed;
         if (rows.staging().isEmpty()) {
-            retirement.retire(now.retirements(), now.own(), nowNanos);
+            retirement.retire(now.retirements(), now.own(), nowNanos, wallMillis);
         }
     }
 

@@ -90,7 +90,7 @@ final class ShardMaintenance {
             case STRIP ->
                 new RoundRobinJob(
                         STRIP_ROWS, (replica, limit) -> replica.maintenance().strip(limit));
-            case RETIRE -> atEachReplica(replica -> replica.retire(clock.monotonicNanos()));
+            case RETIRE -> atEachReplica(replica -> replica.retire(clock.monotonicNanos(), clock.wallMillis()));
             case PRUNE -> atEachReplica(replica -> replica.prune(clock.monotonicNanos()));
             case FORGET_IDS -> atEachReplica(replica -> replica.forgetOldWrites(clock.monotonicNanos()));
             case TIMERS -> this::runTimers;

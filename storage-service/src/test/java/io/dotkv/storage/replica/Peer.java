@@ -256,7 +256,7 @@ public final class Peer {
 
     /** Stages the next step of retirements, a second after the last one. */
     void retire() {
-        replica.maintenance().retire(TimeUnit.SECONDS.toNanos(++retireSteps));
+        replica.maintenance().retire(TimeUnit.SECONDS.toNanos(++retireSteps), 0);
     }
 
     /** Learns that these are the other replicas, and that all have this format. */
