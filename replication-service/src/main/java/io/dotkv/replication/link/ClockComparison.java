@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -97,12 +98,12 @@ final class ClockComparison {
         return new Verdict(
                 IntStream.range(0, events.length)
                         .allMatch(number -> setsOf(topology, number, region).stream()
-                                .allMatch(set -> 2
-                                                * set.stream()
-                                                        .filter(having.get(number)::contains)
-                                                        .count()
-                                        > set.size())),
+                                .allMatch(set -> isMajorityOf(set, having.get(number)))),
                 lacking);
+    }
+
+    private static boolean isMajorityOf(List<NodeId> set, Set<NodeId> nodes) {
+        return 2 * set.stream().filter(nodes::contains).count() > set.size();
     }
 
     /** The version of the layout that says whose clocks count. */
