@@ -20,9 +20,9 @@ import java.util.stream.Stream;
  *
  * <ul>
  * <li>Every member of the first region reports the age of its oldest unconfirmed write, and has kept track since the
- * mark. Then the oldest of these writes is the new mark. <li>A {@link ClockAudit} has passed. This is the only way
- * after a restart, while a member is silent, and while a node joins. <li>Another node reports a later mark. So a mark
- * survives as long as any node that knew it.
+ *   mark. Then the oldest of these writes is the new mark. <li>A {@link ClockAudit} has passed. This is the only way
+ *   after a restart or a departure, while a member is silent, and while a node joins. <li>Another node reports a later
+ *   mark. So a mark survives as long as any node that knew it.
  * </ul>
  *
  * <p>One thread at a time.
@@ -30,6 +30,11 @@ import java.util.stream.Stream;
 final class LagTable {
 
     private final Map<Pair, Long> marks = new LinkedHashMap<>();
+
+    private int departures;
+
+    /** When this node learned of the last departure. The former member's unconfirmed writes are in no report. */
+    private OptionalLong departedNanos = OptionalLong.empty();
 
     private record Pair(String from, String to) {}
 
@@ -54,6 +59,10 @@ final class LagTable {
 
     /** Advances the marks by what the members report. */
     void learn(Survey survey) {
+        if (survey.map.departures() != departures) {
+            departures = survey.map.departures();
+            departedNanos = OptionalLong.of(survey.nowNanos);
+        }
         for (Heard heard : survey.heard.values()) {
             heard.sentNanos()
                     .ifPresent(sentNanos -> heard.report()
@@ -114,7 +123,7 @@ final class LagTable {
     /** Empty if a member may have coordinated a write after the mark of which its report does not know. */
     private Optional<Reported> reported(Pair pair, Survey survey) {
         Long mark = marks.get(pair);
-        if (mark == null || survey.map.hasNewcomer()) {
+        if (mark == null || survey.map.hasNewcomer() || departedNanos.orElse(mark) - mark > 0) {
             return Optional.empty();
         }
         long ageNanos = 0;

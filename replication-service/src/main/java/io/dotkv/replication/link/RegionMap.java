@@ -3,6 +3,7 @@ package io.dotkv.replication.link;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.layout.Regions;
+import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
@@ -23,6 +24,7 @@ import java.util.stream.IntStream;
  * @param complete those of them that have a replica of every partition. Only these can confirm all writes
  * @param hasNewcomer whether gossip shows a live node that is no member yet. It may have become one, and coordinate
  *     writes, before this node learns of that
+ * @param departures how many members have left the cluster or were removed from it
  */
 record RegionMap(
         NodeId self,
@@ -30,7 +32,8 @@ record RegionMap(
         SortedMap<String, List<NodeId>> members,
         List<String> counted,
         List<String> complete,
-        boolean hasNewcomer) {
+        boolean hasNewcomer,
+        int departures) {
 
     static RegionMap of(ClusterView view, Topology topology) {
         Regions regions = topology.agreement().state().regions();
@@ -52,7 +55,9 @@ record RegionMap(
         boolean hasNewcomer = view.members().stream()
                 .anyMatch(member -> member.health() == Health.ALIVE
                         && topology.agreement().numberOf(member.node()).isEmpty());
-        return new RegionMap(view.self(), topology.region(), members, counted, complete, hasNewcomer);
+        ClusterState state = topology.agreement().state();
+        int departures = state.nextNumber() - 1 - state.members().size();
+        return new RegionMap(view.self(), topology.region(), members, counted, complete, hasNewcomer, departures);
     }
 
     List<NodeId> membersOf(String name) {

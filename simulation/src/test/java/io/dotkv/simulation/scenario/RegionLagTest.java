@@ -8,6 +8,7 @@ import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.replication.api.RegionLag;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.SimulatedCluster.Setup;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
@@ -97,6 +98,25 @@ class RegionLagTest {
             long writtenNanos = c.nowNanos();
             c.pass(6 * SECOND);
             assertThat(c.layout().placementOf(c.partitionOf("k")).phase()).isEqualTo(Placement.Phase.JOINING);
+            assertThat(lagAt(c.node("eu1")).atMostNanos().orElseThrow())
+                    .isGreaterThanOrEqualTo(c.nowNanos() - writtenNanos);
+        }
+    }
+
+    @Test
+    void theUnconfirmedWritesOfAMemberStillCountAfterItsDeparture() {
+        try (SimulatedCluster c =
+                SimulatedCluster.of(Setup.ofRegions("eu=4,us=1").withNodesIn("eu", 5))) {
+            assertIdle(c);
+            c.region("us").cutOff();
+            c.node("eu4").locally().put("k", "v");
+            long writtenNanos = c.nowNanos();
+
+            c.node("eu4").kill();
+            c.pass(20 * SECOND);
+            c.node("eu1").remove(c.node("eu4"));
+            c.pass(5 * SECOND);
+
             assertThat(lagAt(c.node("eu1")).atMostNanos().orElseThrow())
                     .isGreaterThanOrEqualTo(c.nowNanos() - writtenNanos);
         }
