@@ -32,12 +32,16 @@ final class GroupDelivery {
     private final PassedOrigins passed;
     private final StreamReplies room = new StreamReplies();
     private final List<Entry> entries = new ArrayList<>();
+    private boolean isFull;
+    private boolean hasGivenUp;
+    private boolean hasLeftGap;
 
     GroupDelivery(SlotStream stream, Group group, long most) {
         this.stream = stream;
         this.group = group;
         this.most = most;
         this.passed = new PassedOrigins(group.passed());
+        findUncounted();
         stream.writers().forEach(this::findLate);
         entries.sort(Comparator.comparing(Entry::id));
         walkOn();
@@ -56,7 +60,46 @@ final class GroupDelivery {
             read = GroupLag.readAfter(stream, read, cursor, entry.id());
             cursor = cursor.max(entry.id());
         }
-        return new Group(group.name(), group.start(), cursor, read, passed.runs());
+        Group advanced = new Group(group.name(), group.start(), cursor, read, passed.runs());
+        return hasLate() || hasLeftGap ? advanced.contended() : advanced;
+    }
+
+    boolean hasLate() {
+        return !entries.isEmpty() && !entries.getFirst().id().isAbove(group.cursor());
+    }
+
+    /** Whether no further entry would fit. Otherwise the entries are all that the search has found. */
+    boolean isFull() {
+        return isFull || entries.size() == most;
+    }
+
+    /** Whether the search for late entries has used up its look-ups. */
+    boolean hasGivenUp() {
+        return hasGivenUp;
+    }
+
+    /** How many of the entries that the writers have counted are still not passed after this delivery. */
+    long unpassed() {
+        return stream.writers().stream()
+                .mapToLong(writer -> passed.countMissing(writer.token(), writer.count()))
+                .sum();
+    }
+
+    /**
+     * A deletion of the key can remove the record of a writer, and miss entries that the record has counted. These are
+     * older than the new stream, so they are its lowest entries.
+     */
+    private void findUncounted() {
+        Entry first = stream.first();
+        if (first == null || !group.cursor().isAbove(group.start()) || stream.isCounted(first.origin())) {
+            return;
+        }
+        int left = MAX_LOOKUPS;
+        for (Entry entry : stream.entries(group.start().next(), group.cursor(), false)) {
+            if (left-- == 0 || stream.isCounted(entry.origin()) || !(passed.contains(entry.origin()) || take(entry))) {
+                return;
+            }
+        }
     }
 
     private void findLate(Writer writer) {
@@ -76,6 +119,7 @@ final class GroupDelivery {
             }
             number = passed.firstMissing(token, number + 1);
         }
+        hasGivenUp |= number <= writer.count();
     }
 
     /** A number up to which all entries of a writer are trimmed, or not above the start. There can be millions. */
@@ -104,11 +148,14 @@ final class GroupDelivery {
                 // Otherwise each deleted entry would leave a run of its own.
                 passed.add(origin.token(), before, origin.number());
             }
+            Origin below = new Origin(origin.token(), origin.number() - 1);
+            hasLeftGap |= below.number() > 0 && !passed.contains(below) && stream.mayArrive(below);
         }
     }
 
     private boolean take(Entry entry) {
         if (entries.size() == most || !room.admit(entry)) {
+            isFull = true;
             return false;
         }
         entries.add(entry);

@@ -2,16 +2,57 @@ package io.dotkv.commands;
 
 import io.dotkv.kernel.collections.StreamId;
 import io.dotkv.kernel.collections.StreamRecord.Group;
+import io.dotkv.kernel.collections.StreamRecord.Origin;
 
 /**
- * How many entries a group has read, and how many it has left. The figures are unknown in the same cases as in Valkey,
- * mostly when {@code XDEL} has removed an entry ahead of the group.
+ * How many entries a group has read, and how many it has left.
+ *
+ * <p>Valkey derives both from a counter of deliveries, which is right only if entries arrive in the order of their ids.
+ * So that counter answers for a stream with one writer and no late entry, and the figures are then unknown in the same
+ * cases as in Valkey. In any other stream, the lag is counted from the entries that the group has not passed.
  */
-final class GroupLag {
+record GroupLag(Reply read, Reply lag) {
 
     static final long UNKNOWN = -1;
 
-    private GroupLag() {}
+    /** So many entries are counted one by one. The rest follows from the counts of their writers. */
+    private static final int SAMPLE = 20;
+
+    static GroupLag of(SlotStream stream, Group group) {
+        boolean isShared = group.isContended() || !followsOneWriter(stream, group);
+        if (stream.length() == 0 || stream.firstId().isAbove(group.cursor())) {
+            return isShared ? counted(stream, group, stream.length()) : byCounter(stream, group);
+        }
+        GroupDelivery next = new GroupDelivery(stream, group, isShared ? SAMPLE : 1);
+        boolean isContended = group.isContended() || next.hasLate();
+        if (!isContended && (!isShared || next.hasGivenUp())) {
+            return byCounter(stream, group);
+        } else if (next.hasGivenUp()
+                || (next.isFull() && stream.meta().maxDeleted().isAbove(group.cursor()))) {
+            return new GroupLag(replyOf(group.entriesRead()), Reply.NIL);
+        }
+        long owed = next.entries().size() + (next.isFull() ? next.unpassed() : 0);
+        return counted(stream, group, Math.min(owed, stream.length()));
+    }
+
+    /**
+     * Whether the stream has at most one writer, whose count covers all that the group has passed. It does not if the
+     * group has outlived a deletion of the key, or has arrived before the entries.
+     */
+    private static boolean followsOneWriter(SlotStream stream, Group group) {
+        return stream.writers().size() <= 1
+                && group.passed().stream()
+                        .allMatch(run -> stream.isCounted(new Origin(run.first().token(), run.lastNumber())));
+    }
+
+    private static GroupLag counted(SlotStream stream, Group group, long lag) {
+        return new GroupLag(
+                replyOf(group.entriesRead() == UNKNOWN ? UNKNOWN : stream.entriesAdded() - lag), Reply.of(lag));
+    }
+
+    private static GroupLag byCounter(SlotStream stream, Group group) {
+        return new GroupLag(replyOf(group.entriesRead()), lagByCounter(stream, group));
+    }
 
     /** The count of read entries after one more delivery. */
     static long readAfter(SlotStream stream, long read, StreamId cursor, StreamId delivered) {
@@ -23,11 +64,11 @@ final class GroupLag {
                 : addedUpTo(stream, delivered);
     }
 
-    static Reply read(Group group) {
-        return group.entriesRead() == UNKNOWN ? Reply.NIL : Reply.of(group.entriesRead());
+    private static Reply replyOf(long read) {
+        return read == UNKNOWN ? Reply.NIL : Reply.of(read);
     }
 
-    static Reply lag(SlotStream stream, Group group) {
+    private static Reply lagByCounter(SlotStream stream, Group group) {
         if (stream.entriesAdded() == 0) {
             return Reply.of(0);
         }

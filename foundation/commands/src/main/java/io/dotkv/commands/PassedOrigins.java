@@ -26,6 +26,17 @@ public final class PassedOrigins {
         return run == null ? from : Math.max(from, run.lastNumber() + 1);
     }
 
+    /** How many numbers of a token, from 1 to a last one, are not in the set. */
+    long countMissing(long token, long last) {
+        long missing = last;
+        for (Run run : byFirst.subMap(new Origin(token, 0), true, new Origin(token, last), true)
+                .values()) {
+            missing -=
+                    Math.min(last, run.lastNumber()) - Math.max(1, run.first().number()) + 1;
+        }
+        return missing;
+    }
+
     void add(long token, long first, long last) {
         if (first > last) {
             return;

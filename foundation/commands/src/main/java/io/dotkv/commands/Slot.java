@@ -38,6 +38,11 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
                 : -(((long) actor.node() << Integer.SIZE) | actor.boot());
     }
 
+    /** The number of a writer's node. */
+    static long nodeOf(long writer) {
+        return writer >> BOOT_BITS;
+    }
+
     boolean exists() {
         return state.kind() != null;
     }

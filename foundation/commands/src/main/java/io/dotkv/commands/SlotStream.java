@@ -32,10 +32,11 @@ final class SlotStream {
     private final SlotElements elements;
     private @Nullable Meta meta;
     private @Nullable List<Writer> writers;
-    private @Nullable StreamId firstId;
+    private @Nullable Entry first;
     private @Nullable StreamId topId;
     private @Nullable GroupIndex groupIndex;
     private long length = -1;
+    private boolean isFirstRead;
     private int visited;
 
     /** @throws CommandException if the key holds only other kinds */
@@ -56,6 +57,16 @@ final class SlotStream {
 
     long nowMillis() {
         return slot.nowMillis();
+    }
+
+    /** The writer that runs the command; 0 if the key has no concurrent writers. */
+    long ownWriter() {
+        return slot.writer();
+    }
+
+    /** Whether this replica has chosen the id of an entry since its start. */
+    boolean isOwn(Entry entry) {
+        return ownWriter() > 0 && StreamIds.writerOf(entry.id()) == ownWriter();
     }
 
     long length() {
@@ -97,10 +108,17 @@ final class SlotStream {
 
     /** The id of the lowest entry; zero if there is none. */
     StreamId firstId() {
-        if (firstId == null) {
-            firstId = idOf(end(false));
+        return idOf(first());
+    }
+
+    /** The lowest entry. */
+    @Nullable
+    Entry first() {
+        if (!isFirstRead) {
+            first = end(false);
+            isFirstRead = true;
         }
-        return firstId;
+        return first;
     }
 
     /** The id of the highest entry; zero if there is none. */
@@ -156,6 +174,20 @@ final class SlotStream {
     /** Whether this replica has received all entries that a writer has counted. Absent ones were then deleted. */
     boolean hasAllOf(Writer writer) {
         return slot.state().hasAllBefore(Kind.STREAM, StreamRecords.nameOf(writer));
+    }
+
+    /** Whether the record of a writer counts an entry. */
+    boolean isCounted(Origin origin) {
+        return writers().stream()
+                .anyMatch(writer -> writer.token() == origin.token() && writer.count() >= origin.number());
+    }
+
+    /** Whether the entry that the same writer has added before this one may be on its way to this replica. */
+    boolean mayHaveOvertaken(Entry entry) {
+        Origin origin = entry.origin();
+        return origin.number() > 1
+                && !slot.state().hasAllBefore(Kind.STREAM, StreamRecords.nameOf(entry))
+                && entry(new Origin(origin.token(), origin.number() - 1)) == null;
     }
 
     /** Whether an absent entry may be on its way to this replica. Otherwise it was deleted. */

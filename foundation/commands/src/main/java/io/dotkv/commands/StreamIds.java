@@ -106,6 +106,12 @@ public final class StreamIds {
         return new StreamId(least.millis() + 1, writer);
     }
 
+    /** The writer that an automatic id names; 0 if the id cannot be one, such as a time with the sequence number 0. */
+    static long writerOf(StreamId id) {
+        long writer = id.sequence() % STRIDE;
+        return id.sequence() > 0 && id.sequence() < SEQUENCE_BOUND && Slot.nodeOf(writer) > 0 ? writer : 0;
+    }
+
     private static String textOf(Bytes word) {
         return word.length() > MAX_BYTES ? "" : Argument.shown(word);
     }

@@ -134,9 +134,10 @@ final class StreamInfoVerbs {
     }
 
     private StreamReplies.Fields withProgress(StreamReplies.Fields fields, Group group) {
+        GroupLag progress = GroupLag.of(stream, group);
         return fields.with("last-delivered-id", group.cursor())
-                .with("entries-read", GroupLag.read(group))
-                .with("lag", GroupLag.lag(stream, group));
+                .with("entries-read", progress.read())
+                .with("lag", progress.lag());
     }
 
     private List<SlotGroup> groups() {

@@ -3,6 +3,7 @@ package io.dotkv.commands;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.StreamId;
 import io.dotkv.kernel.collections.StreamRecord.Entry;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +80,7 @@ final class StreamTrim {
             return excess;
         }
         long allowed = limit == 0 ? excess : Math.clamp((limit < 0 ? DEFAULT_LIMIT : limit) - removed, 0, excess);
-        Entry first = allowed == 0 || allowed == length ? null : stream.end(false);
+        Entry first = allowed == 0 || allowed == length ? null : stream.first();
         if (first == null) {
             return allowed;
         }
@@ -87,21 +88,46 @@ final class StreamTrim {
         return spared * StreamReplies.bytesOf(first) < BLOCK_BYTES ? allowed - spared : allowed;
     }
 
-    /** Removes the lowest entries, at most so many and at most one step of them. Returns their number. */
-    static long removeLowest(SlotStream stream, long most) {
-        if (most == 0) {
-            return 0;
+    /**
+     * What one step has done.
+     *
+     * @param hasMore whether another step has to follow
+     * @param hasSpared whether it has passed an entry that a group needs
+     */
+    record Step(long removed, boolean hasMore, boolean hasSpared) {}
+
+    /** Removes the lowest entries that are not {@linkplain SparedEntries spared}: at most so many, and one step. */
+    Step removeLowest(SlotStream stream, long due) {
+        if (due == 0) {
+            return new Step(0, false, false);
         }
-        Iterator<Entry> rest =
-                stream.entries(StreamId.ZERO, StreamId.MAX, false).iterator();
+        SparedEntries spared = minId == null ? null : new SparedEntries(stream, minId);
+        StreamId last = minId == null ? StreamId.MAX : minId.previous();
+        Iterator<Entry> rest = stream.entries(StreamId.ZERO, last, false).iterator();
+        boolean hasSpared = false;
         long removed = 0;
-        for (long bytes = 0;
-                removed < Math.min(most, SlotStream.STEP) && bytes < Allowance.MAX_BYTES && rest.hasNext();
-                removed++) {
+        for (long bytes = 0; removed < due && rest.hasNext(); ) {
+            if (removed == SlotStream.STEP || bytes >= Allowance.MAX_BYTES) {
+                return new Step(removed, true, hasSpared);
+            }
             Entry entry = rest.next();
-            stream.remove(entry);
-            bytes += StreamReplies.bytesOf(entry);
+            StreamId kept = spared == null ? null : spared.upTo(entry);
+            if (kept == null) {
+                stream.remove(entry);
+                bytes += StreamReplies.bytesOf(entry);
+                removed++;
+            } else {
+                hasSpared = true;
+                rest = last.isAbove(kept)
+                        ? stream.entries(kept.next(), last, false).iterator()
+                        : Collections.emptyIterator();
+            }
         }
-        return removed;
+        return new Step(removed, false, hasSpared);
+    }
+
+    /** Whether a group needs an entry that is due. */
+    boolean spares(SlotStream stream, Entry entry) {
+        return minId != null && new SparedEntries(stream, minId).upTo(entry) != null;
     }
 }

@@ -108,11 +108,12 @@ final class StreamVerbs {
     /** The writer comes last: a replica that has all events before that record has had the entry. */
     private static Reply append(SlotStream stream, Writer writer, List<Bytes> fields, StreamTrim trim) {
         long due = trim.due(stream, writer.latest(), 0);
-        long removed = StreamTrim.removeLowest(stream, due);
-        if (removed < due && removed == stream.length()) {
+        long removed = trim.removeLowest(stream, due).removed();
+        Entry entry = new Entry(writer.latest(), new Origin(writer.token(), writer.count()), fields);
+        if (removed < due && removed == stream.length() && !trim.spares(stream, entry)) {
             raiseFloor(stream, writer.latest());
         } else {
-            stream.put(new Entry(writer.latest(), new Origin(writer.token(), writer.count()), fields));
+            stream.put(entry);
         }
         stream.put(writer);
         return StreamReplies.id(writer.latest());
@@ -134,12 +135,12 @@ final class StreamVerbs {
         }
         trim.check(false);
         SlotStream stream = new SlotStream(slot);
-        long due = trim.due(stream, null, before);
-        long removed = StreamTrim.removeLowest(stream, due);
-        if (removed > 0 && removed == stream.length()) {
+        StreamTrim.Step step = trim.removeLowest(stream, trim.due(stream, null, before));
+        // In both cases the highest entry may have gone.
+        if (step.removed() > 0 && (step.hasSpared() || step.removed() == stream.length())) {
             raiseFloor(stream, stream.lastId());
         }
-        return StreamReplies.array(Reply.of(before + removed), Reply.of(removed > 0 && removed < due));
+        return StreamReplies.array(Reply.of(before + step.removed()), Reply.of(step.hasMore()));
     }
 
     private static Reply delete(List<Bytes> words, Slot slot) {
@@ -254,6 +255,8 @@ final class StreamVerbs {
                 !StreamIds.is(id, '>'),
                 "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.");
         StreamId last = StreamIds.is(id, '+') ? stream.lastId() : null;
-        return (last == null ? stream.entriesAbove(StreamIds.exact(id)) : stream.entries(last, last, false)).iterator();
+        return last == null
+                ? new EntriesInOrder(stream, StreamIds.exact(id))
+                : stream.entries(last, last, false).iterator();
     }
 }

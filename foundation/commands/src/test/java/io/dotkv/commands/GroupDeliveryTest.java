@@ -82,6 +82,133 @@ class GroupDeliveryTest {
     }
 
     @Test
+    void aTrimByIdSparesALateEntryUntilItIsAcknowledged() {
+        receiveLateEntry();
+        assertThat(here.run(".xinfo-groups")).endsWith("entries-read 2 lag 1");
+
+        assertThat(here.run(".xtrim 0 minid 9")).isEqualTo("1 0");
+        assertThat(here.read()).isEqualTo("5-0 f there");
+        assertThat(here.run(".xtrim 0 minid 9")).isEqualTo("0 0");
+        here.run("xack g 5");
+
+        assertThat(here.run(".xtrim 0 minid 9")).isEqualTo("1 0");
+        assertThat(here.run(".xinfo-groups")).endsWith("entries-read 3 lag 0");
+    }
+
+    @Test
+    void aForgottenPendingEntryDoesNotEndTrimming() {
+        receiveLateEntry();
+        here.read();
+        here.nowMillis += 60_000;
+
+        assertThat(here.run(".xtrim 0 minid 9")).isEqualTo("2 0");
+    }
+
+    @Test
+    void aLimitByLengthRemovesALateEntryAndLeavesNoLag() {
+        receiveLateEntry();
+
+        assertThat(here.run(".xtrim 0 maxlen 1")).isEqualTo("2 0");
+        assertThat(here.run(".xinfo-groups")).endsWith("entries-read 3 lag 0");
+    }
+
+    @Test
+    void anAbandonedGroupKeepsOnlyTheEntriesUpToItsCursor() {
+        receiveLateEntry();
+        here.run("xadd 10 f v");
+        here.run("xadd minid 11 11 f v");
+        assertThat(here.run("xrange - +")).isEqualTo("5-0 f there 9-0 f here 11-0 f v");
+
+        assertThat(here.run(".xtrim 0 minid 20")).isEqualTo("1 0");
+        assertThat(here.run(".xinfo-stream")).contains("last-generated-id 11-0");
+    }
+
+    /** The group has delivered 2 and 9, which are acknowledged, when 5 arrives. */
+    private void receiveLateEntry() {
+        here.run(".xgroup-create g 0 mkstream");
+        here.run("xadd 2 f here");
+        here.run("xadd 9 f here");
+        here.read();
+        here.run("xack g 2 9");
+        there.run("xadd 5 f there");
+        here.receive(there.written);
+    }
+
+    @Test
+    void anIdOfAnotherNodeDoesNotTrimOwnEntriesAboveTheCursorButATimeDoes() {
+        here.run(".xgroup-create g 0 mkstream");
+        here.run("xadd * f here");
+        there.nowMillis++;
+        String bound = there.run("xadd * f there");
+
+        assertThat(here.run(".xtrim 0 minid " + bound)).isEqualTo("0 0");
+        assertThat(here.run(".xtrim 0 minid " + there.nowMillis)).isEqualTo("1 0");
+    }
+
+    @Test
+    void anAutomaticIdTrimsEntriesAboveTheCursorOnlyUntilTheGroupIsContended() {
+        here.run(".xgroup-create calm 0 mkstream");
+        here.run("xadd 1 f v");
+        assertThat(here.run(".xtrim 0 minid " + here.run("xadd * f v"))).isEqualTo("1 0");
+
+        here.run("del");
+        receiveLateEntry();
+        here.read();
+        here.run("xack g 5");
+        here.run("xadd * f v");
+        assertThat(here.run(".xtrim 0 minid " + here.run("xadd * f v"))).isEqualTo("3 0");
+        assertThat(here.run("xlen")).isEqualTo("2");
+    }
+
+    @Test
+    void anOvertakenEntryThatIsTrimmedBeforeItsDeliveryLeavesNoLag() {
+        here.run(".xgroup-create g 0 mkstream");
+        List<Element> delayed = receiveAllButTheSecondOfThree();
+        here.read();
+        here.receive(delayed);
+        here.hasAll = true;
+
+        here.run(".xtrim 0 maxlen 1");
+
+        assertThat(here.run(".xinfo-groups")).endsWith("lag 0");
+    }
+
+    @Test
+    void aReaderWaitsForAnOvertakenEntryUnlessAnotherWriterHasAddedAHigherOne() {
+        receiveAllButTheSecondOfThree();
+        assertThat(here.run(".xread 0 10")).isEqualTo("1-0 f v 0");
+        assertThat(here.run(".xnews 1")).isEqualTo("0");
+
+        here.run("xadd 4 f v");
+
+        assertThat(here.run(".xread 1 10")).isEqualTo("3-0 f v 4-0 f v 1");
+    }
+
+    private List<Element> receiveAllButTheSecondOfThree() {
+        here.hasAll = false;
+        there.run("xadd 1 f v");
+        here.receive(there.written);
+        there.run("xadd 2 f v");
+        List<Element> delayed = there.written.subList(0, 1);
+        there.run("xadd 3 f v");
+        here.receive(there.written);
+        return delayed;
+    }
+
+    @Test
+    void lateEntriesWhoseWritersRecordWasDeletedAreDelivered() {
+        here.run(".xgroup-create g 0 mkstream");
+        here.run("xadd 9 f here");
+        here.read();
+        for (int id = 1; id <= 2; id++) {
+            there.run("xadd " + id + " f there");
+            here.receive(there.written.subList(0, 1));
+
+            assertThat(here.read()).isEqualTo(id + "-0 f there");
+        }
+    }
+
+    @Test
     void anOlderCopyOfAWritersRecordDoesNotLetItOverwriteItsEntries() {
         here.run("xadd 1 f v");
         List<Element> copied = here.written;
@@ -122,6 +249,7 @@ class GroupDeliveryTest {
         final MemoryValue value = new MemoryValue();
         final int node;
         boolean hasAll = true;
+        long nowMillis = 1_000;
         /** By the last command. */
         List<Element> written = List.of();
 
@@ -151,7 +279,7 @@ class GroupDeliveryTest {
                     .run(new Slot(
                             state,
                             edit,
-                            1_000,
+                            nowMillis,
                             new CommandId(node, 0),
                             TestedKey.MAX_VALUE_BYTES,
                             (long) node << 24 | 1));

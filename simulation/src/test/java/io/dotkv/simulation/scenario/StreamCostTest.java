@@ -81,6 +81,9 @@ class StreamCostTest {
         Map<String, List<Long>> costs = new TreeMap<>();
         for (int round = 0; round < ROUNDS; round++) {
             measure(costs, "XADD", "xadd " + ++last + " f v");
+            assertThat(measure(costs, "XTRIM MINID", ".xtrim 0 minid " + (last - length + 1)))
+                    .isNotEqualTo(Reply.array(List.of(Reply.of(0), Reply.of(0))));
+            measure(costs, "XREAD", ".xread " + (last - 5) + " 10");
             measure(costs, "XADD MAXLEN", "xadd maxlen " + length + " " + ++last + " f v");
             measure(costs, "XLEN", "xlen");
             measure(costs, "XRANGE first", "xrange - + count 10");

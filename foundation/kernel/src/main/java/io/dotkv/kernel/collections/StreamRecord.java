@@ -1,7 +1,9 @@
 package io.dotkv.kernel.collections;
 
 import io.dotkv.kernel.Bytes;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** One element of a stream. {@link StreamRecords} has the encoding. */
 public sealed interface StreamRecord {
@@ -84,9 +86,28 @@ public sealed interface StreamRecord {
     record Group(Bytes name, StreamId start, StreamId cursor, long entriesRead, List<Run> passed)
             implements StreamRecord {
 
+        /** No entry has the number 0, so nodes that do not know this mark keep it as one of the runs. */
+        private static final Run CONTENDED = new Run(Origin.UNKNOWN, 0);
+
         /** A group that delivers exactly the entries above an id. */
         public static Group after(Bytes name, StreamId id, long entriesRead) {
             return new Group(name, id, id, entriesRead, List.of());
+        }
+
+        /** Whether the group has met entries out of their order, or two replicas have changed it concurrently. */
+        public boolean isContended() {
+            return passed.stream().anyMatch(run -> run.first().equals(CONTENDED.first()));
+        }
+
+        /** This group, {@linkplain #isContended contended}. */
+        public Group contended() {
+            if (isContended()) {
+                return this;
+            }
+            List<Run> marked = Stream.concat(passed.stream(), Stream.of(CONTENDED))
+                    .sorted(Comparator.comparing(Run::first))
+                    .toList();
+            return new Group(name, start, cursor, entriesRead, marked);
         }
 
         /** Stands for the group in the names of records. */

@@ -165,6 +165,27 @@ public final class StreamRecords {
         }
     }
 
+    /**
+     * What two concurrent versions of a record read as. The newer one counts, but no id goes back. A higher cursor
+     * skips nothing, because the entries below it that the newer group has not passed are late.
+     */
+    public static Element merged(Element newer, Element older) {
+        if (isEntry(newer.name())) {
+            return newer;
+        }
+        StreamRecord kept = decodeIfReadable(newer);
+        StreamRecord other = decodeIfReadable(older);
+        if (kept instanceof Group group && other instanceof Group lost) {
+            StreamId cursor = group.cursor().max(lost.cursor());
+            return encode(
+                    new Group(group.name(), group.start(), cursor, group.entriesRead(), group.passed()).contended());
+        } else if (kept instanceof Meta meta && other instanceof Meta lost) {
+            return encode(new Meta(
+                    meta.floor().max(lost.floor()), meta.maxDeleted().max(lost.maxDeleted()), meta.addedOffset()));
+        }
+        return newer;
+    }
+
     private static StreamRecord read(Element element) throws MalformedException {
         ByteReader name = new ByteReader(element.name().array());
         ByteReader value = new ByteReader(element.value().array());

@@ -8,6 +8,7 @@ import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Scores;
+import io.dotkv.kernel.collections.StreamRecords;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
@@ -154,9 +155,20 @@ public final class ElementLeaves {
         Parts parts = Parts.of(leaves, pathBytes(name));
         return switch (kind.order()) {
             case SCORE -> Element.scored(name, parts.score());
-            case POSITION, GIVEN -> item(name, parts.value());
+            case POSITION -> item(name, parts.value());
+            case GIVEN -> recordOf(name, parts, leaves);
             case NONE -> Element.field(name, parts.string());
         };
+    }
+
+    private static Element recordOf(Bytes name, Parts parts, List<Leaf> leaves) {
+        Element record = item(name, parts.value());
+        if (leaves.size() > 1) {
+            for (Leaf leaf : leaves) {
+                record = StreamRecords.merged(record, item(name, leaf.payload()));
+            }
+        }
+        return record;
     }
 
     /** The leaf that has the value of the element with these leaves; null if it has only increments. */

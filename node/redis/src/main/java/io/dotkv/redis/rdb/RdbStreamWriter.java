@@ -65,8 +65,22 @@ final class RdbStreamWriter {
         writeId(top().max(meta.floor()));
         writeId(entries.isEmpty() ? StreamId.ZERO : entries.getFirst().id());
         writeId(meta.maxDeleted());
-        out.length(Math.max(entries.size(), meta.addedOffset() + written)).length(groups.size());
+        out.length(entriesAdded()).length(groups.size());
         groups.forEach(this::writeGroup);
+    }
+
+    private long entriesAdded() {
+        return Math.max(entries.size(), meta.addedOffset() + written);
+    }
+
+    /** The counter of a contended group is not exact, and the restored group derives its lag from that counter. */
+    private long entriesRead(StreamRecord.Group group) {
+        return group.isContended()
+                ? entriesAdded()
+                        - entries.stream()
+                                .filter(entry -> entry.id().isAbove(group.cursor()))
+                                .count()
+                : group.entriesRead();
     }
 
     private void writeId(StreamId id) {
@@ -103,7 +117,7 @@ final class RdbStreamWriter {
         List<StreamRecord.Pending> held = pending.get(group.digest());
         out.string(group.name());
         writeId(cursor);
-        out.length(cursor.equals(group.cursor()) ? group.entriesRead() : -1).length(held.size());
+        out.length(cursor.equals(group.cursor()) ? entriesRead(group) : -1).length(held.size());
         held.forEach(one -> out.raw(one.id().bytes())
                 .littleEndian(one.deliveredMillis(), Long.BYTES)
                 .length(one.deliveries()));
