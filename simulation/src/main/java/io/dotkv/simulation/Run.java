@@ -17,6 +17,7 @@ import io.dotkv.simulation.workload.FeedConsumer;
 import io.dotkv.simulation.workload.JobClients;
 import io.dotkv.simulation.workload.LocalRedisClients;
 import io.dotkv.simulation.workload.RedisClients;
+import io.dotkv.simulation.workload.RegionalClients;
 import io.dotkv.simulation.workload.StrictClients;
 import io.dotkv.storage.api.feed.FeedFilter;
 import java.util.ArrayList;
@@ -62,6 +63,7 @@ public final class Run {
                         : List.of(new RedisClients(clientPorts()));
             case DATABASES -> List.of(new DatabaseClients(clientPorts()), new CacheClients(clientPorts()));
             case JOBS -> List.of(new JobClients(clientPorts()));
+            case REGIONAL -> List.of(new RegionalClients(clientPorts()));
             case FEEDS ->
                 List.of(
                         new ExpiryClient(clientPorts()),

@@ -37,7 +37,9 @@ public record RunOptions(
         /** Clients of several available databases of the Redis port, with streams, eviction and fields that expire. */
         DATABASES,
         /** Producers, workers and reapers of job queues, with transactions, scripts and blocking moves. */
-        JOBS
+        JOBS,
+        /** Programs whose clients work on the same keys in all regions at once. */
+        REGIONAL
     }
 
     /** Everything drawn from the seed, with all faults of network, processes and clocks. */

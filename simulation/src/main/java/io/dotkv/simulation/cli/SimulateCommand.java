@@ -71,7 +71,8 @@ public final class SimulateCommand extends ConsoleCommand {
                     "basic: plain values and data types. strict: also strict keys. feeds: also feeds, history and "
                             + "expiry. redis: also the databases 0 and 1 of the Redis port. databases: also several "
                             + "Redis databases, with streams, eviction and fields that expire. jobs: also job "
-                            + "queues, with transactions, scripts and blocking moves. Default: basic.")
+                            + "queues, with transactions, scripts and blocking moves. regional: also Redis "
+                            + "programs that use the same keys in all regions. Default: basic.")
     private RunOptions.Workload workload = RunOptions.Workload.BASIC;
 
     @Option(

@@ -5,6 +5,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.simulation.history.Excuse;
 import io.dotkv.simulation.machine.SimulatedClock;
 import io.dotkv.simulation.machine.SimulatedNode;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -53,12 +55,17 @@ final class CommandRounds {
     }
 
     CompletableFuture<?> work(CommandHistory history, int thinkMillis, BooleanSupplier goesOn) {
+        return send(history::next, thinkMillis, goesOn);
+    }
+
+    /** Sends the pipelines of one client, each after the answer to the one before. */
+    CompletableFuture<?> send(Function<RandomSource, Pipeline> client, int thinkMillis, BooleanSupplier goesOn) {
         return repeat(thinkMillis, next -> {
             if (!goesOn.getAsBoolean()) {
                 next.accept(false);
                 return;
             }
-            Pipeline pipeline = history.next(ports.random());
+            Pipeline pipeline = client.apply(ports.random());
             sessions.send(ports, pipeline, answer -> {
                 pipeline.ended().accept(answer);
                 next.accept(true);

@@ -23,6 +23,7 @@ import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.simulation.queue.JobScripts;
 import io.dotkv.simulation.redis.Pipeline;
 import io.dotkv.simulation.redis.PipelineAnswer;
+import io.dotkv.simulation.regional.TrimScript;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +98,7 @@ final class RedisSessions {
             DataCommands.addTo(
                     sessions, lines, PeerBookmarks.NONE, ports.world().profile()::replicas);
             JobScripts.addTo(sessions.commands());
+            TrimScript.addTo(sessions.commands());
             port = new Port(node.endpoint(), sessions);
             byNode.put(node.id(), port);
         }

@@ -112,6 +112,16 @@ class PlantedRedisFaultsTest {
                         right -> Command.of("incr", new Key(DatabaseKeys.nameOf(right.key())))));
     }
 
+    static Stream<Planted> faultsOfRegionalPrograms() {
+        return Stream.of(new Planted(
+                "a trim by id spares no entry",
+                "TrimsSpareUndeliveredEntries",
+                commands(right -> right.verb().name().equals(".xtrim")
+                        ? Command.of(".xtrim", right.key(), Bytes.utf8("0"), Bytes.utf8("maxlen"), Bytes.utf8("1"))
+                        : right),
+                RunOptions.Workload.REGIONAL));
+    }
+
     private static boolean isOfString(Command command) {
         return command.key().bytes().startsWith(Bytes.utf8("string"));
     }
@@ -145,7 +155,7 @@ class PlantedRedisFaultsTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"faults", "faultsOfDatabases"})
+    @MethodSource({"faults", "faultsOfDatabases", "faultsOfRegionalPrograms"})
     @Tag("planted")
     void everyPlantedFaultIsFound(Planted planted) {
         RunOptions options =
