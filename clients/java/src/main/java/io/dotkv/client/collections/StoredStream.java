@@ -44,7 +44,7 @@ public final class StoredStream<V> extends StoredCollection<StreamEntry<V>> {
         return Blocking.await(async.trimToSize(entries));
     }
 
-    /** Removes the entries below an id, and returns their number. */
+    /** Removes the entries below an id, except late ones that a consumer group still needs. Returns their number. */
     public long trimBelow(String id) {
         return Blocking.await(async.trimBelow(id));
     }
