@@ -115,12 +115,11 @@ public final class TrimmedStream implements RegionalProgram {
         return at < 0 ? "0" : answer.words().get(at + 1);
     }
 
-    /** Notes the entries that a worker has got, and returns their ids. */
+    /** Returns the ids of the entries that a worker has got. A claim also names pending entries that were trimmed. */
     private List<String> take(PipelineAnswer answer) {
         hasGroup &= !hasError(answer, "NOGROUP");
-        List<String> ids = entriesIn(answer);
-        delivered.addAll(ids);
-        return ids;
+        delivered.addAll(answer.words());
+        return entriesIn(answer);
     }
 
     private static List<String> entriesIn(PipelineAnswer answer) {
