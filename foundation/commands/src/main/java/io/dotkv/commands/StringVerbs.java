@@ -69,6 +69,9 @@ final class StringVerbs {
         if (isMet) {
             boolean keepsExpiry = options.expiry().equals("keepttl");
             replace(slot, words.getFirst(), keepsExpiry ? slot.state().expiresMillis() : expiresMillis);
+            if (keepsExpiry && slot.exists()) {
+                slot.edit().keepExpiry();
+            }
         }
         return isMet && !options.returnsOld() ? Reply.OK : old;
     }

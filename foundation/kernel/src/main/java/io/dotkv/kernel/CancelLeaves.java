@@ -1,9 +1,12 @@
 package io.dotkv.kernel;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
- * Recognises <i>cancels</i>: the leaves that take surplus additions away from a counter. A cancel has the path of the
+ * Recognises <i>cancels</i>: the leaves that take additions away from a counter. A cancel has the path of the
  * counter's shares, and a payload that begins like that of no share.
  */
 public final class CancelLeaves {
@@ -32,14 +35,35 @@ public final class CancelLeaves {
         return false;
     }
 
-    /** Leaves out each cancel that has no share beside it, because a cancel alone makes no key or element exist. */
-    public static List<Leaf> withoutLone(List<Leaf> leaves) {
+    /** Whether it is the cancel that a reset has left of a share. */
+    public static boolean isReset(Leaf leaf) {
+        return isCancel(leaf) && leaf.payload().array()[2] == 0;
+    }
+
+    /**
+     * Lets each cancel live as long as the last share of its counter. One without a share is left out, because a cancel
+     * alone makes no key or element exist.
+     */
+    static List<Leaf> followingShares(List<Leaf> leaves) {
         if (!isAmong(leaves)) {
             return leaves;
         }
-        return leaves.stream()
-                .filter(leaf -> !isCancel(leaf)
-                        || leaves.stream().anyMatch(share -> share.path().equals(leaf.path()) && !isCancel(share)))
-                .toList();
+        Map<Bytes, Long> ends = new TreeMap<>();
+        for (Leaf leaf : leaves) {
+            if (!isCancel(leaf)) {
+                ends.merge(
+                        leaf.path(),
+                        leaf.expiresMillis(),
+                        (one, other) -> one == 0 || other == 0 ? 0 : Math.max(one, other));
+            }
+        }
+        List<Leaf> following = new ArrayList<>(leaves.size());
+        for (Leaf leaf : leaves) {
+            Long endMillis = ends.get(leaf.path());
+            if (endMillis != null) {
+                following.add(isCancel(leaf) ? leaf.expiring(endMillis, leaf.renewal()) : leaf);
+            }
+        }
+        return following;
     }
 }

@@ -72,6 +72,16 @@ public record Delta(
                 : new Delta(key, leaves, context, events, history, others, attempt);
     }
 
+    /** The same, but it also removes the leaves with these dots. */
+    public Delta removing(DotSet dots) {
+        if (dots.isEmpty()) {
+            return this;
+        }
+        List<Leaf> fewer =
+                leaves.stream().filter(leaf -> !dots.contains(leaf.dot())).toList();
+        return new Delta(key, fewer, context.union(dots), events, history, parts, attempt);
+    }
+
     /** The same with leaves that expire at this time, unless it is 0. */
     public Delta expiringAt(long millis) {
         if (millis == 0) {

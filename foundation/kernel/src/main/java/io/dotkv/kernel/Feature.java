@@ -41,7 +41,9 @@ public enum Feature {
     /** A move deletes from its source only what its copy has read. */
     COPY_CONTEXTS(6),
     /** A blocking pop claims its elements, and removes them after its reply. */
-    CLAIMS(6);
+    CLAIMS(6),
+    /** Leaves have roles in the expiry of their key, and a removal leaves records of what it has taken away. */
+    RESETS(6);
 
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 6;

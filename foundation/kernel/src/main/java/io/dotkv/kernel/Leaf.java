@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param expiresMillis from this wall time on nobody reads it, in milliseconds since 1970; 0 if it does not expire.
  *     A time after {@link #LAST_MILLIS} is taken for that one
  * @param renewal what set the expiry; null if the write itself did
+ * @param role says whether that expiry counts, or that of the key
  */
 public record Leaf(
         Dot dot,
@@ -23,7 +24,8 @@ public record Leaf(
         HybridTime time,
         Bytes payload,
         long expiresMillis,
-        @Nullable Renewal renewal) {
+        @Nullable Renewal renewal,
+        ExpiryRole role) {
     /** The latest expiry, in the year 10889. Like every wall time, it has 48 bits. */
     public static final long LAST_MILLIS = (1L << 48) - 1;
 
@@ -49,6 +51,11 @@ public record Leaf(
         return Long.compareUnsigned(millis, LAST_MILLIS) > 0 ? LAST_MILLIS : millis;
     }
 
+    /** A leaf with an expiry of its own. */
+    public Leaf(Dot dot, Bytes path, HybridTime time, Bytes payload, long expiresMillis, @Nullable Renewal renewal) {
+        this(dot, path, time, payload, expiresMillis, renewal, ExpiryRole.OWN);
+    }
+
     /** A leaf as it is written. */
     public Leaf(Dot dot, Bytes path, HybridTime time, Bytes payload, long expiresMillis) {
         this(dot, path, time, payload, expiresMillis, null);
@@ -61,7 +68,17 @@ public record Leaf(
 
     /** The same with another expiry. */
     public Leaf expiring(long millis, @Nullable Renewal by) {
-        return new Leaf(dot, path, time, payload, millis, by);
+        return new Leaf(dot, path, time, payload, millis, by, role);
+    }
+
+    /** The same with another role. */
+    public Leaf as(ExpiryRole other) {
+        return other.equals(role) ? this : new Leaf(dot, path, time, payload, expiresMillis, renewal, other);
+    }
+
+    /** The wall time at which the leaf was written, or the string or key that it continues. */
+    public long bornMillis() {
+        return time.millis() - role.ageMillis();
     }
 
     /** Of two states of the leaf of one dot, the one that was renewed last: commutative, associative, idempotent. */
@@ -89,7 +106,7 @@ public record Leaf(
 
     /** The same with another payload. */
     public Leaf holding(Bytes other) {
-        return new Leaf(dot, path, time, other, expiresMillis, renewal);
+        return new Leaf(dot, path, time, other, expiresMillis, renewal, role);
     }
 
     /** The length of path and payload. */

@@ -31,8 +31,14 @@ public final class PlainLeaves {
         }
         // An increment that has expired must not draw a later counter into the value.
         return leaf -> leaf.path().isEmpty()
+                || Marks.isExpiry(leaf)
                 || leaf.path().equals(DECIMAL)
                 || (leaf.path().equals(COUNTER) && expiries.contains(leaf.expiresMillis()));
+    }
+
+    /** Whether the leaves at a path are a part of what a command reads as the string of a key. */
+    public static boolean isOfString(Bytes path) {
+        return path.isEmpty() || path.equals(COUNTER) || path.equals(DECIMAL);
     }
 
     /** Whether some of these leaves of a key are no part of its plain value. */

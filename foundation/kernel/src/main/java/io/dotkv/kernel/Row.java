@@ -54,17 +54,25 @@ public record Row(List<Leaf> leaves, DotSet context) {
         return Optional.empty();
     }
 
-    /** Without the leaves that have expired, and without lone cancels. They stay covered, like deleted ones. */
+    /** With the leaves {@linkplain ShownLeaves as readers see them}. The others stay covered, like deleted ones. */
+    public Row shown() {
+        List<Leaf> shown = ShownLeaves.of(leaves);
+        return shown == leaves ? this : new Row(shown, context);
+    }
+
+    /** The same without the leaves that have expired. */
     public Row liveAt(long wallMillis) {
-        for (Leaf leaf : leaves) {
-            if (leaf.isExpiredAt(wallMillis) || CancelLeaves.isCancel(leaf)) {
-                List<Leaf> live = leaves.stream()
-                        .filter(each -> !each.isExpiredAt(wallMillis))
-                        .toList();
-                return new Row(CancelLeaves.withoutLone(live), context);
+        Row shown = shown();
+        for (Leaf leaf : shown.leaves) {
+            if (leaf.isExpiredAt(wallMillis)) {
+                return new Row(
+                        shown.leaves.stream()
+                                .filter(each -> !each.isExpiredAt(wallMillis))
+                                .toList(),
+                        context);
             }
         }
-        return this;
+        return shown;
     }
 
     /** Whether the other row has the same dots with the same renewals. Compares no payloads. */

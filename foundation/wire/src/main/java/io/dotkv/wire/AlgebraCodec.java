@@ -10,6 +10,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -229,7 +230,8 @@ public final class AlgebraCodec {
                 .setPath(encode(leaf.path()))
                 .setTime(leaf.time().packed())
                 .setPayload(encode(leaf.payload()))
-                .setExpiresMillis(leaf.expiresMillis());
+                .setExpiresMillis(leaf.expiresMillis())
+                .setExpiryRole(leaf.role().code());
         Renewal renewal = leaf.renewal();
         if (renewal != null) {
             message.setRenewedBy(encode(renewal.dot()))
@@ -249,7 +251,8 @@ public final class AlgebraCodec {
                     leaf.getExpiresMillis(),
                     leaf.hasRenewedBy()
                             ? new Renewal(decode(leaf.getRenewedBy()), new HybridTime(leaf.getRenewedTime()))
-                            : null));
+                            : null,
+                    ExpiryRole.of(leaf.getExpiryRole())));
         }
         return leaves;
     }

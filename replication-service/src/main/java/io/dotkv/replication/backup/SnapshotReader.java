@@ -7,6 +7,7 @@ import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
@@ -188,11 +189,15 @@ public final class SnapshotReader {
                 });
     }
 
-    /** A cancel changes a share under its old dot. So its own dot goes into the context, and marks the row as new. */
+    /**
+     * A cancel or a mark changes leaves under their old dots. So its own dot goes into the context, to make the row
+     * new.
+     */
     private static Row saved(Delta delta, DotSet base) {
         List<Leaf> leaves = SavedRows.isGroup(delta.key()) ? delta.leaves() : Cancels.applied(delta.leaves());
-        DotSet cancels = Row.dotsOf(
-                delta.leaves().stream().filter(CancelLeaves::isCancel).toList());
+        DotSet cancels = Row.dotsOf(delta.leaves().stream()
+                .filter(leaf -> CancelLeaves.isCancel(leaf) || Marks.isMark(leaf))
+                .toList());
         return new Row(leaves, delta.context().minus(base).union(cancels).minus(Row.dotsOf(leaves)));
     }
 

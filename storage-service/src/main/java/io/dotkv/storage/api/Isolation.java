@@ -21,9 +21,9 @@ public record Isolation(NavigableSet<Integer> inside, long sinceMillis, long unt
         inside = Collections.unmodifiableNavigableSet(new TreeSet<>(inside));
     }
 
-    /** Whether a leaf was written inside, during that time. */
+    /** Whether a leaf was written inside, during that time, and continues nothing older. */
     public boolean hasWritten(Leaf leaf) {
-        return leaf.time().millis() > sinceMillis
+        return leaf.bornMillis() > sinceMillis
                 && inside.contains(leaf.dot().actor().node());
     }
 

@@ -30,10 +30,10 @@ public record StampedWrite(Delta delta, int replaced, boolean repeated) {
         return new StampedWrite(delta, (int) replaced, false);
     }
 
-    /** Whether the delta also brings leaves that other writes have made. */
+    /** Whether the delta of a put or delete brings any leaf besides its own value. */
     public boolean carriesOthers() {
         for (Leaf leaf : delta.leaves()) {
-            if (!delta.events().contains(leaf.dot())) {
+            if (!leaf.path().isEmpty() || !delta.events().contains(leaf.dot())) {
                 return true;
             }
         }

@@ -1,12 +1,17 @@
 package io.dotkv.storage.collection;
 
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.types.Concurrency;
+import io.dotkv.kernel.types.Resets;
 import io.dotkv.storage.feed.HistoryWriter;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.write.RowWriter;
+import org.jspecify.annotations.Nullable;
 
 /** What collections use of their replica. */
 public record CollectionPorts(RowWriter rows, ElementIndexes indexes, HistoryWriter history, Peers peers) {
@@ -29,8 +34,27 @@ public record CollectionPorts(RowWriter rows, ElementIndexes indexes, HistoryWri
         /** The longest time for which one in another region has not reported; 0 without regions. */
         long farSilenceMillis();
 
+        /** The same for all of them. */
+        long silenceMillis();
+
         /** Whether all are known to have a feature. */
         boolean support(Feature feature);
+
+        /** Whether a node has had an event, and this replica has all that it had then. True if it is none of them. */
+        boolean hasSeen(int node, Dot event);
+
+        /** The same for all that are {@linkplain #isAtWork at work}. */
+        boolean haveSeen(Dot event);
+
+        /** Which of their writes may be concurrent with one here; null if one of them knows no records of removals. */
+        @Nullable
+        Concurrency concurrency(DotSet clock);
+    }
+
+    /** A write that begins here, with the {@linkplain Resets records} of what it takes away from a row. */
+    public Delta withResets(Delta write, Row before, long wallMillis) {
+        Concurrency concurrency = before.leaves().isEmpty() ? null : peers.concurrency(rows.clock());
+        return concurrency == null ? write : Resets.recorded(write, before, concurrency, wallMillis);
     }
 
     /** @throws NotServedException if the row is damaged */

@@ -5,6 +5,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -12,6 +13,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
+import io.dotkv.kernel.types.Cancels;
 import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.RowEdit;
@@ -19,7 +21,9 @@ import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.store.ExpiryIndex;
 import io.dotkv.storage.replica.write.RowWriter;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +36,7 @@ import java.util.function.Consumer;
  * away or new learns them as it learns any other.
  *
  * <ol>
+ *   <li>A deadline that differs from the expiry of the key is corrected.
  *   <li>A deadline that has passed becomes a clear mark.
  *   <li>The leaves that a mark covers are deleted. A swept mark then records the clock.
  *   <li>When all replicas have that clock, the marks go.
@@ -101,6 +106,9 @@ public final class CollectionSweep {
             ports.indexes().touched(index);
             return new Progress(index.count(ports.rows(), turn.limit, turn.onDamage), soonMillis);
         }
+        if (!mendDeadline(index, control, markMillis == AT_ONCE, turn)) {
+            return new Progress(0, turn.nowMillis + AGAIN_MILLIS);
+        }
         if (LargeCollections.isPastDeadline(control, turn.passedMillis - ExpiryIndex.GRACE_MILLIS)) {
             return latches.isHeld(collection.owner())
                     ? new Progress(0, turn.nowMillis + AGAIN_MILLIS)
@@ -116,6 +124,74 @@ public final class CollectionSweep {
             return new Progress(0, turn.nowMillis + AGAIN_MILLIS);
         }
         return new Progress(0, areMarksDone ? 0 : turn.nowMillis + pauseMillis(control));
+    }
+
+    /** Returns whether the deadline may count. Concurrent commands can leave another one than the key's expiry. */
+    private boolean mendDeadline(ElementIndex index, Row control, boolean isFirstLook, Turn turn)
+            throws DamagedRowException {
+        List<Leaf> heads = LargeCollections.decidingHeads(
+                ports.rows().row(index.keys().owner()), index.keys().kind());
+        long endMillis = LargeCollections.endMillis(heads, control);
+        if (index.size() == 0
+                || endMillis == LargeCollections.deadlineMillis(control)
+                || (endMillis != 0 && ExpiryIndex.dueMillis(endMillis) <= turn.passedMillis)) {
+            return true;
+        } else if (!isFirstLook && isDue(heads, turn)) {
+            write(index.control(), control, turn, edit -> edit.deadline(endMillis));
+        }
+        return false;
+    }
+
+    /**
+     * Deletes the elements of the heads that are about to leave the row of a key, unless a deadline will. They would
+     * get a new head otherwise.
+     */
+    public void clearEnded(Key key, Row row, List<Leaf> ended, Turn turn) throws DamagedRowException {
+        if (!LargeCollections.hasHead(row)) {
+            return;
+        }
+        for (Kind kind : ElementRows.kinds()) {
+            List<Leaf> heads = LargeCollections.decidingHeads(row, kind);
+            List<Leaf> going = heads.stream()
+                    .filter(head -> Row.dotsOf(ended).contains(head.dot()))
+                    .toList();
+            if (going.isEmpty()) {
+                continue;
+            }
+            ports.indexes().trim();
+            ElementIndex index = ports.indexes().of(new ElementRows(key, kind));
+            Row control = ports.rows().row(index.control());
+            boolean isWhole = going.size() == heads.size();
+            if ((index.size() > 0 || !index.isCounted())
+                    && !(isWhole && LargeCollections.isPastDeadline(control, turn.nowMillis))) {
+                write(index.control(), control, turn, edit -> {
+                    edit.partialClearMark(LargeCollections.clocksOf(going).union(LargeCollections.cleared(control)));
+                    edit.deadline(isWhole ? 0 : LargeCollections.endMillis(heads, control));
+                });
+            }
+        }
+    }
+
+    /**
+     * A clear mark leaves no cancels, since it reads no element. The sweep writes them, but a later version of a share
+     * can come first. This stages the cancels of the shares that were so replaced.
+     */
+    public void cancelClearedShares(Actor own) {
+        for (var each = ports.indexes().takeContinued();
+                each != null;
+                each = ports.indexes().takeContinued()) {
+            if (ports.peers().support(Feature.RESETS)) {
+                Row row = ports.row(each.getKey());
+                List<Leaf> leaves = new ArrayList<>(row.leaves());
+                long next = ports.history().next(own, each.getKey()).counter();
+                long millis = Leaf.newestTime(leaves).millis();
+                for (Leaf share : each.getValue()) {
+                    leaves.add(Cancels.resetOf(share, new Dot(own, next++), millis));
+                }
+                leaves.sort(Comparator.comparing(Leaf::dot));
+                ports.history().rewrite(own, each.getKey(), row, leaves, millis, false);
+            }
+        }
     }
 
     /** Another region can be away for days, so marks that wait for it are looked at ever more rarely. */
@@ -168,9 +244,8 @@ public final class CollectionSweep {
         }
         DotSet before = ports.rows().clock();
         for (Map.Entry<Key, Row> each : found.sequencedEntrySet()) {
-            List<Leaf> kept = index.undeleted(each.getValue());
-            if (kept.size() < each.getValue().leaves().size()) {
-                ports.rows().rewrite(turn.own, each.getKey(), each.getValue(), kept);
+            if (index.hasDeleted(each.getValue())) {
+                remove(each.getKey(), each.getValue(), index.deleted(each.getValue()), turn);
             }
         }
         issued = issued.union(ports.rows().clock().minus(before));
@@ -178,6 +253,16 @@ public final class CollectionSweep {
         index.sweptUpTo(last);
         ports.indexes().touched(index);
         return (int) (last == null ? spent : Math.max(spent, turn.limit));
+    }
+
+    /** The event carries the whole row, as that of {@link RowWriter#rewrite} does. */
+    private void remove(Key key, Row row, List<Leaf> deleted, Turn turn) {
+        RowWriter rows = ports.rows();
+        Dot dot = rows.next(turn.own);
+        List<Leaf> kept =
+                row.leaves().stream().filter(leaf -> !deleted.contains(leaf)).toList();
+        Delta delta = new Delta(key, kept, row.fill(rows.clock()).context().with(dot), List.of(dot));
+        rows.join(ports.withResets(delta, row, turn.nowMillis), row);
     }
 
     /** Returns whether the control row has no marks. */

@@ -12,6 +12,7 @@ import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
@@ -57,6 +58,7 @@ public final class CommandRunner {
     private final int maxValueBytes;
     private final Latches latches = new Latches();
     private final Claims claims = new Claims();
+    private final CollectionSweep sweep;
 
     /**
      * One attempt of a command.
@@ -83,6 +85,7 @@ public final class CommandRunner {
     public CommandRunner(CollectionPorts ports, int maxValueBytes) {
         this.ports = ports;
         this.maxValueBytes = maxValueBytes;
+        this.sweep = new CollectionSweep(ports, latches);
     }
 
     /** Sets who is told of each element row that is read or staged. The listener must not use this replica. */
@@ -124,6 +127,7 @@ public final class CommandRunner {
      * @throws NotServedException if it cannot run here at present
      */
     public Execution run(Command command, Attempt attempt) {
+        sweep.cancelClearedShares(attempt.own);
         ports.indexes().trim();
         Key key = command.key();
         requireUnknown(requestIdOf(command, attempt), key, attempt);
@@ -226,7 +230,8 @@ public final class CommandRunner {
 
     private @Nullable LargeCollection large(Key key, Kind kind, Attempt attempt) {
         ElementIndex index = ports.indexes().of(new ElementRows(key, kind));
-        if (LargeCollections.isPastDeadline(index.controlRow(ports), attempt.nowMillis)) {
+        if (LargeCollections.isPastDeadline(index.controlRow(ports), attempt.nowMillis)
+                && LargeCollections.decidingHeads(ports.row(key), kind).isEmpty()) {
             return null;
         }
         if (!index.isCounted()) {
@@ -318,6 +323,7 @@ public final class CommandRunner {
             Bytes value = edit.string();
             if (value == null
                     || !edit.clears()
+                    || edit.keepsExpiry()
                     || edit.amount().isPresent()
                     || ports.history().keeps(key)) {
                 return null;
@@ -332,7 +338,9 @@ public final class CommandRunner {
                     Bytes.EMPTY,
                     attempt.time.get().above(old.time()),
                     value,
-                    edit.expiry().orElse(0));
+                    edit.expiry().orElse(0),
+                    null,
+                    ports.peers().support(Feature.RESETS) ? ExpiryRole.SETS : ExpiryRole.OWN);
             return rows.plainPuts()
                     .coordinate(key, leaf, old, WriteId.of(requestId, key), ownAttempt())
                     .delta();

@@ -4,9 +4,13 @@ import com.google.common.collect.Iterables;
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.CommandException;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.CancelLeaves;
+import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.KeyExpiry;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
@@ -43,12 +47,32 @@ final class EditPlanner {
     private final CollectionPorts.Peers peers;
     private final long expiresMillis;
 
+    /** The role of a leaf that does not set the expiry. */
+    private final ExpiryRole keeping;
+
     EditPlanner(StoredKey state, Edit edit, KeyWrite write, CollectionPorts.Peers peers) {
         this.state = state;
         this.edit = edit;
         this.write = write;
         this.peers = peers;
         this.expiresMillis = edit.expiry().orElse(edit.clears() ? 0 : state.expiresMillis());
+        this.keeping = peers.support(Feature.RESETS) && !hasValueBeyondExpiry() ? ExpiryRole.KEEPS : ExpiryRole.OWN;
+    }
+
+    /** Whether a value that no command has written makes {@code TTL} show another expiry than a command has set. */
+    private boolean hasValueBeyondExpiry() {
+        Leaf setter = edit.clears() || edit.expiry().isPresent()
+                ? null
+                : KeyExpiry.setterIn(state.row().leaves());
+        return setter != null
+                && setter.expiresMillis() != expiresMillis
+                && !setter.isExpiredAt(state.nowMillis())
+                && state.kind() != null;
+    }
+
+    /** The role of a leaf that sets it. */
+    private ExpiryRole setting() {
+        return keeping.isOwn() ? keeping : ExpiryRole.SETS;
     }
 
     /** Refuses an edit that no row can take. */
@@ -76,6 +100,7 @@ final class EditPlanner {
     }
 
     void plan() {
+        write.inline().as(keeping);
         Edit.Moved moved = edit.moved();
         if (moved != null) {
             write.deleteMoved(moved.kind(), moved.context());
@@ -91,8 +116,12 @@ final class EditPlanner {
             }
         }
         Kind kind = edit.kind();
-        if (string != null && isPut) {
-            write.inline().putString(string, edit.clears(), expiresMillis);
+        boolean isSet = isPut && edit.clears() && !edit.keepsExpiry();
+        if (string != null && edit.keepsExpiry()) {
+            write.inline().putStringInstead(string, expiresMillis);
+        } else if (string != null && isPut) {
+            write.inline().as(isSet ? setting() : keeping).putString(string, edit.clears(), expiresMillis);
+            write.inline().as(keeping);
         } else if (string != null && decimal != null) {
             write.inline().addDecimalToString(decimal, string, expiresMillis);
         } else if (string != null) {
@@ -102,6 +131,12 @@ final class EditPlanner {
         }
         if (edit.expiry().isPresent() && !edit.clears()) {
             renew(isPut);
+        }
+        if (edit.expiry().isPresent() && !isSet && !edit.keepsExpiry() && !keeping.isOwn()) {
+            write.inline().expiryMark(expiresMillis);
+        }
+        if (!edit.clears() && !keeping.isOwn() && state.mayHaveEnded()) {
+            write.deleteEnded(state.kind() == null);
         }
     }
 
@@ -150,12 +185,18 @@ final class EditPlanner {
         ElementPlace place = ElementPlace.of(spills, isInline, !adds);
         RowEdit row = place == ElementPlace.INLINE ? write.inline() : write.element(kind, element.name());
         long millis = place == ElementPlace.INLINE ? expiresMillis : ownExpiry(kind, change);
+        if (place != ElementPlace.INLINE && kind.hasIncrements()) {
+            row.as(kind == Kind.HASH && !adds ? setting() : keeping);
+        }
         if (change instanceof Edit.Add add) {
             row.add(kind, add, millis);
         } else if (change instanceof Edit.AddDecimal add && adds) {
             row.addDecimal(add, millis);
         } else if (change instanceof Edit.Expire && place == ElementPlace.ROW) {
             row.renew(millis);
+            if (!keeping.isOwn()) {
+                row.expiryMark(millis);
+            }
         } else {
             row.put(kind, element, millis);
         }
@@ -201,7 +242,16 @@ final class EditPlanner {
                 bytes += sizeOf(each.getValue());
             }
         }
-        return written == 0 ? RowSize.NONE : new RowSize(leaves.size() + added, bytes);
+        return written == 0 ? RowSize.NONE : new RowSize(leaves.size() + added + records(), bytes);
+    }
+
+    /** The records of removed elements stay for a while, and must not pile up in the row of the key. */
+    private int records() {
+        int count = 0;
+        for (Leaf leaf : state.row().leaves()) {
+            count += Marks.isRemoval(leaf) || CancelLeaves.isReset(leaf) ? 1 : 0;
+        }
+        return count;
     }
 
     /** @param isStringReplaced whether the string is written again, with its expiry */

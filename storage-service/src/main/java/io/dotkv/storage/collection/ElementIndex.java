@@ -6,7 +6,9 @@ import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.ShownLeaves;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
@@ -166,19 +168,33 @@ final class ElementIndex {
         header.sweptUpTo = digest;
     }
 
-    /** The leaves of an element row that no mark covers, without lone cancels. */
+    /** The leaves of an element row that no clear mark covers, as readers see them. */
     List<Leaf> undeleted(Row row) {
-        return CancelLeaves.withoutLone(
-                header.cleared.isEmpty() || row.leaves().isEmpty()
-                        ? row.leaves()
-                        : row.leaves().stream()
-                                .filter(leaf -> !header.cleared.contains(leaf.dot()))
-                                .toList());
+        return ShownLeaves.of(row.leaves(), header.cleared);
+    }
+
+    /** The leaves of an element row that a clear mark covers, and the values that have lost to them. */
+    List<Leaf> deleted(Row row) {
+        if (!hasDeleted(row)) {
+            return List.of();
+        }
+        Row shown = new Row(undeleted(row), row.context());
+        return row.leaves().stream()
+                .filter(leaf -> ShownLeaves.isDeleted(leaf, header.cleared)
+                        || !(Marks.isMark(leaf)
+                                || CancelLeaves.isCancel(leaf)
+                                || shown.leaf(leaf.dot()).isPresent()))
+                .toList();
     }
 
     /** Whether an element row has a leaf that a mark covers. */
     boolean hasDeleted(Row row) {
-        return undeleted(row).size() < row.leaves().size();
+        for (Leaf leaf : row.leaves()) {
+            if (ShownLeaves.isDeleted(leaf, header.cleared)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -304,7 +320,7 @@ final class ElementIndex {
                         DotSet.upTo(leaf.dot().actor(), leaf.dot().counter()));
             }
             boolean isPassed = header.sweptUpTo == null || digest.compareTo(header.sweptUpTo) <= 0;
-            header.sweptUpTo = isPassed && leaves.size() < row.leaves().size() ? Bytes.EMPTY : header.sweptUpTo;
+            header.sweptUpTo = isPassed && hasDeleted(row) ? Bytes.EMPTY : header.sweptUpTo;
         }
     }
 

@@ -3,10 +3,13 @@ package io.dotkv.storage.collection;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.KeyExpiry;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.types.Cancels;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
@@ -15,10 +18,14 @@ import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.ExpiryIndex;
 import io.dotkv.storage.replica.write.RowWriter;
 import io.dotkv.storage.replica.write.Staging;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +50,9 @@ public final class ElementIndexes implements Staging.Listener {
 
     /** Those that the sweep has to look at. */
     private final Set<ElementIndex> due = new HashSet<>();
+
+    /** By row, the shares that a clear mark has deleted and that a later version has replaced in the present batch. */
+    private final SequencedMap<Key, List<Leaf>> continued = new LinkedHashMap<>();
 
     private Runnable onStep = () -> {};
 
@@ -133,8 +143,11 @@ public final class ElementIndexes implements Staging.Listener {
             mark(due, index, !marks.isEmpty());
         } else {
             index.changed(key, before, after);
-            if (before != null && index.hasDeleted(before) && !index.hasDeleted(after)) {
-                rows.log().swept();
+            if (before != null && index.hasDeleted(before)) {
+                noteContinued(key, index.deleted(before), index.undeleted(after));
+                if (!index.hasDeleted(after)) {
+                    rows.log().swept();
+                }
             }
         }
         changed.add(index);
@@ -143,12 +156,26 @@ public final class ElementIndexes implements Staging.Listener {
         step();
     }
 
+    private void noteContinued(Key key, List<Leaf> deleted, List<Leaf> present) {
+        for (Leaf share : deleted) {
+            if (present.stream().anyMatch(later -> Cancels.continues(later, share)) && Cancels.isShare(share)) {
+                continued.computeIfAbsent(key, _ -> new ArrayList<>()).add(share);
+            }
+        }
+    }
+
+    /** Removes and returns one row of those, with its shares; null if there is none. */
+    Map.@Nullable Entry<Key, List<Leaf>> takeContinued() {
+        return continued.pollFirstEntry();
+    }
+
     private void headsChanged(Key key, Kind kind, @Nullable Row before, Row after) {
         boolean has = !LargeCollections.heads(after, kind).isEmpty();
         boolean had = before != null && !LargeCollections.heads(before, kind).isEmpty();
         if ((has || had) && ElementRows.mayOwn(key)) {
             ElementIndex index = of(new ElementRows(key, kind));
             mark(doubted, index, has == (index.size() == 0));
+            mark(due, index, has && !KeyExpiry.isUniform(after.leaves()));
         }
     }
 
@@ -183,6 +210,7 @@ public final class ElementIndexes implements Staging.Listener {
 
     /** The last batch is written. */
     public void written() {
+        continued.clear();
         if (isChanged()) {
             changed.forEach(ElementIndex::written);
             changed.clear();

@@ -9,6 +9,7 @@ import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.CopyContext;
 import io.dotkv.kernel.collections.Element;
@@ -22,11 +23,14 @@ import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.replica.retry.OwnAttempt;
+import io.dotkv.storage.replica.store.DueLeaves;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +77,9 @@ final class KeyWrite {
     private final LinkedHashMap<Key, Part> elements = new LinkedHashMap<>();
     private Function<Key, @Nullable Row> known = _ -> null;
     private boolean replacesAll;
+
+    /** The leaves of an earlier life of the key, which it removes besides. */
+    private DotSet ended = DotSet.EMPTY;
 
     KeyWrite(CollectionPorts ports, Writer writer, Key key, Row row) {
         this.ports = ports;
@@ -122,8 +129,46 @@ final class KeyWrite {
         }
         if (copied.hasElementRows()
                 && !LargeCollections.heads(main.before, kind).isEmpty()) {
-            touch(kind).moved = copied.events().intersect(ports.rows().clock());
+            Touched collection = touch(kind);
+            collection.moved = copied.events()
+                    .intersect(ports.rows().clock())
+                    .union(Objects.requireNonNullElse(collection.moved, DotSet.EMPTY));
         }
+    }
+
+    /**
+     * Deletes what commands have written to an earlier life of the key, so that no later expiry revives it. Call it
+     * after all other changes.
+     *
+     * @param isAbsent whether the key had no value. An expiry that is still to come is then of an earlier life too
+     * @throws NotServedException if the writer doubts the end of a leaf that it would not replace anyway
+     */
+    void deleteEnded(boolean isAbsent) {
+        List<Leaf> going = new ArrayList<>(0);
+        for (Leaf leaf : new DueLeaves(main.before).endedAt(writer.nowMillis)) {
+            Kind headed = LargeCollections.headOf(leaf);
+            if (!leaf.role().isOwn() && headed != null) {
+                touch(headed);
+            } else if (!leaf.role().isOwn()) {
+                going.add(leaf);
+            }
+        }
+        if (writer.doubtsDeadlines
+                && !going.isEmpty()
+                && !Collections.disjoint(going, checkedDraft(main).leaves())) {
+            throw mayLackExpiry();
+        }
+        List<Leaf> marks = main.before.leaves().stream()
+                .filter(leaf -> Marks.isExpiry(leaf) && (isAbsent || leaf.isExpiredAt(writer.nowMillis)))
+                .toList();
+        ended = Row.dotsOf(going).union(Row.dotsOf(marks));
+    }
+
+    private static NotServedException mayLackExpiry() {
+        return new NotServedException(
+                Refusal.Reason.NOT_VOTING,
+                Refusal.Cause.MAY_LACK_EXPIRY,
+                "the replica may have missed a later expiry of the key");
     }
 
     /** Sets when the element rows of a kind end; 0 for never. */
@@ -142,8 +187,10 @@ final class KeyWrite {
     RowEdit element(Kind kind, Bytes name) {
         Touched collection = touch(kind);
         Part part = part(kind, name);
-        DotSet cleared = collection.index.cleared();
-        Predicate<Leaf> isDeleted = leaf -> collection.isCleared || cleared.contains(leaf.dot());
+        List<Leaf> deleted = collection.index.deleted(part.before);
+        Predicate<Leaf> isDeleted = leaf -> collection.isCleared
+                || deleted.contains(leaf)
+                || (collection.moved != null && collection.moved.contains(leaf.dot()));
         if (part.edit.isEmpty() && Iterables.any(part.before.leaves(), isDeleted::test)) {
             part.edit.remove(isDeleted);
         }
@@ -171,17 +218,21 @@ final class KeyWrite {
         return touched.computeIfAbsent(kind, _ -> {
             ElementIndex index = ports.indexes().of(new ElementRows(main.key, kind));
             Touched collection = new Touched(index, new Part(index.control(), index.controlRow(ports), new RowEdit()));
-            List<Leaf> heads = LargeCollections.heads(main.before, kind);
-            collection.isCleared = LargeCollections.isPastDeadline(collection.control.before, writer.nowMillis)
-                    || (!heads.isEmpty() && heads.stream().allMatch(head -> head.isExpiredAt(writer.nowMillis)));
-            if (collection.isCleared && writer.doubtsDeadlines) {
-                throw new NotServedException(
-                        Refusal.Reason.NOT_VOTING,
-                        Refusal.Cause.MAY_LACK_EXPIRY,
-                        "the replica may have missed a later expiry of the key");
+            List<Leaf> deciding = LargeCollections.decidingHeads(main.before, kind);
+            List<Leaf> heads = deciding.isEmpty() ? LargeCollections.heads(main.before, kind) : deciding;
+            List<Leaf> expired = heads.stream()
+                    .filter(head -> head.isExpiredAt(writer.nowMillis))
+                    .toList();
+            long endMillis = LargeCollections.endMillis(deciding, collection.control.before);
+            collection.isCleared = (endMillis != 0 && endMillis <= writer.nowMillis)
+                    || (!heads.isEmpty() && expired.size() == heads.size());
+            if (!collection.isCleared && !deciding.isEmpty() && !expired.isEmpty()) {
+                collection.moved = LargeCollections.clocksOf(expired);
             }
-            collection.expiresMillis =
-                    collection.isCleared ? 0 : LargeCollections.deadlineMillis(collection.control.before);
+            if ((collection.isCleared || collection.moved != null) && writer.doubtsDeadlines) {
+                throw mayLackExpiry();
+            }
+            collection.expiresMillis = collection.isCleared ? 0 : endMillis;
             return collection;
         });
     }
@@ -281,22 +332,30 @@ final class KeyWrite {
         return writer.attempt.ranking().timeOf(writer.time, newest);
     }
 
-    /** @param requestId empty if the write has no name, and so needs no facts */
-    private Delta delta(Part part, String requestId) {
-        Draft draft;
+    private Draft checkedDraft(Part part) {
         try {
-            draft = draft(part);
+            return draft(part);
         } catch (ImpossibleChangeException e) {
             throw new IllegalStateException("only steps of updates can be impossible, and those were checked", e);
         }
+    }
+
+    /**
+     * What follows the facts depends on the replica, and must not make two attempts of one write unlike.
+     *
+     * @param requestId empty if the write has no name, and so needs no facts
+     */
+    private Delta delta(Part part, String requestId) {
+        Draft draft = checkedDraft(part);
         if (!draft.amounts().isEmpty() && !ports.peers().support(Feature.RANKED_ATTEMPTS)) {
             draft.omitSpans();
         }
         Delta delta = draft.delta(ports.peers().everywhere(ports.rows().clock()));
-        return requestId.isEmpty()
-                ? delta
-                : delta.withAttempt(
-                        writer.attempt.of(delta, part.before, timeOf(part), clearedTime(), draft.amounts()));
+        if (!requestId.isEmpty()) {
+            delta = delta.withAttempt(
+                    writer.attempt.of(delta, part.before, timeOf(part), clearedTime(), draft.amounts()));
+        }
+        return ports.withResets(part == main ? delta.removing(ended) : delta, part.before, writer.nowMillis);
     }
 
     /** A write that deletes a collection replaces elements whose rows it does not read. The head tells their time. */

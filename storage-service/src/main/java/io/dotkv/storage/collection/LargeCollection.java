@@ -87,7 +87,10 @@ final class LargeCollection implements AutoCloseable {
     }
 
     private List<Leaf> live(Row row) {
-        return index.undeleted(row.liveAt(nowMillis));
+        List<Leaf> undeleted = index.undeleted(row);
+        return (undeleted == row.leaves() ? row : new Row(undeleted, row.context()))
+                .liveAt(nowMillis)
+                .leaves();
     }
 
     /** The elements from a digest on, but for those with some digests. Their places are their digests. */

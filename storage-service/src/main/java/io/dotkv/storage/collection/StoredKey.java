@@ -70,6 +70,15 @@ public final class StoredKey implements KeyState, AutoCloseable {
         return live.leaves();
     }
 
+    /** False if readers see all leaves of the row. */
+    boolean mayHaveEnded() {
+        return live().size() < row().leaves().size();
+    }
+
+    long nowMillis() {
+        return nowMillis;
+    }
+
     StoredCollection collection(Kind kind) {
         if (collections == null) {
             collections = new EnumMap<>(Kind.class);

@@ -107,7 +107,7 @@ public final class ExpiryNotices implements Staging.Preview {
             listener.expired(strictHash, true, Expiry.FIELDS);
         } else if (isWanted(mark.key())) {
             try {
-                Row row = ports.rows().row(mark.key());
+                Row row = ports.rows().row(mark.key()).shown();
                 if (hasEndedAt(row, expiryOf(mark)) && tellEnd(mark, row) && isLastField(mark)) {
                     listener.expired(owner.bytes(), false, Expiry.EMPTIED_HASH);
                 }
@@ -118,12 +118,13 @@ public final class ExpiryNotices implements Staging.Preview {
     }
 
     @Override
-    public void changing(Key key, @Nullable Row before, @Nullable RowSummary summary, Row after) {
+    public void changing(Key key, @Nullable Row before, @Nullable RowSummary summary, Row stored) {
         if (!isWanted(key)) {
             return;
         }
+        Row after = stored.shown();
         try {
-            Row old = before != null ? before : unreadRow(key, summary);
+            Row old = (before != null ? before : unreadRow(key, summary)).shown();
             for (Mark mark : marksOf(key, old)) {
                 if (!isRead(mark) && isReplacedAfterItsEnd(old, after, expiryOf(mark))) {
                     var _ = tellEnd(mark, old);

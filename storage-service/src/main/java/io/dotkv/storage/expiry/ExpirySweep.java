@@ -1,8 +1,11 @@
 package io.dotkv.storage.expiry;
 
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.KeyExpiry;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.types.Cancels;
@@ -14,9 +17,9 @@ import io.dotkv.storage.collection.CollectionSweep;
 import io.dotkv.storage.collection.Latches;
 import io.dotkv.storage.feed.HistoryWriter;
 import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.store.DueLeaves;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.ExpiryIndex;
-import io.dotkv.storage.replica.store.KeptAttempts;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -26,7 +29,8 @@ import java.util.function.Consumer;
 
 /**
  * Removes the leaves of a replica that have expired. This needs no event and leaves no tombstone: every replica does
- * the same, and the clock covers what is gone. Strict keys expire by a proposal, so their rows are only collected here.
+ * the same, and the clock covers what is gone. Only a row in which concurrent commands have met may need an event.
+ * Strict keys expire by a proposal, so their rows are only collected here.
  *
  * <p>One thread, the shard's; {@link #takeDueGroups} from any.
  */
@@ -68,6 +72,10 @@ public final class ExpirySweep {
 
     public HistoryWriter history() {
         return history;
+    }
+
+    public CollectionSweep collections() {
+        return collections;
     }
 
     public ExpiryIndex index() {
@@ -142,7 +150,8 @@ public final class ExpirySweep {
                 } else if (mark.millis() == ExpiryIndex.RESTATE && !KeySpace.isGroup(mark.key())) {
                     againMillis = restate(own, mark.key(), nowMillis);
                 } else {
-                    againMillis = expire(own, mark.key(), nowMillis, passedMillis);
+                    againMillis =
+                            expire(mark.key(), new CollectionSweep.Turn(own, nowMillis, passedMillis, limit, onDamage));
                 }
             } catch (DamagedRowException e) {
                 onDamage.accept(e.key());
@@ -170,13 +179,14 @@ public final class ExpirySweep {
     }
 
     /** Returns when to look at the row again if its own change sets no mark for that, else 0. */
-    private long expire(Actor own, Key key, long nowMillis, long passedMillis) throws DamagedRowException {
+    private long expire(Key key, CollectionSweep.Turn turn) throws DamagedRowException {
+        long passedMillis = turn.passedMillis();
         Row row = rows.row(key);
         spent += (int) (row.weightBytes() / ROW_BYTES);
         long dueMillis = ExpiryIndex.dueMillis(key, row);
         if (dueMillis == 0 || dueMillis > passedMillis) {
             // A row of format 4 has its only mark at the expiry of an attempt that is kept now.
-            return row.leaves().size() > 1 ? dueMillis : 0;
+            return row.leaves().size() > 1 || row.shown() != row ? dueMillis : 0;
         }
         if (KeySpace.isGroup(key)) {
             var _ = dueGroups.offer(key);
@@ -185,23 +195,52 @@ public final class ExpirySweep {
         if (latches.isHeld(key)) {
             return passedMillis + RETRY_MILLIS;
         }
-        Row live = new KeptAttempts(row).remainingAt(passedMillis - ExpiryIndex.GRACE_MILLIS);
-        if (history.keeps(key)) {
-            history.rewrite(own, key, row, live.leaves(), nowMillis, true);
-        } else {
-            rows.staging().change(key, row, live);
+        Row after = removeDue(key, row, turn);
+        long stillDueMillis = ExpiryIndex.dueMillis(key, after);
+        return stillDueMillis != 0 && stillDueMillis <= passedMillis ? later(stillDueMillis, passedMillis) : 0;
+    }
+
+    /** Returns the row afterwards. What waits for a peer stays in it. */
+    private Row removeDue(Key key, Row row, CollectionSweep.Turn turn) throws DamagedRowException {
+        long endMillis = turn.passedMillis() - ExpiryIndex.GRACE_MILLIS;
+        DueLeaves due = new DueLeaves(row);
+        List<Leaf> remaining = due.remainingAt(endMillis, this::isOver);
+        boolean needsEvent = due.needsEvent(remaining, endMillis);
+        Leaf setter = KeyExpiry.setterIn(row.leaves());
+        // A peer that has not heard of the expiry would go on with the key, and that would then never end.
+        if (setter != null
+                && (needsEvent || Marks.isExpiry(setter))
+                && !remaining.contains(setter)
+                && !peers.haveSeen(KeyExpiry.stampOf(setter).dot())) {
+            return row;
         }
-        removed++;
-        expiredRows.add(key.isInternal() ? 0 : 1);
-        return 0;
+        List<Leaf> ended = due.endedAt(endMillis);
+        collections.clearEnded(key, row, ended, turn);
+        if (needsEvent || (history.keeps(key) && !ended.isEmpty())) {
+            List<Leaf> renewed = due.renewed(remaining, history.next(turn.own(), key));
+            history.rewrite(turn.own(), key, row, renewed, turn.nowMillis(), !ended.isEmpty());
+            remaining = renewed;
+        } else {
+            rows.staging().change(key, row, new Row(remaining, row.context()));
+        }
+        removed += remaining.size() < row.leaves().size() ? 1 : 0;
+        expiredRows.add(key.isInternal() || ended.isEmpty() ? 0 : 1);
+        return new Row(remaining, row.context());
+    }
+
+    /** Whether no further version can come of the share that a reset has removed. */
+    private boolean isOver(Leaf reset) {
+        Dot share = Cancels.shareOf(reset);
+        return rows.clock().wholeBoots().contains(share)
+                || peers.hasSeen(share.actor().node(), reset.dot());
     }
 
     /**
-     * When to look again at what waits for another region. The longer it has waited, the longer is the pause. A wall
-     * clock can jump, so the wait counts only as far as that region has been silent.
+     * When to look again at what waits for other replicas. The longer it has waited, the longer is the pause. A wall
+     * clock can jump, so the wait counts only as far as one of them has been silent.
      */
     private long later(long dueMillis, long passedMillis) {
-        long waitedMillis = Math.min(passedMillis - dueMillis, peers.farSilenceMillis());
+        long waitedMillis = Math.min(passedMillis - dueMillis, peers.silenceMillis());
         return passedMillis + Math.clamp(waitedMillis, RETRY_MILLIS, LONGEST_WAIT_MILLIS);
     }
 }

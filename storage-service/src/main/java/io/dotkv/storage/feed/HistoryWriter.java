@@ -63,11 +63,11 @@ public final class HistoryWriter {
         ElementRows rows = ElementRows.of(key);
         if (rows == null
                 || rows.isControl(key)
-                || !after.leaves().isEmpty()
-                || before.leaves().isEmpty()) {
+                || !after.shown().leaves().isEmpty()
+                || before.shown().leaves().isEmpty()) {
             return after;
         }
-        Leaf removed = before.leaves().getFirst();
+        Leaf removed = before.shown().leaves().getFirst();
         return new Row(List.of(new Leaf(removal, removed.path(), removed.time(), Bytes.EMPTY, 1)), after.context());
     }
 

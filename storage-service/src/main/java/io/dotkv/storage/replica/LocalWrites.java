@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread, the shard's.
  */
 public final class LocalWrites {
+    private final CollectionPorts ports;
     private final RowWriter rows;
     private final HistoryWriter history;
     private final CollectionPorts.Peers peers;
@@ -49,6 +50,7 @@ public final class LocalWrites {
     private final KeyLimits limits;
 
     LocalWrites(CollectionPorts ports, KeyLimits limits) {
+        this.ports = ports;
         this.rows = ports.rows();
         this.history = ports.history();
         this.peers = ports.peers();
@@ -110,7 +112,7 @@ public final class LocalWrites {
         }
         AttemptFacts facts =
                 name == null ? null : attemptOf(write, ranking).of(delta, before, time, HybridTime.ZERO, List.of());
-        return join(delta.withAttempt(facts), before, now, name);
+        return join(ports.withResets(delta.withAttempt(facts), before, now.millis()), before, now, name);
     }
 
     private OwnAttempt attemptOf(Mutation<?> mutation, Ranking ranking) {
@@ -170,7 +172,8 @@ public final class LocalWrites {
                 ? null
                 : attemptOf(new Mutation.Typed<>(update), ranking)
                         .of(delta, before, time, HybridTime.ZERO, draft.amounts());
-        return join(delta.withAttempt(facts), before, now, name);
+        delta = delta.withAttempt(facts);
+        return join(update.isRestore() ? delta : ports.withResets(delta, before, wallMillis), before, now, name);
     }
 
     /** Whether several leaves of a row may be attempts of one write. */

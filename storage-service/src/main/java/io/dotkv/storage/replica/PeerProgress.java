@@ -1,7 +1,9 @@
 package io.dotkv.storage.replica;
 
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Feature;
+import io.dotkv.kernel.types.Concurrency;
 import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PeerLag;
@@ -57,6 +59,9 @@ public final class PeerProgress implements CollectionPorts.Peers {
     private long beganNanos;
     private boolean began;
 
+    /** The last wall time that has {@linkplain #passedEverywhere passed everywhere}. */
+    private long knownMillis;
+
     /** The own clock at a time. */
     private record Sample(long nanos, DotSet clock) {}
 
@@ -72,6 +77,9 @@ public final class PeerProgress implements CollectionPorts.Peers {
 
         /** The next such time, once the own replica has its events. A newer one would keep moving away. */
         private @Nullable Moment pending;
+
+        /** Its clock at that time. */
+        private DotSet settled = DotSet.EMPTY;
 
         private long hasAllOfNanos;
         private boolean behind;
@@ -107,10 +115,19 @@ public final class PeerProgress implements CollectionPorts.Peers {
 
     @Override
     public synchronized long farSilenceMillis() {
+        return silenceMillis(this::isFar);
+    }
+
+    @Override
+    public synchronized long silenceMillis() {
+        return silenceMillis(_ -> true);
+    }
+
+    private long silenceMillis(Predicate<Integer> among) {
         long nowNanos =
                 newestFirst.isEmpty() ? beganNanos : newestFirst.getFirst().nanos();
         return others.stream()
-                .filter(this::isFar)
+                .filter(among)
                 .map(peers::get)
                 .mapToLong(peer ->
                         TimeUnit.NANOSECONDS.toMillis(nowNanos - (peer == null ? beganNanos : peer.reportedNanos)))
@@ -197,6 +214,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
         for (Peer peer : peers.values()) {
             if (peer.pending != null && clock.containsAll(peer.pending.clock)) {
                 peer.wallMillis = peer.pending.wallMillis;
+                peer.settled = peer.pending.clock;
                 peer.pending = null;
             }
         }
@@ -206,6 +224,35 @@ public final class PeerProgress implements CollectionPorts.Peers {
             passed = isLeftOut.test(region) ? passed : Math.min(passed, passedFor(region, region.size() / 2 + 1));
         }
         return passed;
+    }
+
+    /** The same with no region left out. */
+    synchronized long passedEverywhere(long ownMillis, DotSet clock) {
+        knownMillis = passedMillis(ownMillis, clock, _ -> false);
+        return knownMillis;
+    }
+
+    @Override
+    public synchronized boolean hasSeen(int node, Dot event) {
+        Peer peer = peers.get(node);
+        return peer == null ? knowsOthers && !others.contains(node) : peer.settled.contains(event);
+    }
+
+    @Override
+    public synchronized boolean haveSeen(Dot event) {
+        return others.stream().allMatch(node -> !isAtWork(node) || hasSeen(node, event));
+    }
+
+    @Override
+    public synchronized @Nullable Concurrency concurrency(DotSet clock) {
+        if (!support(Feature.RESETS)) {
+            return null;
+        }
+        boolean isUsual = hasFar() || peers.size() < others.size();
+        for (Peer peer : peers.values()) {
+            isUsual |= peer.behind || !isRecent(peer.reportedNanos);
+        }
+        return new Concurrency(!others.isEmpty(), clock.wholeBoots(), knownMillis, isUsual);
     }
 
     /** The peers in the own region, which are all in a cluster without regions. */

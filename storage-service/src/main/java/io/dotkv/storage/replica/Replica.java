@@ -339,6 +339,7 @@ public final class Replica {
         if (!hasChanges()) {
             return false;
         }
+        maintenance.cancelClearedShares();
         mustSync = parts.addTo(batch);
         readers.show(readers.now().during(rows.staging().changes()));
         return true;

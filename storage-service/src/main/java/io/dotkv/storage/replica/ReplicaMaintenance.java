@@ -164,6 +164,14 @@ public final class ReplicaMaintenance {
         }
     }
 
+    /** Stages the cancels that the changes of this batch call for. They so become durable together. */
+    void cancelClearedShares() {
+        Actor own = sweepingActor();
+        if (own != null) {
+            sweeps.expiry.collections().cancelClearedShares(own);
+        }
+    }
+
     /** Makes the next flush write the whole clock, so that the next start has no log to read. */
     public void checkpoint() {
         log.checkpoint();
@@ -192,7 +200,7 @@ public final class ReplicaMaintenance {
             return 0;
         }
         Isolation known = isolation;
-        long everywhere = peers.passedMillis(wallMillis, rows.clock(), _ -> false);
+        long everywhere = peers.passedEverywhere(wallMillis, rows.clock());
         Passed passed = new Passed(
                 everywhere,
                 known.untilMillis() > everywhere ? peers.passedMillis(wallMillis, rows.clock(), known::areOutside) : 0,

@@ -266,7 +266,7 @@ class CommandRetriesTest {
     }
 
     @Test
-    void aRenewedAttemptOfAChangeOfAStringOutlivesTheOtherThoughTheirValuesDiffer() {
+    void aRenewalOfOneAttemptOfAChangeOfAStringKeepsBothThoughTheirValuesDiffer() {
         meet();
         send(run(a, 1, FIRST, "set", "old", "EX", "5"), b);
         run(a, 2, FIRST, "setrange", "0", "b");
@@ -276,7 +276,7 @@ class CommandRetriesTest {
 
         expireAndSettle();
 
-        assertThat(b.values("k")).containsExactly("olt");
+        assertThat(b.values("k")).containsExactly("blt", "olt");
     }
 
     @Test

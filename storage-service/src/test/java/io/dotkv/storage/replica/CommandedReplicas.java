@@ -17,6 +17,7 @@ import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.collection.CommandRunner;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +95,9 @@ final class CommandedReplicas {
             case Reply.Bulk(Bytes bytes) -> List.of(new String(bytes.array(), StandardCharsets.UTF_8));
             case Reply.Int(long number) -> List.of(Long.toString(number));
             case Reply.Failed(String text) -> throw new IllegalStateException(text);
-            case Reply.Nil _, Reply.Status _, Reply.Real _ -> List.of();
+            case Reply.Real(double number) ->
+                List.of(BigDecimal.valueOf(number).stripTrailingZeros().toPlainString());
+            case Reply.Nil _, Reply.Status _ -> List.of();
         };
     }
 

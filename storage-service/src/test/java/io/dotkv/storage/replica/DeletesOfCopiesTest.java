@@ -40,7 +40,7 @@ class DeletesOfCopiesTest {
         fill(bytes);
 
         assertThat(drop(ann, page(ann, Bytes.EMPTY)).effect()).isEqualTo(Executed.Effect.DELETED);
-        assertThat(ann.row(KEY).leaves()).isEmpty();
+        assertThat(ann.row(KEY).shown().leaves()).isEmpty();
         run(ann, "hset later " + "v".repeat(bytes));
         assertEverywhere("hkeys", "later");
         assertEverywhere("ttl", "-1");

@@ -637,12 +637,12 @@ class DuplicateWritesTest {
         cyd.settleDuplicates();
         ann.delete("k");
         converge();
-        assertThat(ann.row(KEY).leaves()).hasSize(1);
+        assertThat(ann.row(KEY).leaves()).anyMatch(leaf -> !CancelLeaves.isReset(leaf));
         assertThat(ann.row(KEY).liveAt(0).leaves()).isEmpty();
 
         sweep(List.of(ann, ben, cyd));
 
-        assertThat(ann.row(KEY).leaves()).isEmpty();
+        assertThat(ann.row(KEY).leaves()).allMatch(CancelLeaves::isReset);
     }
 
     @Test

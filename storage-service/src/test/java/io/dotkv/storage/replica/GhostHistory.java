@@ -113,6 +113,10 @@ final class GhostHistory {
             }
         }
         handedOut(delta.key(), delta.context());
+        // The cancels of a reset are events that the model takes for no writes.
+        for (Dot record : delta.events().subList(1, delta.events().size())) {
+            rewritten(new Delta(delta.key(), List.of(), DotSet.of(record), List.of(record)), List.of());
+        }
     }
 
     /** A context for this key is in somebody's hands. */

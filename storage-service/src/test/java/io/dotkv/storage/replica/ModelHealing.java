@@ -3,6 +3,7 @@ package io.dotkv.storage.replica;
 import static io.dotkv.storage.replica.GhostHistory.check;
 
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
@@ -169,7 +170,9 @@ final class ModelHealing {
     private void compare(Host host, Key key, Set<Key> uncertain) {
         // What a lost event had replaced may have been seen to be gone, and is gone then.
         if (!uncertain.contains(key)) {
-            List<Dot> shown = Host.dotsOf(host.peer.row(key).leaves());
+            List<Dot> shown = Host.dotsOf(host.peer.row(key).leaves().stream()
+                    .filter(leaf -> !CancelLeaves.isReset(leaf))
+                    .toList());
             List<Dot> expected = history.puts(key, dot -> !history.isOverwritten(dot)).stream()
                     .sorted()
                     .toList();

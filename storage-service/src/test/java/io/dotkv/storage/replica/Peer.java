@@ -8,6 +8,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirements;
 import io.dotkv.kernel.Row;
@@ -460,7 +461,10 @@ public final class Peer {
     }
 
     static List<String> texts(Row row) {
-        return row.leaves().stream().map(Peer::text).toList();
+        return row.leaves().stream()
+                .filter(leaf -> !Marks.isMark(leaf))
+                .map(Peer::text)
+                .toList();
     }
 
     private static String text(Leaf leaf) {

@@ -63,6 +63,7 @@ public final class Edit {
     private boolean clears;
     private @Nullable Moved moved;
     private boolean changesElements;
+    private boolean keepsExpiry;
     private @Nullable Kind kind;
     private @Nullable Bytes string;
     private OptionalLong amount = OptionalLong.empty();
@@ -131,6 +132,11 @@ public final class Edit {
         expiry = OptionalLong.of(Leaf.boundedExpiry(millis));
     }
 
+    /** Says that the expiry after its clearing is the one that the key has had, and no new one. */
+    public void keepExpiry() {
+        keepsExpiry = true;
+    }
+
     private void change(Kind of, Bytes name, Change change) {
         writes(of);
         if (elements == null) {
@@ -158,6 +164,10 @@ public final class Edit {
 
     public boolean clears() {
         return clears;
+    }
+
+    public boolean keepsExpiry() {
+        return keepsExpiry;
     }
 
     /** To what its clearing is limited, if to anything. */

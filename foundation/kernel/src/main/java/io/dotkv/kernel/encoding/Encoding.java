@@ -6,6 +6,7 @@ import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Renewal;
@@ -22,8 +23,10 @@ import org.jspecify.annotations.Nullable;
  * dot set  varint twice the actors, and one more when there are floors; then varint floors, per floor: varint node, varint boot; per actor: varint node, varint boot, varint number of lengths, the lengths as varints
  *          (lengths of alternating runs in and out of the set, from counter 1 on; the first is 0 if 1 is not in it)
  * row      byte version, varint leaves, per leaf: varint node, varint boot, varint counter, bytes path, 8 bytes time,
- *          bytes payload, from version 2 on varint expiry, in version 3 renewal; dot set context; 4 bytes CRC-32C of all
- *          before. A row has the lowest version that can hold it
+ *          bytes payload, in versions 2 and 3 varint expiry, in version 3 renewal, in version 4 ending; dot set context;
+ *          4 bytes CRC-32C of all before. A row has the lowest version that can hold it
+ * ending   varint four times the code of the role, plus 1 if varint expiry follows, plus 2 if then follow dot and
+ *          8 bytes time of the renewal
  * renewal  byte 0; or byte 1, varint node, varint boot, varint counter, 8 bytes time
  * bytes    varint length, the bytes
  * </pre>
@@ -34,6 +37,10 @@ public final class Encoding {
     private static final int ROW_VERSION = 1;
     private static final int EXPIRING_ROW_VERSION = 2;
     private static final int RENEWED_ROW_VERSION = 3;
+    private static final int ROLE_ROW_VERSION = 4;
+    private static final int EXPIRES = 1;
+    private static final int RENEWED = 2;
+    private static final int FLAG_BITS = 2;
     private static final int MAX_ACTORS = 1 << 20;
 
     /** Enough for the usual residual context. */
@@ -109,7 +116,9 @@ public final class Encoding {
             writer.writeBytes(leaf.path());
             writer.writeLong(leaf.time().packed());
             writer.writeBytes(leaf.payload());
-            if (version >= EXPIRING_ROW_VERSION) {
+            if (version == ROLE_ROW_VERSION) {
+                writeEnding(writer, leaf);
+            } else if (version >= EXPIRING_ROW_VERSION) {
                 writer.writeVarint(leaf.expiresMillis());
             }
             if (version == RENEWED_ROW_VERSION) {
@@ -129,7 +138,10 @@ public final class Encoding {
             Leaf leaf = leaves.get(index);
             Renewal renewal = leaf.renewal();
             bytes += bytesOf(leaf.dot()) + bytesOf(leaf.path()) + Long.BYTES + bytesOf(leaf.payload());
-            bytes += version >= EXPIRING_ROW_VERSION ? varintBytes(leaf.expiresMillis()) : 0;
+            boolean hasExpiry =
+                    version == ROLE_ROW_VERSION ? leaf.expiresMillis() != 0 : version >= EXPIRING_ROW_VERSION;
+            bytes += hasExpiry ? varintBytes(leaf.expiresMillis()) : 0;
+            bytes += version == ROLE_ROW_VERSION ? varintBytes(flagsOf(leaf)) : 0;
             bytes += version == RENEWED_ROW_VERSION ? 1 : 0;
             bytes += renewal == null ? 0 : bytesOf(renewal.dot()) + Long.BYTES;
         }
@@ -144,8 +156,28 @@ public final class Encoding {
         return varintBytes(bytes.length()) + bytes.length();
     }
 
+    private static long flagsOf(Leaf leaf) {
+        return leaf.role().code() << FLAG_BITS
+                | (leaf.expiresMillis() == 0 ? 0 : EXPIRES)
+                | (leaf.renewal() == null ? 0 : RENEWED);
+    }
+
+    private static void writeEnding(ByteWriter writer, Leaf leaf) {
+        writer.writeVarint(flagsOf(leaf));
+        if (leaf.expiresMillis() != 0) {
+            writer.writeVarint(leaf.expiresMillis());
+        }
+        Renewal renewal = leaf.renewal();
+        if (renewal != null) {
+            writeDot(writer, renewal.dot());
+            writer.writeLong(renewal.time().packed());
+        }
+    }
+
     private static int versionOf(Leaf leaf) {
-        if (leaf.renewal() != null) {
+        if (!leaf.role().isOwn()) {
+            return ROLE_ROW_VERSION;
+        } else if (leaf.renewal() != null) {
             return RENEWED_ROW_VERSION;
         }
         return leaf.expiresMillis() != 0 ? EXPIRING_ROW_VERSION : ROW_VERSION;
@@ -159,27 +191,29 @@ public final class Encoding {
         }
     }
 
-    private static @Nullable Renewal readRenewal(ByteReader reader) throws MalformedException {
-        return reader.readSize(1) == 0 ? null : new Renewal(readDot(reader), new HybridTime(reader.readLong()));
+    private static Leaf readLeaf(ByteReader reader, int version) throws MalformedException {
+        Dot dot = readDot(reader);
+        Bytes path = reader.readBytes();
+        HybridTime time = new HybridTime(reader.readLong());
+        Bytes payload = reader.readBytes();
+        long flags = version == ROLE_ROW_VERSION ? reader.readVarint() : version == ROW_VERSION ? 0 : EXPIRES;
+        long expiresMillis = (flags & EXPIRES) == 0 ? 0 : reader.readVarint();
+        boolean isRenewed = version == RENEWED_ROW_VERSION ? reader.readSize(1) == 1 : (flags & RENEWED) != 0;
+        Renewal renewal = isRenewed ? new Renewal(readDot(reader), new HybridTime(reader.readLong())) : null;
+        return new Leaf(dot, path, time, payload, expiresMillis, renewal, ExpiryRole.of(flags >>> FLAG_BITS));
     }
 
     /** Decodes a row; a row that is damaged is refused and never taken for another one. */
     public static Row decodeRow(byte[] encoded) throws MalformedException {
         ByteReader reader = ByteReader.checked(encoded);
         int version = reader.readByte();
-        if (version < ROW_VERSION || version > RENEWED_ROW_VERSION) {
+        if (version < ROW_VERSION || version > ROLE_ROW_VERSION) {
             throw new MalformedException("a row of unknown version " + version);
         }
         int count = reader.readSize(reader.remaining() / 13);
         Leaf[] leaves = new Leaf[count];
         for (int index = 0; index < count; index++) {
-            Dot dot = readDot(reader);
-            Bytes path = reader.readBytes();
-            HybridTime time = new HybridTime(reader.readLong());
-            Bytes payload = reader.readBytes();
-            long expiresMillis = version >= EXPIRING_ROW_VERSION ? reader.readVarint() : 0;
-            Renewal renewal = version == RENEWED_ROW_VERSION ? readRenewal(reader) : null;
-            leaves[index] = new Leaf(dot, path, time, payload, expiresMillis, renewal);
+            leaves[index] = readLeaf(reader, version);
         }
         DotSet context = readDotSet(reader);
         reader.expectEnd();

@@ -4,8 +4,10 @@ import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PlainLeaves;
+import io.dotkv.kernel.ShownLeaves;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.AttemptEncoding;
 import io.dotkv.kernel.encoding.ByteReader;
@@ -22,14 +24,19 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Takes surplus additions away from counters. A <i>cancel</i> is a leaf beside the shares that lists dots with their
- * amounts. A reader subtracts a listed amount once, however many cancels list it, and only while the {@linkplain Spans
- * span} of a share has its dot. So any number of replicas can cancel the same addition, and a reset ends the cancel.
+ * Takes additions away from counters: the surplus ones of retries, and those that a reset has seen. A <i>cancel</i> is
+ * a leaf beside the shares that lists dots with their amounts. A reader subtracts a listed amount once, however many
+ * cancels list it, and only while the {@linkplain Spans span} of a share has its dot. So any number of replicas can
+ * cancel the same addition.
  *
  * <p>Many entries of one share become one entry for the range of their dots. A dot within such a range counts as
  * cancelled. If it was not, its addition stays, which is the smaller fault.
  *
+ * <p>A <i>reset</i> cancel has one entry, for the whole span of the share that was removed. The furthest one counts,
+ * and no other entry within it does. It expires when it is written, and has its effect for as long as it is stored.
+ *
  * <pre>
+ * reset   byte 127, byte 0, byte 0, one entry, byte 1
  * cancel  byte 127, byte 0, varint entries; for each: dot, varint length of its range, number;
  *         then the bytes 128 and 0 if the shares are increments of a value
  * </pre>
@@ -47,12 +54,98 @@ public final class Cancels {
     public record Surplus(Bytes path, Dot dot, BigDecimal amount) {}
 
     /** So much is taken from what an actor has added by the dots from the first to the last. */
-    private record Entry(Actor actor, long first, long last, BigDecimal amount) {}
+    private record Entry(Actor actor, long first, long last, BigDecimal amount, boolean isReset) {
+        Entry(Actor actor, long first, long last, BigDecimal amount) {
+            this(actor, first, last, amount, false);
+        }
+    }
+
+    /** Whether it is the share of an actor in a counter, a score or a decimal. */
+    public static boolean isShare(Leaf leaf) {
+        return Addition.isCounter(leaf.path()) && !CancelLeaves.isCancel(leaf);
+    }
+
+    /** The cancel of all that a share holds. */
+    public static Leaf resetOf(Leaf share, Dot dot, long wallMillis) {
+        ByteWriter writer = new ByteWriter(24);
+        writer.writeRaw(new byte[] {CancelLeaves.ESCAPE, 0, 0});
+        write(
+                writer,
+                new Entry(share.dot().actor(), Spans.since(share), share.dot().counter(), amountOf(share)));
+        writer.writeByte(1);
+        return new Leaf(dot, share.path(), share.time(), Bytes.wrap(writer.toByteArray()), wallMillis);
+    }
+
+    private static BigDecimal amountOf(Leaf share) {
+        try {
+            return isDecimal(share)
+                    ? ElementLeaves.decodeShare(share.payload())
+                    : new BigDecimal(Counter.exactSum(List.of(share)));
+        } catch (MalformedException e) {
+            return BigDecimal.ZERO;
+        }
+    }
+
+    private static boolean isDecimal(Leaf share) {
+        return ElementLeaves.isDecimal(share.path()) || ElementLeaves.kindOf(share) == Kind.SORTED_SET;
+    }
+
+    /** The dot of the share that a reset cancel has taken away; its own if it cannot be decoded. */
+    public static Dot shareOf(Leaf reset) {
+        return decode(reset.payload()).stream()
+                .map(entry -> new Dot(entry.actor, entry.last))
+                .findAny()
+                .orElse(reset.dot());
+    }
+
+    /** Whether a reset cancel takes something from a share among these leaves, and none of them takes more. */
+    public static boolean isInForce(Leaf reset, List<Leaf> leaves) {
+        List<Leaf> ofCounter = at(reset.path(), leaves);
+        List<Entry> own = decode(reset.payload());
+        return ofCounter.stream().noneMatch(other -> CancelLeaves.isReset(other) && isWithin(reset, other))
+                && sharesIn(ofCounter).stream()
+                        .anyMatch(share -> !inForce(share, own).isEmpty());
+    }
+
+    /** Whether another reset cancel is of a later share of the same span, or is the same with a higher dot. */
+    static boolean isWithin(Leaf reset, Leaf other) {
+        if (!reset.path().equals(other.path())) {
+            return false;
+        }
+        for (Entry mine : decode(reset.payload())) {
+            for (Entry theirs : decode(other.payload())) {
+                if (mine.actor.equals(theirs.actor) && mine.first == theirs.first) {
+                    return mine.last < theirs.last
+                            || (mine.last == theirs.last && reset.dot().compareTo(other.dot()) < 0);
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Whether one share is a later version of another, and so holds its amount too. */
+    public static boolean continues(Leaf later, Leaf share) {
+        return later.path().equals(share.path())
+                && later.dot().actor().equals(share.dot().actor())
+                && later.dot().counter() > share.dot().counter()
+                && isShare(later)
+                && Spans.since(later) <= share.dot().counter();
+    }
+
+    private static boolean isSurplus(Leaf leaf) {
+        return CancelLeaves.isCancel(leaf) && !CancelLeaves.isReset(leaf);
+    }
+
+    private static void write(ByteWriter writer, Entry entry) {
+        Encoding.writeDot(writer, new Dot(entry.actor, entry.first));
+        writer.writeVarint(entry.last - entry.first);
+        AttemptEncoding.writeNumber(writer, entry.amount);
+    }
 
     /**
-     * The leaves of a row with cancels for these additions. A new cancel replaces those of its counter. Nothing changes
-     * for an addition that is cancelled already, or that no share holds. A cancel that would expire before its
-     * share is written again.
+     * The leaves of a row with cancels for these additions. A new cancel replaces those of its counter, except resets.
+     * Nothing changes for an addition that is cancelled already, or that no share holds. A cancel that would expire
+     * before its share is written again.
      *
      * @param next the dot of the first new cancel; further ones take the dots after it
      */
@@ -68,8 +161,7 @@ public final class Cancels {
             List<Leaf> ofCounter = at(each.getKey(), leaves);
             List<Entry> entries = withSurplus(ofCounter, each.getValue());
             if (!entries.isEmpty()) {
-                after.removeAll(
-                        ofCounter.stream().filter(CancelLeaves::isCancel).toList());
+                after.removeAll(ofCounter.stream().filter(Cancels::isSurplus).toList());
                 after.add(cancel(new Dot(next.actor(), counter++), sharesIn(ofCounter), entries));
             }
         }
@@ -87,8 +179,10 @@ public final class Cancels {
         List<Entry> entries = new ArrayList<>();
         boolean isMore = ofCounter.stream().anyMatch(leaf -> endsEarly(leaf, ofCounter));
         for (Leaf share : sharesIn(ofCounter)) {
-            List<Entry> ofShare = inForce(share, wanted);
-            isMore |= ofShare.size() > inForce(share, listed).size();
+            List<Entry> counting = inForce(share, wanted);
+            isMore |= counting.size() > inForce(share, listed).size();
+            List<Entry> ofShare =
+                    counting.stream().filter(entry -> !entry.isReset).toList();
             if (ofShare.size() > MOST_ENTRIES_OF_SHARE) {
                 entries.add(
                         new Entry(share.dot().actor(), ofShare.getFirst().first, ofShare.getLast().last, sum(ofShare)));
@@ -103,7 +197,7 @@ public final class Cancels {
      * Whether it is a cancel that expires before a share from which it takes something. Shares can get later expiries.
      */
     private static boolean endsEarly(Leaf leaf, List<Leaf> leaves) {
-        return CancelLeaves.isCancel(leaf)
+        return isSurplus(leaf)
                 && leaf.expiresMillis() != 0
                 && sharesIn(at(leaf.path(), leaves)).stream()
                         .filter(share -> !share.isExpiredAt(leaf.expiresMillis()))
@@ -117,11 +211,7 @@ public final class Cancels {
         writer.writeByte(CancelLeaves.ESCAPE);
         writer.writeByte(0);
         writer.writeVarint(entries.size());
-        for (Entry entry : entries) {
-            Encoding.writeDot(writer, new Dot(entry.actor, entry.first));
-            writer.writeVarint(entry.last - entry.first);
-            AttemptEncoding.writeNumber(writer, entry.amount);
-        }
+        entries.forEach(entry -> write(writer, entry));
         boolean isMarked = shares.stream().anyMatch(share -> PlainLeaves.isMarked(share.payload()));
         writer.writeRaw(isMarked ? new byte[] {(byte) 0x80, 0} : new byte[] {1});
         long expiresMillis = shares.stream()
@@ -153,7 +243,7 @@ public final class Cancels {
 
     /** Whether it is a cancel that takes nothing away, or that a cancel with a higher dot repeats. */
     private static boolean isIdle(Leaf cancel, List<Leaf> leaves) {
-        if (!CancelLeaves.isCancel(cancel)) {
+        if (!isSurplus(cancel)) {
             return false;
         }
         List<Leaf> ofCounter = at(cancel.path(), leaves);
@@ -166,13 +256,15 @@ public final class Cancels {
     }
 
     /**
-     * The same counters without cancels and spans. Both name dots, so they must go before the leaves get other dots, as
-     * in a restore. Backups have neither, so earlier releases can read them.
+     * The leaves that readers see, without cancels, spans and roles. These name dots or other leaves, so they must go
+     * before the leaves get other dots, as in a restore. Backups have none of them, so earlier releases can read them.
      */
-    public static List<Leaf> applied(List<Leaf> leaves) {
+    public static List<Leaf> applied(List<Leaf> stored) {
+        List<Leaf> leaves = ShownLeaves.of(stored);
         return leaves.stream()
                 .filter(leaf -> !CancelLeaves.isCancel(leaf))
                 .map(leaf -> Addition.isCounter(leaf.path()) ? leaf.holding(net(leaf, leaves)) : leaf)
+                .map(leaf -> leaf.as(ExpiryRole.OWN))
                 .toList();
     }
 
@@ -182,7 +274,7 @@ public final class Cancels {
         if (taken.signum() == 0) {
             return amount;
         }
-        return ElementLeaves.isDecimal(share.path()) || ElementLeaves.kindOf(share) == Kind.SORTED_SET
+        return isDecimal(share)
                 ? ElementLeaves.encodeShare(ElementLeaves.decodeShare(amount).subtract(taken))
                 : Counter.less(amount, taken.toBigInteger());
     }
@@ -204,16 +296,23 @@ public final class Cancels {
      */
     private static List<Entry> inForce(Leaf share, List<Entry> listed) {
         long since = Spans.since(share);
-        List<Entry> spanned = listed.stream()
+        List<Entry> ofSpan = listed.stream()
                 .filter(entry -> entry.actor.equals(share.dot().actor())
                         && since <= entry.first
                         && entry.last <= share.dot().counter())
+                .toList();
+        Entry reset = ofSpan.stream().filter(Entry::isReset).max(FURTHEST).orElse(null);
+        List<Entry> spanned = ofSpan.stream()
+                .filter(entry -> reset == null || entry.first > reset.last)
                 .toList();
         Entry range = spanned.stream()
                 .filter(entry -> entry.first < entry.last)
                 .max(FURTHEST)
                 .orElse(null);
         SortedMap<Long, Entry> counting = new TreeMap<>();
+        if (reset != null) {
+            counting.put(reset.first, reset);
+        }
         for (Entry entry : spanned) {
             boolean isInRange = range != null && range.first <= entry.first && entry.first <= range.last;
             if (entry.equals(range) || (entry.first == entry.last && !isInRange)) {
@@ -248,13 +347,15 @@ public final class Cancels {
             ByteReader reader = new ByteReader(payload.array());
             reader.readRaw(2);
             List<Entry> entries = new ArrayList<>();
-            for (int left = reader.readSize(reader.remaining()); left > 0; left--) {
+            int count = reader.readSize(reader.remaining());
+            for (int left = Math.max(1, count); left > 0; left--) {
                 Dot first = Encoding.readDot(reader);
                 long last = first.counter() + reader.readVarint();
                 if (last < first.counter()) {
                     throw new MalformedException("a range of dots ends before it begins");
                 }
-                entries.add(new Entry(first.actor(), first.counter(), last, AttemptEncoding.readNumber(reader)));
+                entries.add(new Entry(
+                        first.actor(), first.counter(), last, AttemptEncoding.readNumber(reader), count == 0));
             }
             return entries;
         } catch (MalformedException e) {

@@ -1,9 +1,9 @@
 package io.dotkv.kernel.types;
 
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PlainLeaves;
+import io.dotkv.kernel.ShownLeaves;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
@@ -70,7 +70,7 @@ public record Content(
      * @throws MalformedException when a leaf is of no type that is known here, or is none of its type
      */
     public static Content of(List<Leaf> stored) throws MalformedException {
-        List<Leaf> leaves = CancelLeaves.withoutLone(stored);
+        List<Leaf> leaves = ShownLeaves.of(stored);
         Gathered root = new Gathered();
         boolean hasPlainValue = PlainValue.isRegister(leaves);
         for (Leaf leaf : PlainValue.withFieldsSummed(hasPlainValue ? PlainValue.summed(leaves) : leaves)) {

@@ -19,8 +19,8 @@ import java.util.List;
  * <p>An actor's leaf covers all dots that the actor took before, not only the one it replaces: a replica that missed an
  * increment in between would otherwise count the amounts before it twice.
  *
- * <p>A reset removes the leaves that it sees. An increment concurrent with it writes the actor's whole sum anew, so all
- * of that sum survives the reset.
+ * <p>A reset removes the leaves that it sees. An increment concurrent with it writes the actor's whole sum anew, so
+ * the reset {@linkplain Resets leaves a cancel} of what it has seen.
  */
 final class Counter {
     private static final int MAX_SHARE_BYTES = 10;

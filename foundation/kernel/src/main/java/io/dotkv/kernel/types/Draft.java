@@ -3,12 +3,16 @@ package io.dotkv.kernel.types;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Marks;
+import io.dotkv.kernel.PlainLeaves;
 import io.dotkv.kernel.Renewal;
 import io.dotkv.kernel.Row;
 import java.math.BigDecimal;
@@ -17,6 +21,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the delta of an update at its coordinating replica. Each leaf and each removal takes the actor's next dot:
@@ -50,6 +55,10 @@ public final class Draft {
     private long expiresMillis;
     private long wallMillis;
     private boolean keepsCopies;
+    private ExpiryRole role = ExpiryRole.OWN;
+
+    /** The kept leaves as readers see them; null until that is asked for. */
+    private @Nullable Row shown;
 
     /**
      * A delta without any effect yet.
@@ -76,6 +85,11 @@ public final class Draft {
     /** Sets when the leaves of the next steps expire. */
     void expire(long atMillis) {
         expiresMillis = atMillis;
+    }
+
+    /** Sets the role of the leaves of the next steps. */
+    void role(ExpiryRole next) {
+        role = next;
     }
 
     /** Makes a renewal in place remove no leaf. */
@@ -115,8 +129,32 @@ public final class Draft {
 
     /** Brings a leaf that replaces what the context covers. */
     void write(Bytes path, Bytes payload, ExactContext covered) {
+        ExpiryRole played = roleAt(path);
         remove(covered);
-        made.add(new Leaf(new Dot(actor, next - 1), path, time, payload, expiryOf(path, payload)));
+        made.add(new Leaf(new Dot(actor, next - 1), path, time, payload, expiryOf(path, payload), null, played));
+    }
+
+    /**
+     * A change of a string is as old as that string, and an expiry mark is as old as its key. A changed value goes on
+     * setting the expiry if the value before it did.
+     */
+    private ExpiryRole roleAt(Bytes path) {
+        boolean isMark = path.equals(Marks.EXPIRY);
+        if (kept.isEmpty() || !(isMark || (role.equals(ExpiryRole.KEEPS) && PlainLeaves.isOfString(path)))) {
+            return role;
+        }
+        long ageMillis = -1;
+        boolean sets = role.sets();
+        for (Leaf leaf : kept) {
+            long ofLeaf = Math.max(0, time.millis() - leaf.bornMillis());
+            if (isMark && !isExpired(leaf)) {
+                ageMillis = Math.max(ageMillis, ofLeaf);
+            } else if (!isMark && PlainLeaves.isOfString(leaf.path()) && !isExpired(leaf)) {
+                ageMillis = ageMillis < 0 ? ofLeaf : Math.min(ageMillis, ofLeaf);
+                sets |= path.isEmpty() && leaf.role().sets();
+            }
+        }
+        return (sets ? ExpiryRole.SETS : ExpiryRole.KEEPS).aged(ageMillis);
     }
 
     /**
@@ -156,8 +194,16 @@ public final class Draft {
         return expiresMillis == 0 || RemoveWinsSet.isRemoval(path, payload) ? 0 : expiresMillis;
     }
 
+    /** Whether a leaf has ended with its key or by itself. Hidden values and the records of removals count as ended. */
     boolean isExpired(Leaf leaf) {
-        return leaf.isExpiredAt(wallMillis);
+        if (Marks.isExpiry(leaf)
+                || (leaf.dot().actor().equals(actor) && leaf.dot().counter() >= first)) {
+            return leaf.isExpiredAt(wallMillis);
+        } else if (shown == null) {
+            shown = new Row(kept, DotSet.EMPTY).shown();
+        }
+        Leaf seen = shown.leaf(leaf.dot()).orElse(null);
+        return seen == null || seen.isExpiredAt(wallMillis) || CancelLeaves.isReset(seen);
     }
 
     /** Gives some leaves the new expiry under their dots, and removes others, as one event. */
@@ -175,6 +221,7 @@ public final class Draft {
         for (List<Leaf> some : List.of(kept, made)) {
             some.replaceAll(leaf -> part.holds(leaf) ? leaf.expiring(expiresMillis, renewal) : leaf);
         }
+        shown = null;
         isWholeRow = true;
     }
 
@@ -208,7 +255,9 @@ public final class Draft {
 
     /** Removes what the context covers. */
     void remove(ExactContext covered) {
-        kept.removeIf(leaf -> covered.part().holds(leaf) && replaced.add(leaf));
+        if (kept.removeIf(leaf -> covered.part().holds(leaf) && replaced.add(leaf))) {
+            shown = null;
+        }
         made.removeIf(covered.part()::holds);
         if (covered.dead().compareTo(dead) > 0) {
             dead = covered.dead();

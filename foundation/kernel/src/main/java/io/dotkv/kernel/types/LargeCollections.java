@@ -5,6 +5,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
+import io.dotkv.kernel.KeyExpiry;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Kind;
@@ -69,6 +70,29 @@ public final class LargeCollections {
         return heads;
     }
 
+    /**
+     * The heads of a kind with the expiry of their key, if commands have written all of them; else none. Then they say
+     * when the elements end, and the deadline only repeats that.
+     */
+    public static List<Leaf> decidingHeads(Row owner, Kind kind) {
+        List<Leaf> heads = heads(owner, kind);
+        for (Leaf head : heads) {
+            if (head.role().isOwn()) {
+                return List.of();
+            }
+        }
+        return KeyExpiry.isUniform(owner.leaves()) ? heads : heads(owner.shown(), kind);
+    }
+
+    /** When all elements end; 0 for never. */
+    public static long endMillis(List<Leaf> decidingHeads, Row control) {
+        long last = decidingHeads.isEmpty() ? deadlineMillis(control) : 1;
+        for (Leaf head : decidingHeads) {
+            last = last == 0 || head.expiresMillis() == 0 ? 0 : Math.max(last, head.expiresMillis());
+        }
+        return last;
+    }
+
     /** The same head without a clock, for another cluster. */
     public static Leaf withoutClock(Leaf head) {
         return new Leaf(head.dot(), head.path(), head.time(), encode(DotSet.EMPTY), head.expiresMillis());
@@ -107,7 +131,7 @@ public final class LargeCollections {
                 : at(control, DEADLINE).stream().min(Leaf.NEWEST_FIRST);
     }
 
-    /** When all elements end; 0 for never. */
+    /** The time of that deadline; 0 if there is none. */
     public static long deadlineMillis(Row control) {
         return deadline(control).map(Leaf::expiresMillis).orElse(0L);
     }

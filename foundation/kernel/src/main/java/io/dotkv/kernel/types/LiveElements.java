@@ -1,9 +1,9 @@
 package io.dotkv.kernel.types;
 
-import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.ShownLeaves;
 import java.util.List;
 
 /**
@@ -26,10 +26,10 @@ public record LiveElements(DotSet cleared, long deadlineMillis, long wallMillis)
 
     /** An element row without the leaves that are deleted or have expired. */
     public Row in(Row element) {
-        List<Leaf> live = element.leaves().stream()
-                .filter(leaf -> !isPastDeadline() && !cleared.contains(leaf.dot()) && !leaf.isExpiredAt(wallMillis))
+        List<Leaf> live = ShownLeaves.of(element.leaves(), cleared).stream()
+                .filter(leaf -> !isPastDeadline() && !leaf.isExpiredAt(wallMillis))
                 .toList();
-        return new Row(CancelLeaves.withoutLone(live), element.context());
+        return new Row(live, element.context());
     }
 
     /** The leaves of an element, with only the expiries that differ from that of the collection. */

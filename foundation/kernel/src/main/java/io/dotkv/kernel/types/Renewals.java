@@ -4,6 +4,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.PlainLeaves;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -70,7 +71,7 @@ final class Renewals {
                 writes.computeIfAbsent(Write.of(leaf), _ -> new ArrayList<>()).add(leaf);
             }
         }
-        if (writes.isEmpty()) {
+        if (writes.keySet().stream().allMatch(write -> write.path.equals(Marks.EXPIRY))) {
             throw new ImpossibleChangeException("the key has no value");
         } else if (writes.size() > Update.MAX_STEPS) {
             throw new ImpossibleChangeException("the key has more than " + Update.MAX_STEPS

@@ -3,9 +3,11 @@ package io.dotkv.kernel.types;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.PlainLeaves;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Edit;
@@ -25,8 +27,16 @@ public final class RowEdit {
 
     private final List<Mutator> mutators = new ArrayList<>(2);
 
+    private ExpiryRole role = ExpiryRole.OWN;
+
     private interface Mutator {
         void apply(Draft draft) throws ImpossibleChangeException;
+    }
+
+    /** Sets the role of the leaves that the next mutators write. */
+    public RowEdit as(ExpiryRole next) {
+        role = next;
+        return this;
     }
 
     public boolean isEmpty() {
@@ -45,8 +55,10 @@ public final class RowEdit {
     }
 
     private void add(long expiresMillis, Mutator mutator) {
+        ExpiryRole played = role;
         mutators.add(draft -> {
             draft.expire(expiresMillis);
+            draft.role(played);
             mutator.apply(draft);
         });
     }
@@ -60,6 +72,11 @@ public final class RowEdit {
     public void putString(Bytes value, boolean isAlone, long expiresMillis) {
         ExactContext.Part replaced = leaf -> isAlone || ElementLeaves.kindOf(leaf) == Kind.STRING;
         add(expiresMillis, draft -> draft.write(Bytes.EMPTY, value, ExactContext.seen(replaced)));
+    }
+
+    /** Replaces everything under the key but its expiry. */
+    public void putStringInstead(Bytes value, long expiresMillis) {
+        add(expiresMillis, draft -> draft.write(Bytes.EMPTY, value, ExactContext.seen(leaf -> !Marks.isExpiry(leaf))));
     }
 
     /** Adds to the key's counter. If the actor's share would overflow, the result replaces the string. */
@@ -122,6 +139,14 @@ public final class RowEdit {
                 expiresMillis,
                 draft -> draft.renew(
                         draft.leaves(leaf -> !draft.isExpired(leaf) && isRenewedBy(leaf, expiresMillis)), List.of()));
+    }
+
+    /** Replaces the expiry marks. The mark also reaches the leaves that this replica has not seen. */
+    public void expiryMark(long expiresMillis) {
+        add(expiresMillis, draft -> {
+            draft.role(ExpiryRole.SETS);
+            draft.write(Marks.EXPIRY, Bytes.EMPTY, shownAt(Marks.EXPIRY));
+        });
     }
 
     /** Whether a renewal changes a live leaf. Heads are written again instead. */

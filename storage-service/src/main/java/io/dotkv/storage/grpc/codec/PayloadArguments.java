@@ -63,13 +63,7 @@ final class PayloadArguments {
     private static Delta withPayloads(Delta delta, UnaryOperator<Bytes> change) {
         List<Leaf> leaves = new ArrayList<>(delta.leaves().size());
         for (Leaf leaf : delta.leaves()) {
-            leaves.add(new Leaf(
-                    leaf.dot(),
-                    leaf.path(),
-                    leaf.time(),
-                    change.apply(leaf.payload()),
-                    leaf.expiresMillis(),
-                    leaf.renewal()));
+            leaves.add(leaf.holding(change.apply(leaf.payload())));
         }
         List<Delta> parts = new ArrayList<>(delta.parts().size());
         delta.parts().forEach(part -> parts.add(withPayloads(part, change)));

@@ -2,6 +2,7 @@ package io.dotkv.storage.grpc.packed;
 
 import static io.dotkv.storage.grpc.packed.RecordWriter.BESIDE;
 import static io.dotkv.storage.grpc.packed.RecordWriter.EXPIRES;
+import static io.dotkv.storage.grpc.packed.RecordWriter.HAS_ROLE;
 import static io.dotkv.storage.grpc.packed.RecordWriter.HELD;
 import static io.dotkv.storage.grpc.packed.RecordWriter.RENEWED;
 
@@ -9,6 +10,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -90,7 +92,7 @@ final class RecordReader {
         Dot dot = Encoding.readDot(body);
         Bytes path = body.readBytes();
         HybridTime time = new HybridTime(body.readLong());
-        Bytes payload = switch (flags & ~(EXPIRES | RENEWED)) {
+        Bytes payload = switch (flags & ~(EXPIRES | RENEWED | HAS_ROLE)) {
             case 0 -> body.readBytes();
             case BESIDE -> nextValue();
             case HELD -> heldPayload(held, dot);
@@ -99,7 +101,8 @@ final class RecordReader {
         long expiresMillis = (flags & EXPIRES) == 0 ? 0 : body.readVarint();
         Renewal renewal =
                 (flags & RENEWED) == 0 ? null : new Renewal(Encoding.readDot(body), new HybridTime(body.readLong()));
-        return new Leaf(dot, path, time, payload, expiresMillis, renewal);
+        ExpiryRole role = ExpiryRole.of((flags & HAS_ROLE) == 0 ? 0 : body.readVarint());
+        return new Leaf(dot, path, time, payload, expiresMillis, renewal, role);
     }
 
     private Bytes nextValue() throws MalformedException {

@@ -17,7 +17,7 @@ import java.util.List;
  * row    leaves, dot set context
  * delta  bytes key, leaves, dot set context, varint events, the events as dots; byte 0, or byte 1 and the delta of the history
  * leaves varint count; for each: byte flags, dot, bytes path, 8 bytes time, then as the flags say: bytes payload;
- *        varint expiry; dot and 8 bytes time of the renewal
+ *        varint expiry; dot and 8 bytes time of the renewal; varint code of the role
  * </pre>
  */
 final class RecordWriter {
@@ -29,6 +29,7 @@ final class RecordWriter {
 
     static final int EXPIRES = 4;
     static final int RENEWED = 8;
+    static final int HAS_ROLE = 16;
 
     /** A shorter payload is cheaper to copy into the body than to keep beside it. */
     private static final int MIN_BESIDE_BYTES = 64;
@@ -73,7 +74,10 @@ final class RecordWriter {
 
     private void write(Leaf leaf, int where) {
         Renewal renewal = leaf.renewal();
-        body.writeByte(where | (leaf.expiresMillis() == 0 ? 0 : EXPIRES) | (renewal == null ? 0 : RENEWED));
+        body.writeByte(where
+                | (leaf.expiresMillis() == 0 ? 0 : EXPIRES)
+                | (renewal == null ? 0 : RENEWED)
+                | (leaf.role().isOwn() ? 0 : HAS_ROLE));
         Encoding.writeDot(body, leaf.dot());
         body.writeBytes(leaf.path());
         body.writeLong(leaf.time().packed());
@@ -88,6 +92,9 @@ final class RecordWriter {
         if (renewal != null) {
             Encoding.writeDot(body, renewal.dot());
             body.writeLong(renewal.time().packed());
+        }
+        if (!leaf.role().isOwn()) {
+            body.writeVarint(leaf.role().code());
         }
     }
 }

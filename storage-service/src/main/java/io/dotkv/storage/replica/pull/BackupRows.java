@@ -72,7 +72,7 @@ public final class BackupRows {
     /** The row of a key with the heads of only those collections that have rows and have not expired. */
     private Row saved(Key key, Row owner) throws DamagedRowException {
         List<Leaf> leaves = new ArrayList<>();
-        for (Leaf leaf : owner.leaves()) {
+        for (Leaf leaf : owner.shown().leaves()) {
             Kind kind = LargeCollections.headOf(leaf);
             if (kind == null) {
                 leaves.add(leaf);

@@ -1,6 +1,7 @@
 package io.dotkv.storage.replica.store;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
@@ -54,10 +55,12 @@ public final class ExpiryIndex {
 
     /** When something in a row is due first; 0 for never. */
     public static long dueMillis(Key key, Row row) {
-        KeptAttempts kept = new KeptAttempts(row);
+        if (!KeySpace.isGroup(key)) {
+            return dueMillis(new DueLeaves(row).firstMillis());
+        }
         long earliest = 0;
         for (Leaf leaf : row.leaves()) {
-            long due = KeySpace.isGroup(key) ? Proposal.dueMillis(leaf.payload()) : dueMillis(kept.expiryOf(leaf));
+            long due = Proposal.dueMillis(leaf.payload());
             earliest = due > 0 && (earliest == 0 || due < earliest) ? due : earliest;
         }
         return earliest;
@@ -91,7 +94,7 @@ public final class ExpiryIndex {
         }
         SortedSet<Long> later = new TreeSet<>();
         for (Leaf leaf : row.leaves()) {
-            if (dueMillis(leaf.expiresMillis()) > firstMillis) {
+            if (dueMillis(leaf.expiresMillis()) > firstMillis && !CancelLeaves.isReset(leaf)) {
                 later.add(dueMillis(leaf.expiresMillis()));
             }
         }

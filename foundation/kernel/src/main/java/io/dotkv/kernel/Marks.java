@@ -1,0 +1,66 @@
+package io.dotkv.kernel;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * The leaves that say something about other leaves, and that no reader sees.
+ *
+ * <pre>
+ * 17               expiry mark: a command has given its key, or its field, the expiry of this leaf
+ * 18, value path   removal mark: a value with the time of this leaf was removed, so older values at that path have
+ *                  lost. The payload is the dot of that value: 4 bytes node, 4 bytes boot, 8 bytes counter
+ * </pre>
+ *
+ * A removal mark expires when it is written, and has its effect for as long as it is stored.
+ */
+public final class Marks {
+    /** The path of an expiry mark. */
+    public static final Bytes EXPIRY = Bytes.wrap(new byte[] {17});
+
+    private static final Bytes REMOVAL = Bytes.wrap(new byte[] {18});
+    private static final int DOT_BYTES = 16;
+
+    private Marks() {}
+
+    public static boolean isMark(Leaf leaf) {
+        return isExpiry(leaf) || isRemoval(leaf);
+    }
+
+    public static boolean isExpiry(Leaf leaf) {
+        return leaf.path().length() == 1 && leaf.path().array()[0] == EXPIRY.array()[0];
+    }
+
+    public static boolean isRemoval(Leaf leaf) {
+        return !leaf.path().isEmpty() && leaf.path().array()[0] == REMOVAL.array()[0];
+    }
+
+    /** The mark that stands for a removed value. */
+    public static Leaf removalOf(Leaf value, Dot dot, long wallMillis) {
+        return new Leaf(dot, REMOVAL.concat(value.path()), value.time(), sortable(value.dot()), wallMillis);
+    }
+
+    /** Whether a removal mark is about the values at the path of a leaf. */
+    public static boolean concerns(Leaf mark, Leaf value) {
+        byte[] marked = mark.path().array();
+        byte[] path = value.path().array();
+        return Arrays.equals(marked, 1, marked.length, path, 0, path.length);
+    }
+
+    /** Whether a command has written a leaf, and it has lost to the value that a removal mark stands for. */
+    public static boolean hides(Leaf mark, Leaf value) {
+        if (value.role().isOwn() || !concerns(mark, value)) {
+            return false;
+        }
+        int order = value.time().compareTo(mark.time());
+        return order < 0 || (order == 0 && sortable(value.dot()).compareTo(mark.payload()) < 0);
+    }
+
+    private static Bytes sortable(Dot dot) {
+        return Bytes.wrap(ByteBuffer.allocate(DOT_BYTES)
+                .putInt(dot.actor().node())
+                .putInt(dot.actor().boot())
+                .putLong(dot.counter())
+                .array());
+    }
+}

@@ -1,0 +1,67 @@
+package io.dotkv.kernel;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Turns the stored leaves of a row into those that readers see, whatever the time. Values that have lost to a removed
+ * one are left out, and so are {@link Marks} and lone cancels. The others get the {@linkplain KeyExpiry expiry of their
+ * key}. Rows are joined, stored and sent as they are, never in this form.
+ */
+public final class ShownLeaves {
+    private static final byte VALUE = 2;
+
+    private ShownLeaves() {}
+
+    /** Returns the same list if nothing is to change, as in most rows. */
+    public static List<Leaf> of(List<Leaf> stored) {
+        return of(stored, DotSet.EMPTY);
+    }
+
+    /** @param cleared the leaves that a clear mark has deleted, if it is the row of an element */
+    public static List<Leaf> of(List<Leaf> stored, DotSet cleared) {
+        if (areAsStored(stored, cleared)) {
+            return stored;
+        }
+        List<Leaf> removals = new ArrayList<>(0);
+        List<Leaf> present = new ArrayList<>(stored.size());
+        for (Leaf leaf : stored) {
+            if (Marks.isRemoval(leaf)) {
+                removals.add(leaf);
+            } else if (!isDeleted(leaf, cleared)) {
+                present.add(leaf);
+            } else if (isValueOfElement(leaf)) {
+                removals.add(Marks.removalOf(leaf, leaf.dot(), 0));
+            }
+        }
+        for (Leaf mark : removals) {
+            present.removeIf(leaf -> Marks.hides(mark, leaf));
+        }
+        List<Leaf> shown = new ArrayList<>(KeyExpiry.applied(present));
+        shown.removeIf(Marks::isExpiry);
+        return CancelLeaves.followingShares(shown);
+    }
+
+    /** Whether a clear mark deletes a leaf. It spares the records of earlier removals. */
+    public static boolean isDeleted(Leaf leaf, DotSet cleared) {
+        return !cleared.isEmpty()
+                && cleared.contains(leaf.dot())
+                && !Marks.isRemoval(leaf)
+                && !CancelLeaves.isReset(leaf);
+    }
+
+    private static boolean isValueOfElement(Leaf leaf) {
+        byte[] path = leaf.path().array();
+        return !leaf.role().isOwn() && path.length > 0 && path[path.length - 1] == VALUE;
+    }
+
+    private static boolean areAsStored(List<Leaf> stored, DotSet cleared) {
+        for (int index = 0; index < stored.size(); index++) {
+            Leaf leaf = stored.get(index);
+            if (Marks.isMark(leaf) || CancelLeaves.isCancel(leaf) || isDeleted(leaf, cleared)) {
+                return false;
+            }
+        }
+        return KeyExpiry.isUniform(stored);
+    }
+}

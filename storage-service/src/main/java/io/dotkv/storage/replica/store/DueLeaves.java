@@ -1,0 +1,131 @@
+package io.dotkv.storage.replica.store;
+
+import io.dotkv.kernel.CancelLeaves;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.HybridTime;
+import io.dotkv.kernel.KeyExpiry;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Marks;
+import io.dotkv.kernel.Renewal;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.types.Cancels;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says when the leaves of a row leave it by themselves. A leaf goes at the {@linkplain KeyExpiry expiry of its key},
+ * which can differ from its own. Pure.
+ */
+public final class DueLeaves {
+    private final Row row;
+    private final Row shown;
+    private final KeptAttempts kept;
+
+    public DueLeaves(Row row) {
+        this.row = row;
+        this.shown = row.shown();
+        this.kept = new KeptAttempts(shown);
+    }
+
+    /** The first wall time at which a leaf goes or must be renewed; 0 for never. */
+    public long firstMillis() {
+        long first = 0;
+        for (Leaf leaf : row.leaves()) {
+            Leaf seen = shownAs(leaf);
+            if (CancelLeaves.isReset(leaf)) {
+                first = earlier(first, Cancels.isInForce(leaf, row.leaves()) ? 0 : leaf.expiresMillis());
+            } else if (seen == null) {
+                first = earlier(
+                        first, isLoneExpiry(leaf) ? Math.max(1, leaf.time().millis()) : leaf.expiresMillis());
+            } else {
+                first = earlier(first, kept.expiryOf(seen));
+                first = earlier(first, seen.expiresMillis() == leaf.expiresMillis() ? 0 : leaf.expiresMillis());
+            }
+        }
+        return first;
+    }
+
+    private static long earlier(long one, long other) {
+        return one == 0 || other == 0 ? one + other : Math.min(one, other);
+    }
+
+    private @Nullable Leaf shownAs(Leaf leaf) {
+        return shown == row ? leaf : shown.leaf(leaf.dot()).orElse(null);
+    }
+
+    private boolean isLoneExpiry(Leaf leaf) {
+        return Marks.isExpiry(leaf) && shown.leaves().isEmpty();
+    }
+
+    /** The leaves that readers have seen, and that have left at a time. */
+    public List<Leaf> endedAt(long wallMillis) {
+        Row remaining = kept.remainingAt(wallMillis);
+        return row.leaves().stream()
+                .filter(leaf -> shownAs(leaf) != null
+                        && !CancelLeaves.isReset(leaf)
+                        && remaining.leaf(leaf.dot()).isEmpty())
+                .toList();
+    }
+
+    /**
+     * The leaves that stay at a time.
+     *
+     * @param isOver whether the owner of the share of a cancel has seen that cancel, and writes the share no more
+     */
+    public List<Leaf> remainingAt(long wallMillis, Predicate<Leaf> isOver) {
+        Row live = kept.remainingAt(wallMillis);
+        List<Leaf> remaining = new ArrayList<>();
+        for (Leaf leaf : row.leaves()) {
+            boolean stays;
+            if (CancelLeaves.isReset(leaf)) {
+                stays = !leaf.isExpiredAt(wallMillis) || Cancels.isInForce(leaf, live.leaves()) || !isOver.test(leaf);
+            } else if (Marks.isExpiry(leaf)) {
+                stays = !leaf.isExpiredAt(wallMillis) && !live.leaves().isEmpty();
+            } else if (Marks.isRemoval(leaf) || (CancelLeaves.isCancel(leaf) && shownAs(leaf) == null)) {
+                stays = !leaf.isExpiredAt(wallMillis);
+            } else {
+                stays = live.leaf(leaf.dot()).isPresent();
+            }
+            if (stays) {
+                remaining.add(leaf);
+            }
+        }
+        return remaining;
+    }
+
+    /**
+     * Whether a replica that lacks some of these leaves would do otherwise with the rest. Replicas with equal clocks
+     * could then differ for ever, unless the change is an event.
+     */
+    public boolean needsEvent(List<Leaf> remaining, long wallMillis) {
+        Row after = new Row(remaining, row.context());
+        return row.leaves().stream()
+                .anyMatch(leaf -> after.leaf(leaf.dot()).isPresent() ? differs(leaf) : !leaf.isExpiredAt(wallMillis));
+    }
+
+    private boolean differs(Leaf leaf) {
+        Leaf seen = shownAs(leaf);
+        return seen != null && seen.expiresMillis() != leaf.expiresMillis() && !CancelLeaves.isReset(leaf);
+    }
+
+    /** Gives leaves the expiry of their key as their own. The renewal is older than the setter, which so stays one. */
+    public List<Leaf> renewed(List<Leaf> remaining, Dot event) {
+        Leaf setter = KeyExpiry.setterIn(row.leaves());
+        HybridTime set =
+                setter == null ? HybridTime.ZERO : KeyExpiry.stampOf(setter).time();
+        HybridTime before = set.equals(HybridTime.ZERO) ? set : set.previous();
+        return remaining.stream()
+                .map(leaf -> {
+                    Leaf seen = shownAs(leaf);
+                    Renewal last = leaf.renewal();
+                    return seen == null || !differs(leaf)
+                            ? leaf
+                            : leaf.expiring(
+                                    seen.expiresMillis(),
+                                    new Renewal(event, last == null ? before : before.above(last.time())));
+                })
+                .toList();
+    }
+}
