@@ -89,6 +89,13 @@ public final class Attempt {
                 .anyMatch(leaf -> row.context().contains(leaf.dot()) && !History.shows(row.leaves(), leaf.dot())));
     }
 
+    /** Whether it is known to have run at a replica that had the change of another attempt. */
+    boolean hasSeen(Attempt other) {
+        return other.rows()
+                .flatMap(theirs -> theirs.events().stream())
+                .anyMatch(event -> rows().anyMatch(row -> row.context().contains(event)));
+    }
+
     private Stream<Delta> rows() {
         return delta == null ? Stream.empty() : Stream.concat(Stream.of(delta), delta.parts().stream());
     }

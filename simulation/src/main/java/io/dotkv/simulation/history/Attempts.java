@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,26 @@ public final class Attempts {
     public List<List<Attempt>> of(Key key) {
         return byKey.getOrDefault(key, Map.of()).values().stream()
                 .filter(write -> !write.isEmpty())
+                .toList();
+    }
+
+    /** How many attempts of some commands have run, or may have. */
+    public long count(Key key, Predicate<Command> isMeant) {
+        return of(key, isMeant).size();
+    }
+
+    /** How many of those lacked the change of an earlier one. */
+    public long countBlind(Key key, Predicate<Command> isMeant) {
+        List<Attempt> all = of(key, isMeant);
+        return all.stream()
+                .filter(later -> all.stream().anyMatch(earlier -> earlier.isBefore(later) && !later.hasSeen(earlier)))
+                .count();
+    }
+
+    private List<Attempt> of(Key key, Predicate<Command> isMeant) {
+        return of(key).stream()
+                .flatMap(List::stream)
+                .filter(attempt -> attempt.call().command().filter(isMeant).isPresent())
                 .toList();
     }
 

@@ -15,6 +15,12 @@ public enum Excuse {
     RETRY_RAN(true),
     /** An attempt ran after its write had been acknowledged, and replaced a later write. */
     LATE_ATTEMPT(true),
+    /** A reset has collected one attempt of an increment before another was known. */
+    COLLECTED_ATTEMPT(true),
+    /** A reset ran at a replica that lacked an earlier reset, so both have collected the same increments. */
+    BLIND_RESET(false),
+    /** A command has run, and its reply has not reached the client. */
+    LOST_REPLY(false),
     /** The clocks have put an attempt before one that ran earlier. */
     WRONG_CLOCK(false),
     /** A read missed a write below a quorum, which a former replica had still to hand over. */

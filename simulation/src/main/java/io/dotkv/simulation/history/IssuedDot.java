@@ -1,5 +1,6 @@
 package io.dotkv.simulation.history;
 
+import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
@@ -38,10 +39,10 @@ public record IssuedDot(PartitionId partition, Delta delta, String requestId, St
         return delta.key();
     }
 
-    /** The leaves that it made, without those that its delta carries along. */
+    /** The leaves that it made, without the cancels of a reset and those that its delta carries along. */
     public List<Leaf> written() {
         return delta.leaves().stream()
-                .filter(leaf -> delta.events().contains(leaf.dot()))
+                .filter(leaf -> delta.events().contains(leaf.dot()) && !CancelLeaves.isReset(leaf))
                 .toList();
     }
 

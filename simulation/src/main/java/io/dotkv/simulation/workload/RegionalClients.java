@@ -2,6 +2,9 @@ package io.dotkv.simulation.workload;
 
 import io.dotkv.kernel.Key;
 import io.dotkv.simulation.history.FinalState;
+import io.dotkv.simulation.regional.CollectedCounters;
+import io.dotkv.simulation.regional.ExpiringSessions;
+import io.dotkv.simulation.regional.RateLimits;
 import io.dotkv.simulation.regional.RegionalProgram;
 import io.dotkv.simulation.regional.TrimmedStream;
 import java.util.ArrayList;
@@ -28,7 +31,14 @@ public final class RegionalClients implements CheckedClients {
         this.ports = ports;
         this.rounds = new CommandRounds(ports);
         boolean isCalmInside = ports.place().calmRoundTripNanos() > 0;
-        this.programs = List.of(new TrimmedStream(isCalmInside));
+        List<RegionalProgram> all = List.of(
+                new TrimmedStream(isCalmInside),
+                new CollectedCounters(ports.history().attempts()),
+                new RateLimits(ports.history().attempts()),
+                new ExpiringSessions(
+                        millis -> ports.nodes().forEach(node -> node.clock().jump(millis))));
+        // The programs have different keys, so a run with all of them would only take longer.
+        this.programs = List.of(all.get(ports.random().nextInt(all.size())));
     }
 
     @Override

@@ -113,13 +113,34 @@ class PlantedRedisFaultsTest {
     }
 
     static Stream<Planted> faultsOfRegionalPrograms() {
-        return Stream.of(new Planted(
-                "a trim by id spares no entry",
-                "TrimsSpareUndeliveredEntries",
-                commands(right -> right.verb().name().equals(".xtrim")
-                        ? Command.of(".xtrim", right.key(), Bytes.utf8("0"), Bytes.utf8("maxlen"), Bytes.utf8("1"))
-                        : right),
-                RunOptions.Workload.REGIONAL));
+        return Stream.of(
+                new Planted(
+                        "a trim by id spares no entry",
+                        "TrimsSpareUndeliveredEntries",
+                        commands(right -> right.verb().name().equals(".xtrim")
+                                ? Command.of(
+                                        ".xtrim", right.key(), Bytes.utf8("0"), Bytes.utf8("maxlen"), Bytes.utf8("1"))
+                                : right),
+                        RunOptions.Workload.REGIONAL),
+                inRegional(
+                        "a reset takes nothing",
+                        "ResetsTakeWhatTheySaw",
+                        "getdel",
+                        right -> Command.of("get", right.key())),
+                inRegional(
+                        "a limit gets no expiry",
+                        "RateLimitsEnd",
+                        "pexpire",
+                        right -> Command.of("exists", right.key())),
+                inRegional(
+                        "a session gets no expiry",
+                        "KeysEndAsAWhole",
+                        "pexpire",
+                        right -> Command.of("exists", right.key())));
+    }
+
+    private static Planted inRegional(String fault, String check, String verb, UnaryOperator<Command> instead) {
+        return new Planted(fault, check, replacing(fault, check, verb, instead).hooks, RunOptions.Workload.REGIONAL);
     }
 
     private static boolean isOfString(Command command) {
@@ -163,7 +184,7 @@ class PlantedRedisFaultsTest {
         PlantedSeeds.of(PlantedRedisFaultsTest.class)
                 .assertFound(
                         planted.fault,
-                        10,
+                        30,
                         seed -> Run.of(seed, options).violations().stream()
                                 .anyMatch(violation -> violation.invariant().equals(planted.check)));
     }

@@ -1,6 +1,7 @@
 package io.dotkv.simulation.invariant.data;
 
 import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
@@ -11,8 +12,6 @@ import io.dotkv.simulation.history.History;
 import io.dotkv.simulation.history.IssuedDot;
 import io.dotkv.simulation.history.TraceText;
 import io.dotkv.simulation.invariant.Invariant;
-import io.dotkv.simulation.redis.MergingHistory;
-import io.dotkv.simulation.redis.ResetCounter;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -49,8 +48,9 @@ public final class DotsAreIssuedOnce implements Invariant {
     @Override
     public void read(ClientRead read, Verdict verdict) {
         // Readers get the sum of all increments under the newest dot. The stored leaves are checked at rest.
-        if (!read.key().equals(Key.of(MergingHistory.INCREMENTED))
-                && !read.key().equals(Key.of(ResetCounter.KEY))) {
+        if (history.attempts()
+                        .count(read.key(), command -> command.verb().name().startsWith("incr"))
+                == 0) {
             check(read.key(), read.values(), verdict);
         }
     }
@@ -79,7 +79,9 @@ public final class DotsAreIssuedOnce implements Invariant {
     }
 
     /** A cancel, the share of an attempt that nobody was told of, or a leaf of a command. */
-    private void checkUnrecorded(Key key, Leaf leaf, Verdict verdict) {
+    private void checkUnrecorded(Key key, Leaf seen, Verdict verdict) {
+        // Commands change the expiry of a leaf under its dot.
+        Leaf leaf = history.isCommanded(key) ? seen.expiring(0, null).as(ExpiryRole.OWN) : seen;
         Leaf before = unrecorded
                 .computeIfAbsent(history.partitionOf(key), first -> new TreeMap<>())
                 .putIfAbsent(leaf.dot(), leaf);
