@@ -23,6 +23,7 @@ import picocli.CommandLine.TypeConversionException;
 @SuppressWarnings("ImmutableEnumChecker") // The decoders have no state.
 enum FuzzTarget {
     ROW(StoredInputs::row, MalformedException.class),
+    PAGED_STRING(StoredInputs::pagedString, MalformedException.class),
     CONTEXT(StoredInputs::contexts, MalformedException.class),
     STRICT_ROW(StoredInputs::strictRow, MalformedException.class),
     STORAGE_RECORDS(StoredInputs::storageRecord, MalformedException.class),

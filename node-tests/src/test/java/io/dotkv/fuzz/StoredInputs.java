@@ -14,12 +14,14 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.PlainLeaves;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Content;
+import io.dotkv.kernel.types.PageLeaves;
 import io.dotkv.storage.api.feed.HistoryRecord;
 import io.dotkv.storage.api.strict.Proposal;
 import io.dotkv.wire.ContentCodec;
@@ -40,6 +42,16 @@ final class StoredInputs {
         Row row = Encoding.decodeRow(checksummed(input));
         same(row, () -> Encoding.decodeRow(Encoding.encodeRow(row)));
         var _ = ContentCodec.encode(Content.of(row.leaves()));
+    }
+
+    /** The same bytes as the header of a string, and as its first page. */
+    static void pagedString(byte[] input) throws MalformedException {
+        Leaf header =
+                new Leaf(new Dot(new Actor(1, 1), 1), PlainLeaves.HEADER, HybridTime.ofMillis(1), Bytes.wrap(input));
+        Leaf page = new Leaf(header.dot(), Bytes.wrap(new byte[] {21, 2, 0, 0, 2}), header.time(), header.payload());
+        if (!PageLeaves.isValidPage(page)) {
+            var _ = ContentCodec.encode(Content.of(List.of(header)));
+        }
     }
 
     /** Two contexts. Whatever is accepted obeys the laws of sets. */

@@ -12,6 +12,7 @@ import io.dotkv.commands.Verbs;
 import io.dotkv.commands.testkit.CommandForms;
 import io.dotkv.commands.testkit.RandomCommands;
 import io.dotkv.commands.testkit.StreamForms;
+import io.dotkv.commands.testkit.ValueForms;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.RandomSource;
@@ -69,7 +70,7 @@ class ValkeyComparisonTest {
             List<RespClient> nodes = List.of(first, second, third);
             Seeds.run(1, random -> {
                 RandomSource own = new SeededRandom(random.nextLong() + 10L * database + protocol);
-                for (List<String> family : List.of(forms, StreamForms.ALL)) {
+                for (List<String> family : List.of(forms, StreamForms.ALL, ValueForms.LONG_STRINGS)) {
                     RandomCommands commands = new RandomCommands(own, "{compared" + database + protocol + "}", family);
                     assertThat(new ReplyComparison(
                                             valkey,

@@ -6,6 +6,7 @@ import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.KeyState;
 import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.Patches;
 import io.dotkv.kernel.collections.Range;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -176,7 +177,8 @@ public final class MemoryValue implements KeyState {
             clear();
         }
         kind = edit.kind() == null ? kind : edit.kind();
-        string = Objects.requireNonNullElse(edit.string(), string);
+        Patches patches = edit.patches();
+        string = patches != null ? patches.appliedTo(string) : Objects.requireNonNullElse(edit.string(), string);
         expiresMillis = edit.expiry().orElse(expiresMillis);
         edit.elements().forEach((name, change) -> replace(name, change.after()));
         if (kind != Kind.STRING && byName.isEmpty()) {

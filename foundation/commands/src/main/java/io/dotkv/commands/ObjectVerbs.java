@@ -70,7 +70,7 @@ public final class ObjectVerbs {
         if (kind == null) {
             return Reply.NIL;
         } else if (kind == Kind.STRING) {
-            return Reply.of((long) OVERHEAD_BYTES + state.string().length());
+            return Reply.of((long) OVERHEAD_BYTES + state.stringLength());
         }
         int samples = Math.clamp(Argument.integer(words.getFirst()), 1, MAX_SAMPLES);
         return Reply.of(contentBytes(state, kind, samples) + OVERHEAD_BYTES * state.size(kind));
@@ -95,7 +95,7 @@ public final class ObjectVerbs {
         }
         return Reply.text(
                 switch (kind) {
-                    case STRING -> encodingOf(state.string());
+                    case STRING -> encodingOfString(state);
                     case SET ->
                         areAll(
                                         state,
@@ -115,10 +115,10 @@ public final class ObjectVerbs {
                 });
     }
 
-    private static String encodingOf(Bytes string) {
-        return string.length() > EMBEDDED_BYTES
+    private static String encodingOfString(KeyState state) {
+        return state.stringLength() > EMBEDDED_BYTES
                 ? "raw"
-                : Argument.asInteger(string).isPresent() ? "int" : "embstr";
+                : Argument.asInteger(state.string()).isPresent() ? "int" : "embstr";
     }
 
     private static boolean areAll(KeyState state, Kind kind, int most, Predicate<Element> test) {

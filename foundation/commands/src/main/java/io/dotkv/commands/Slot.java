@@ -6,6 +6,9 @@ import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.KeyState;
 import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.Patches;
+import io.dotkv.kernel.types.PagedString;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param nowMillis the wall time
  * @param id random, and the same for each attempt of the command. Ids of list elements and random choices follow from
  *     it
- * @param maxValueBytes of a string, a field's value or a list element
+ * @param maxValueBytes of a string that is written whole, a field's value or a list element
  * @param writer {@linkplain #writerOf stands for} the actor that writes the edit; 0 if the key has no concurrent
  *     writers, as a strict key
  */
@@ -69,6 +72,37 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
     void putString(Bytes value) {
         checkLength(value.length());
         edit.putString(value);
+    }
+
+    /** The length of the string; 0 for an absent key. */
+    int stringLength() {
+        return holds(Kind.STRING) ? state.stringLength() : 0;
+    }
+
+    /** Some bytes of the string, which counts as followed by zeros. The caller may change them. */
+    byte[] stringPart(long offset, long count) {
+        int length = stringLength();
+        byte[] part = offset >= length || count == 0
+                ? new byte[0]
+                : state.stringPart((int) offset, (int) Math.min(length, offset + count))
+                        .array();
+        return part.length == count ? part : Arrays.copyOf(part, (int) count);
+    }
+
+    /** Writes some bytes into the string. */
+    void patchString(Patches.Type type, long offset, Bytes part) {
+        checkStringLength(offset);
+        checkStringLength(offset + part.length());
+        edit.patchString(Patches.of(type, (int) offset, part));
+    }
+
+    /** Refuses a length that a change in parts must not give to the string. */
+    void checkStringLength(long bytes) {
+        if (bytes > maxValueBytes && !state.takesLongStrings()) {
+            checkLength(bytes);
+        } else if (bytes > PagedString.MAX_BYTES) {
+            throw new CommandException("ERR string exceeds maximum allowed size (" + PagedString.MAX_BYTES + " bytes)");
+        }
     }
 
     void checkLength(long valueBytes) {

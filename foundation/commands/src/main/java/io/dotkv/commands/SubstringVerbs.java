@@ -7,21 +7,20 @@ import static io.dotkv.commands.Verb.reader;
 import static io.dotkv.commands.Verb.writer;
 
 import io.dotkv.kernel.Bytes;
-import java.util.Arrays;
+import io.dotkv.kernel.collections.Patches;
 import java.util.List;
-import java.util.Objects;
 
-/** The verbs for bytes and bits of a string. A change writes the whole string. */
+/** The verbs for bytes and bits of a string. */
 final class SubstringVerbs {
 
     static final List<Verb> ALL = List.of(
-            reader("strlen", 2, (_, slot) -> Reply.of(bytesOf(slot).length)),
+            reader("strlen", 2, (_, slot) -> Reply.of(slot.stringLength())),
             writer(
                     "append",
                     3,
                     CHANGES,
                     STRING.event("append"),
-                    (words, slot) -> write(slot, bytesOf(slot).length, words.getFirst())),
+                    (words, slot) -> write(slot, Patches.Type.APPEND, slot.stringLength(), words.getFirst())),
             reader("getrange", 4, SubstringVerbs::getRange),
             reader("substr", 4, SubstringVerbs::getRange),
             writer("setrange", 4, CHANGES, STRING.event("setrange"), SubstringVerbs::setRange),
@@ -34,10 +33,6 @@ final class SubstringVerbs {
 
     private SubstringVerbs() {}
 
-    static byte[] bytesOf(Slot slot) {
-        return Objects.requireNonNullElse(slot.string(), Bytes.EMPTY).array();
-    }
-
     /** Unlike in a list, an end before the start of the string means its first byte. */
     private static IndexRange within(long start, long stop, long length) {
         return start < 0 && stop < 0 && start > stop
@@ -48,27 +43,24 @@ final class SubstringVerbs {
     private static Reply getRange(List<Bytes> words, Slot slot) {
         long start = Argument.integer(words.get(0));
         long stop = Argument.integer(words.get(1));
-        byte[] bytes = bytesOf(slot);
-        IndexRange range = within(start, stop, bytes.length);
-        return Reply.of(
-                Bytes.wrap(Arrays.copyOfRange(bytes, (int) range.first(), (int) (range.first() + range.count()))));
+        IndexRange range = within(start, stop, slot.stringLength());
+        return Reply.of(Bytes.wrap(slot.stringPart(range.first(), range.count())));
     }
 
     private static Reply setRange(List<Bytes> words, Slot slot) {
         long offset = Argument.integer(words.get(0));
         CommandException.unless(offset >= 0, "ERR offset is out of range");
-        return words.get(1).isEmpty() ? Reply.of(bytesOf(slot).length) : write(slot, offset, words.get(1));
+        return words.get(1).isEmpty()
+                ? Reply.of(slot.stringLength())
+                : write(slot, Patches.Type.BYTES, offset, words.get(1));
     }
 
     /** Replies with the new length. */
-    private static Reply write(Slot slot, long offset, Bytes part) {
-        byte[] old = bytesOf(slot);
-        slot.checkLength(offset);
-        slot.checkLength(offset + part.length());
-        byte[] changed = Arrays.copyOf(old, Math.max(old.length, (int) offset + part.length()));
-        System.arraycopy(part.array(), 0, changed, (int) offset, part.length());
-        slot.putString(Bytes.wrap(changed));
-        return Reply.of(changed.length);
+    private static Reply write(Slot slot, Patches.Type type, long offset, Bytes part) {
+        int length = slot.stringLength();
+        slot.checkLength(part.length());
+        slot.patchString(type, offset, part);
+        return Reply.of(Math.max(length, offset + part.length()));
     }
 
     static long bitOffset(Bytes word) {
@@ -87,18 +79,17 @@ final class SubstringVerbs {
 
     private static Reply getBit(List<Bytes> words, Slot slot) {
         long offset = bitOffset(words.getFirst());
-        return Reply.of((byteAt(bytesOf(slot), offset) & maskOf(offset)) != 0);
+        return Reply.of((slot.stringPart(offset / Byte.SIZE, 1)[0] & maskOf(offset)) != 0);
     }
 
     private static Reply setBit(List<Bytes> words, Slot slot) {
         long offset = bitOffset(words.get(0));
         long bit = Argument.integer(words.get(1), 0, BAD_BIT);
         CommandException.unless(bit <= 1, BAD_BIT);
-        byte[] bytes = bytesOf(slot);
-        int old = byteAt(bytes, offset);
+        int old = slot.stringPart(offset / Byte.SIZE, 1)[0];
         int changed = bit == 1 ? old | maskOf(offset) : old & ~maskOf(offset);
-        if (changed != old || offset / Byte.SIZE >= bytes.length) {
-            write(slot, offset / Byte.SIZE, Bytes.wrap(new byte[] {(byte) changed}));
+        if (changed != old || offset / Byte.SIZE >= slot.stringLength()) {
+            slot.patchString(Patches.Type.BITS, offset / Byte.SIZE, Bytes.wrap(new byte[] {(byte) changed}));
         }
         return Reply.of((old & maskOf(offset)) != 0);
     }
@@ -110,14 +101,18 @@ final class SubstringVerbs {
         long start = words.isEmpty() ? 0 : Argument.integer(words.get(0));
         int unitBits = words.size() == 3 ? unitBits(words.get(2)) : Byte.SIZE;
         long stop = words.size() < 2 ? Long.MAX_VALUE : Argument.integer(words.get(1));
-        byte[] bytes = bytesOf(slot);
-        IndexRange range = within(start, stop, (long) bytes.length * Byte.SIZE / unitBits);
+        IndexRange range = within(start, stop, (long) slot.stringLength() * Byte.SIZE / unitBits);
+        if (range.count() == 0) {
+            return Reply.of(0);
+        }
         long from = range.first() * unitBits;
         long to = from + range.count() * unitBits;
+        byte[] part = slot.stringPart(from / Byte.SIZE, Math.ceilDiv(to, Byte.SIZE) - from / Byte.SIZE);
+        part[0] = (byte) (part[0] & (0xff >>> (from % Byte.SIZE)));
+        part[part.length - 1] = (byte) (part[part.length - 1] & (0xff << Math.floorMod(-to, Byte.SIZE)));
         long count = 0;
-        for (long at = from - from % Byte.SIZE; at < to; at += Byte.SIZE) {
-            int mask = (0xff >>> Math.max(0, from - at)) & (0xff << Math.max(0, at + Byte.SIZE - to));
-            count += Integer.bitCount(byteAt(bytes, at) & mask);
+        for (byte each : part) {
+            count += Integer.bitCount(each & 0xff);
         }
         return Reply.of(count);
     }

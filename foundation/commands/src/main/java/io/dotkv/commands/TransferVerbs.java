@@ -12,6 +12,7 @@ import io.dotkv.kernel.collections.CopyContext;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.Patches;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.collections.Scores;
 import io.dotkv.kernel.collections.StreamRecords;
@@ -120,9 +121,7 @@ final class TransferVerbs {
 
     private static Reply sizeOf(Kind kind, Slot slot) {
         return Reply.of(
-                kind == Kind.STRING
-                        ? slot.state().string().length()
-                        : slot.state().size(kind));
+                kind == Kind.STRING ? slot.state().stringLength() : slot.state().size(kind));
     }
 
     private static Reply describe(List<Bytes> words, Slot slot) {
@@ -257,10 +256,19 @@ final class TransferVerbs {
             slot.persist();
         }
         if (kind == Kind.STRING) {
-            slot.putString(triples.get(2));
-            return Reply.of(triples.get(2).length());
+            return loadString(triples.get(2), slot);
         }
         return Reply.of(write(kind, triples, new SlotElements(slot, kind, extendsOld), slot));
+    }
+
+    /** It takes any string that commands can make, also one beyond the limit of a value. */
+    private static Reply loadString(Bytes string, Slot slot) {
+        if (string.length() > slot.maxValueBytes()) {
+            slot.patchString(Patches.Type.WHOLE, 0, string);
+        } else {
+            slot.putString(string);
+        }
+        return Reply.of(string.length());
     }
 
     /** A large value is written in parts. Only the first part, which replaces the key, has an event. */

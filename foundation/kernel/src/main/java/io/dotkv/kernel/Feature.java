@@ -43,7 +43,9 @@ public enum Feature {
     /** A blocking pop claims its elements, and removes them after its reply. */
     CLAIMS(6),
     /** Leaves have roles in the expiry of their key, and a removal leaves records of what it has taken away. */
-    RESETS(6);
+    RESETS(6),
+    /** A string that is changed in parts is stored in pages, whose bits merge. */
+    PAGED_STRINGS(6);
 
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 6;

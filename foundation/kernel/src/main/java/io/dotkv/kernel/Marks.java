@@ -37,13 +37,14 @@ public final class Marks {
 
     /** The mark that stands for a removed value. */
     public static Leaf removalOf(Leaf value, Dot dot, long wallMillis) {
-        return new Leaf(dot, REMOVAL.concat(value.path()), value.time(), sortable(value.dot()), wallMillis);
+        return new Leaf(
+                dot, REMOVAL.concat(placeOf(value)), PlainLeaves.rankOf(value), sortable(value.dot()), wallMillis);
     }
 
     /** Whether a removal mark is about the values at the path of a leaf. */
     public static boolean concerns(Leaf mark, Leaf value) {
         byte[] marked = mark.path().array();
-        byte[] path = value.path().array();
+        byte[] path = placeOf(value).array();
         return Arrays.equals(marked, 1, marked.length, path, 0, path.length);
     }
 
@@ -52,8 +53,17 @@ public final class Marks {
         if (value.role().isOwn() || !concerns(mark, value)) {
             return false;
         }
-        int order = value.time().compareTo(mark.time());
-        return order < 0 || (order == 0 && sortable(value.dot()).compareTo(mark.payload()) < 0);
+        int order = PlainLeaves.rankOf(value).compareTo(mark.time());
+        // A header with the time of the removed value is a change of that value, and has not lost to it.
+        return order < 0
+                || (order == 0
+                        && !value.path().equals(PlainLeaves.HEADER)
+                        && sortable(value.dot()).compareTo(mark.payload()) < 0);
+    }
+
+    /** The header of a string in pages competes with the plain values. */
+    private static Bytes placeOf(Leaf value) {
+        return PlainLeaves.isOfValue(value.path()) ? Bytes.EMPTY : value.path();
     }
 
     private static Bytes sortable(Dot dot) {

@@ -1,14 +1,15 @@
 package io.dotkv.kernel;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Says which leaves make up the plain value of a key. These are the leaves that puts have written, its decimal
- * increments, and the key's counter if a command such as {@code INCR} has added to it. A counter that only updates have
- * changed is a data type beside the plain value.
+ * Says which leaves make up the plain value of a key. These are the leaves that puts have written, the headers of a
+ * string in pages, its decimal increments, and the key's counter if a command such as {@code INCR} has added to it. A
+ * counter that only updates have changed is a data type beside the plain value.
  *
  * <p>The reasons: {@code docs/internals/decisions/0115-one-value-for-all-protocols.md}.
  */
@@ -18,6 +19,11 @@ public final class PlainLeaves {
 
     /** The path of the shares of a key's decimal increments, which always belong to its plain value. */
     public static final Bytes DECIMAL = Bytes.wrap(new byte[] {16});
+
+    /** The path of the header of a string that is stored in pages. */
+    public static final Bytes HEADER = Bytes.wrap(new byte[] {20});
+
+    private static final int ORIGIN_TIME_AT = 2;
 
     private PlainLeaves() {}
 
@@ -32,13 +38,26 @@ public final class PlainLeaves {
         // An increment that has expired must not draw a later counter into the value.
         return leaf -> leaf.path().isEmpty()
                 || Marks.isExpiry(leaf)
+                || leaf.path().equals(HEADER)
                 || leaf.path().equals(DECIMAL)
                 || (leaf.path().equals(COUNTER) && expiries.contains(leaf.expiresMillis()));
     }
 
     /** Whether the leaves at a path are a part of what a command reads as the string of a key. */
     public static boolean isOfString(Bytes path) {
-        return path.isEmpty() || path.equals(COUNTER) || path.equals(DECIMAL);
+        return isOfValue(path) || path.equals(COUNTER) || path.equals(DECIMAL);
+    }
+
+    /** Whether a leaf at a path is a whole value of a key, or the header of one in pages. */
+    public static boolean isOfValue(Bytes path) {
+        return path.isEmpty() || path.equals(HEADER);
+    }
+
+    /** The time by which a value competes with concurrent ones. That of a header is the time of its origin. */
+    public static HybridTime rankOf(Leaf value) {
+        return value.path().equals(HEADER) && value.payload().length() >= ORIGIN_TIME_AT + Long.BYTES
+                ? new HybridTime(ByteBuffer.wrap(value.payload().array()).getLong(ORIGIN_TIME_AT))
+                : value.time();
     }
 
     /** Whether some of these leaves of a key are no part of its plain value. */

@@ -222,8 +222,23 @@ public sealed interface Operation<R>
             Portion portion,
             boolean withContent,
             long deadlineNanos,
-            ScanRange range)
+            ScanRange range,
+            boolean isOfKeys)
             implements Operation<ScanPage>, Coordinated {
+        /**
+         * A scan whose caller reads the values. One that {@link #isOfKeys} may leave out those that cost further reads.
+         */
+        public Scan(
+                Bytes prefix,
+                Optional<PageToken> page,
+                int pageSize,
+                Consistency level,
+                Portion portion,
+                boolean withContent,
+                long deadlineNanos,
+                ScanRange range) {
+            this(prefix, page, pageSize, level, portion, withContent, deadlineNanos, range, false);
+        }
         /** An ascending scan without bounds. */
         public Scan(
                 Bytes prefix,

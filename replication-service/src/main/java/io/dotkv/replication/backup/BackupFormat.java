@@ -8,6 +8,7 @@ import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.kernel.types.PageLeaves;
 import io.dotkv.replication.api.FunctionCatalog;
 import io.dotkv.storage.api.RowPage.KeyedRow;
 import io.dotkv.storage.api.strict.KeySpace;
@@ -23,9 +24,15 @@ public final class BackupFormat {
     /** Adds further databases, streams, functions, float increments, and strict hashes whose fields expire. */
     public static final int REDIS_FAMILIES = 3;
 
+    /** Adds strings in pages. */
+    public static final int PAGED_STRINGS = 4;
+
     private BackupFormat() {}
 
     static int of(List<KeyedRow> rows) {
+        if (rows.stream().flatMap(saved -> saved.row().leaves().stream()).anyMatch(PageLeaves::isOfPages)) {
+            return PAGED_STRINGS;
+        }
         return rows.stream().anyMatch(BackupFormat::needsRedisFamilies) ? REDIS_FAMILIES : COLLECTIONS;
     }
 

@@ -142,11 +142,18 @@ public final class Backups {
         return Result.then(
                 topologyOf(next.clusterId()),
                 topology -> BackupFormat.of(next.rows()) > maxFormat(topology)
-                        ? Result.refused(UpgradeGate.refusal("The restore of these rows", Feature.REDIS_FAMILIES))
+                        ? Result.refused(UpgradeGate.refusal(
+                                "The restore of these rows",
+                                topology.supports(Feature.REDIS_FAMILIES)
+                                        ? Feature.PAGED_STRINGS
+                                        : Feature.REDIS_FAMILIES))
                         : new RestoreCall(next, port, keys).start());
     }
 
     private static int maxFormat(Topology topology) {
+        if (topology.supports(Feature.PAGED_STRINGS)) {
+            return BackupFormat.PAGED_STRINGS;
+        }
         return topology.supports(Feature.REDIS_FAMILIES) ? BackupFormat.REDIS_FAMILIES : BackupFormat.COLLECTIONS;
     }
 

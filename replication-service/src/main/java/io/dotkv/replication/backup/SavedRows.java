@@ -10,6 +10,7 @@ import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Content;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.kernel.types.PageLeaves;
 import io.dotkv.storage.api.RowPage.KeyedRow;
 import java.util.List;
 
@@ -40,12 +41,16 @@ public final class SavedRows {
 
     /** Refuses a row that would fail the reads of its key, or that they would not find. */
     public static void check(KeyedRow saved) throws MalformedException {
-        Content content = Content.of(saved.row().leaves());
+        ElementRows rows = ElementRows.of(saved.key());
+        boolean isPage = rows != null && rows.kind() == Kind.STRING;
+        if (isPage && !saved.row().leaves().stream().allMatch(PageLeaves::isValidPage)) {
+            throw new MalformedException("a page of a string is not valid");
+        }
+        Content content = Content.of(isPage ? List.of() : saved.row().leaves());
         if (!content.list().stream().allMatch(SavedRows::fitsOrder)
                 || !content.sortedSet().stream().allMatch(SavedRows::fitsOrder)) {
             throw new MalformedException("an element of a list or sorted set has no valid rank, or too long a name");
         }
-        ElementRows rows = ElementRows.of(saved.key());
         for (Leaf leaf : saved.row().leaves()) {
             if (ElementLeaves.kindOf(leaf) == Kind.STREAM
                     && (rows == null || !isRecord(ElementLeaves.element(Kind.STREAM, List.of(leaf))))) {

@@ -60,7 +60,7 @@ public final class ContentRead {
 
     /** Everything, unless it is too much. */
     public CompletionStage<Result<KeyContent>> whole() {
-        return withOwner(owner -> LargeCollections.hasHead(owner.row())
+        return withOwner(owner -> !kindsOf(owner).isEmpty()
                 ? admitted(() -> gather(owner))
                 : CompletableFuture.completedFuture(content(owner, owner.row().leaves())));
     }
@@ -80,11 +80,8 @@ public final class ContentRead {
 
     private CompletionStage<Result<KeyContent>> withOwner(
             Function<JoinedRow, CompletionStage<Result<KeyContent>>> next) {
-        CompletionStage<Result<JoinedRow>> first = rows.apply(read);
-        return Result.cancelling(
-                first,
-                Result.then(
-                        first, joined -> next.apply(joined.liveAt(port.clock().wallMillis()))));
+        CompletionStage<Result<JoinedRow>> first = new StringRead(read, port, rows).start();
+        return Result.cancelling(first, Result.then(first, next));
     }
 
     private CompletionStage<Result<KeyContent>> admitted(Supplier<CompletionStage<Result<KeyContent>>> work) {
@@ -202,7 +199,8 @@ public final class ContentRead {
 
     private static List<Kind> kindsOf(JoinedRow owner) {
         return ElementRows.kinds().stream()
-                .filter(kind -> !LargeCollections.heads(owner.row(), kind).isEmpty())
+                .filter(kind -> kind != Kind.STRING
+                        && !LargeCollections.heads(owner.row(), kind).isEmpty())
                 .toList();
     }
 

@@ -5,6 +5,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LiveElements;
 import io.dotkv.replication.api.Failure;
@@ -33,6 +34,9 @@ record ElementScan(Topology topology, ElementRows rows, JoinedRow owner, LiveEle
 
     private static final int PAGE_ROWS = 1_000;
 
+    /** A string of 1 MiB is read in one call, and so from one moment of each replica. */
+    private static final int STRING_PAGE_ROWS = 1_100;
+
     /**
      * The elements whose digests are in a range, also those in the row of the key.
      *
@@ -48,7 +52,7 @@ record ElementScan(Topology topology, ElementRows rows, JoinedRow owner, LiveEle
                 topology.placement(),
                 control.bytes().concat(after),
                 control.bytes(),
-                PAGE_ROWS,
+                rows.kind() == Kind.STRING ? STRING_PAGE_ROWS : PAGE_ROWS,
                 Set.of(topology.partitionOf(control)),
                 deadlineNanos);
         List<CompletionStage<Result<RowPage>>> calls = topology.all().stream()

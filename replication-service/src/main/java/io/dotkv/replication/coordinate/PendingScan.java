@@ -6,6 +6,8 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Content;
 import io.dotkv.kernel.types.DataType;
+import io.dotkv.kernel.types.PageLeaves;
+import io.dotkv.kernel.types.StringAssembly;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
@@ -29,6 +31,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** The shell of one {@link ScanCoordination}. */
 public final class PendingScan extends RunningCoordination<ScanEffect> {
@@ -40,17 +44,32 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
      */
     static final long HEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
+    /** Each string in element rows costs further round trips, so a page has no more of them. */
+    private static final int MAX_STRINGS = 32;
+
     private final Operation.Scan scan;
+    private final Function<Operation.Read, CompletionStage<Result<JoinedRow>>> wholeRows;
     private final Bytes after;
     private final Topology topology;
+    private final Consistency level;
     private final ScanCoordination coordination;
     private final CompletableFuture<Result<ScanPage>> result = new CompletableFuture<>();
     private final List<CompletionStage<Outcome<RowPage>>> calls = new ArrayList<>();
 
-    /** A scan that goes on after a key, or begins after no bytes. */
-    public PendingScan(Operation.Scan scan, Bytes after, Topology topology, RequestPorts port) {
+    /**
+     * A scan that goes on after a key, or begins after no bytes.
+     *
+     * @param wholeRows reads a key as {@link StringRead} does
+     */
+    public PendingScan(
+            Operation.Scan scan,
+            Bytes after,
+            Topology topology,
+            RequestPorts port,
+            Function<Operation.Read, CompletionStage<Result<JoinedRow>>> wholeRows) {
         super("coordinate scan", port);
         this.scan = scan;
+        this.wholeRows = wholeRows;
         this.after = after;
         this.topology = topology;
         List<ReplicaClient> all = topology.all();
@@ -59,7 +78,7 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
         for (int node = 0; node < slow.length; node++) {
             slow[node] = all.get(node).hungLately(nowNanos);
         }
-        Consistency level = scan.level() == Consistency.EACH_QUORUM
+        this.level = scan.level() == Consistency.EACH_QUORUM
                 ? Consistency.DEFAULT.in(topology.hasRegions())
                 : scan.level().in(topology.hasRegions());
         ScanTargets targets = new ScanTargets(
@@ -149,13 +168,14 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
     protected void carryOut(ScanEffect effect) {
         switch (effect) {
             case ScanEffect.Fetch fetch -> fetch(fetch);
-            case ScanEffect.Answer(List<KeyedRow> rows, Optional<Key> after) -> answer(page(rows, after));
+            case ScanEffect.Answer(List<KeyedRow> rows, Optional<Key> after) ->
+                complete(new ArrayList<>(rows), after, 0, 0, 0);
             case ScanEffect.Fail(Failure failure) -> {
                 replyFailed(
                         result,
                         topology,
                         new LayoutRetry.Otherwise<>(new Result.NotApplied<>(failure), 0, scan.deadlineNanos()),
-                        newer -> new PendingScan(scan, after, newer, port).start());
+                        newer -> new PendingScan(scan, after, newer, port, wholeRows).start());
                 callOff();
             }
         }
@@ -180,14 +200,64 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
         ReplicaClient.onEnd(call, outcome -> fetched(fetch.number(), outcome));
     }
 
+    /**
+     * Reads the strings in element rows from an index on, one after the other, and then answers. The page ends before
+     * a string if it has enough. One that is left out counts too, because the client may get it next.
+     */
+    private void complete(List<KeyedRow> rows, Optional<Key> after, int from, int strings, long stringBytes) {
+        int at = IntStream.range(from, rows.size())
+                .filter(index -> !scan.isOfKeys()
+                        && PageLeaves.needRows(rows.get(index).row().leaves()))
+                .findFirst()
+                .orElse(-1);
+        if (at < 0) {
+            answer(page(rows, after));
+            return;
+        }
+        Key key = rows.get(at).key();
+        long bytes = new StringAssembly(rows.get(at).row().leaves()).sizeBytes();
+        boolean isLeftOut = scan.portion().mayOmit() && bytes > scan.maxBytes();
+        if (strings == MAX_STRINGS
+                || stringBytes >= port.settings().requests().pageBytes()
+                || !(isLeftOut || holdString(bytes))) {
+            answer(
+                    at > 0
+                            ? page(
+                                    rows.subList(0, at),
+                                    Optional.of(rows.get(at - 1).key()))
+                            : new Result.NotApplied<>(
+                                    FailureMessages.overloaded(FailureMessages.subject(scan), "too many scans")));
+            return;
+        } else if (isLeftOut) {
+            complete(rows, after, at + 1, strings + 1, stringBytes + bytes);
+            return;
+        }
+        var _ = wholeRows
+                .apply(new Operation.Read(key, level, scan.deadlineNanos()))
+                .thenAccept(read -> {
+                    switch (read) {
+                        case Result.Done<JoinedRow>(JoinedRow whole) -> {
+                            rows.set(at, new KeyedRow(key, whole.row()));
+                            complete(rows, after, at + 1, strings + 1, stringBytes + bytes);
+                        }
+                        case Result.Failed<JoinedRow> failed -> answer(failed.retyped());
+                    }
+                });
+    }
+
+    private synchronized boolean holdString(long bytes) {
+        return hold(bytes);
+    }
+
     /** The rows as entries, as many as the answer may have; what does not fit is for the next page. */
     private Result<ScanPage> page(List<KeyedRow> rows, Optional<Key> after) {
         List<Entry> entries = new ArrayList<>(rows.size());
         long bytes = 0;
         long wallMillis = port.clock().wallMillis();
         for (KeyedRow stored : rows) {
-            KeyedRow keyed = new KeyedRow(stored.key(), stored.row().liveAt(wallMillis));
-            if (keyed.row().leaves().isEmpty()) {
+            KeyedRow keyed = new KeyedRow(
+                    stored.key(), StringAssembly.ofInline(stored.row().liveAt(wallMillis)));
+            if (keyed.row().leaves().stream().allMatch(PageLeaves::isHead)) {
                 continue;
             }
             Entry entry;
@@ -207,11 +277,13 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
     }
 
     private Entry entry(KeyedRow keyed) throws MalformedException {
+        boolean lacksPages = PageLeaves.needRows(keyed.row().leaves());
         PlainView plain = PlainView.of(keyed.row()).within(scan.portion().without(FRAME_BYTES + 2L * Key.MAX_BYTES));
         List<DataType> large = plain.types().isEmpty()
                 ? List.of()
                 : Content.largeIn(keyed.row().leaves());
-        boolean withContent = scan.withContent() && large.isEmpty() && sizeOf(keyed) <= scan.maxBytes() - FRAME_BYTES;
+        boolean withContent =
+                scan.withContent() && !lacksPages && large.isEmpty() && sizeOf(keyed) <= scan.maxBytes() - FRAME_BYTES;
         return new Entry(
                 keyed.key(),
                 withContent ? List.of() : plain.values(),

@@ -8,7 +8,9 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.VersionVector;
 import io.dotkv.kernel.types.Content;
 import io.dotkv.kernel.types.DataType;
+import io.dotkv.kernel.types.PageLeaves;
 import io.dotkv.kernel.types.PlainValue;
+import io.dotkv.kernel.types.StringAssembly;
 import io.dotkv.replication.api.Portion;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +33,10 @@ public record PlainView(
         if (isPlain(all)) {
             return new PlainView(distinct(all), List.of(), exported.context(), List.of(), exported.leaves());
         }
+        if (all.stream().anyMatch(PageLeaves::isHeader)) {
+            Row assembled = StringAssembly.ofInline(exported);
+            return assembled.leaves().stream().anyMatch(PageLeaves::isHeader) ? withoutValues(exported) : of(assembled);
+        }
         List<Leaf> shown = PlainValue.summed(all);
         boolean hasPlainLeaf = PlainValue.isRegister(all);
         return new PlainView(
@@ -40,6 +46,19 @@ public record PlainView(
                         .sparingTypes(exported.leaves())
                         .dots(),
                 List.of(),
+                exported.leaves());
+    }
+
+    /** A string whose pages were not read is left out, and so are its siblings, which could pass for the newest. */
+    private static PlainView withoutValues(Row exported) {
+        List<Leaf> values = exported.newestFirst().stream()
+                .filter(leaf -> leaf.path().isEmpty() || PageLeaves.isHeader(leaf))
+                .toList();
+        return new PlainView(
+                List.of(),
+                Content.typesIn(exported.leaves()),
+                exported.context().sparing(exported.dots()),
+                values,
                 exported.leaves());
     }
 

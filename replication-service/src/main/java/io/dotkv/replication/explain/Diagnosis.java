@@ -26,6 +26,9 @@ import java.util.stream.Collectors;
  * cover it; which of the two cannot be told.
  */
 final class Diagnosis {
+    static final String OF_PAGES =
+            "It has a string in pages, whose header and head count as parts. The pages are not counted or compared here: `dotkv cluster scrub` compares them.";
+
     private Diagnosis() {}
 
     /** @param unlisted so many more values there are */

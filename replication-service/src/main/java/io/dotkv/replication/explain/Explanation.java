@@ -7,6 +7,8 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.Content;
 import io.dotkv.kernel.types.DataType;
+import io.dotkv.kernel.types.PageLeaves;
+import io.dotkv.kernel.types.StringAssembly;
 import io.dotkv.replication.api.KeyExplanation;
 import io.dotkv.replication.api.KeyExplanation.Copy;
 import io.dotkv.replication.api.KeyExplanation.Held;
@@ -46,7 +48,11 @@ final class Explanation {
 
     /** A replica has shown its row, as it exports it. */
     void has(NodeId node, Row row, boolean isVoting) {
-        rows.put(node, row);
+        // Each header is shown by itself, because replicas are compared by their dots.
+        List<Leaf> leaves = row.leaves().stream()
+                .flatMap(leaf -> StringAssembly.ofInline(List.of(leaf)).stream())
+                .toList();
+        rows.put(node, new Row(leaves, row.context()));
         votes.put(node, isVoting);
     }
 
@@ -68,6 +74,9 @@ final class Explanation {
         List<String> findings = Diagnosis.of(copies, values, unlisted, parts, nameOf);
         if (!Content.largeIn(typed).isEmpty()) {
             findings.add(Diagnosis.ofLarge(Content.largeIn(typed)));
+        }
+        if (PageLeaves.needRows(typed)) {
+            findings.add(Diagnosis.OF_PAGES);
         }
         return new KeyExplanation(partition, copies, values, unlisted, types, findings);
     }

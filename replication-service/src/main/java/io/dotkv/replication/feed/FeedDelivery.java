@@ -12,6 +12,7 @@ import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.types.Content;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.kernel.types.PageLeaves;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.FeedOperation;
@@ -182,11 +183,13 @@ final class FeedDelivery {
 
     /** The history lacks the elements that were written before it began, so it cannot tell a large collection. */
     static Result<Content> content(Row row) {
-        if (LargeCollections.hasHead(row)) {
+        if (!Content.largeIn(row.leaves()).isEmpty() || PageLeaves.needRows(row.leaves())) {
             return new Result.NotApplied<>(new Failure(
                     Failure.Reason.NO_HISTORY,
-                    "The key had a large collection at that time, of which the history has only the changes. Read these"
-                            + " with a watch of events, or with `dotkv history`."));
+                    PageLeaves.needRows(row.leaves())
+                            ? "The key had a string at that time whose pages the history does not hold: it was beyond the limit of a value, or began before the history."
+                            : "The key had a large collection at that time, of which the history has only the changes. Read these"
+                                    + " with a watch of events, or with `dotkv history`."));
         }
         try {
             return new Result.Done<>(Content.of(row.leaves()));

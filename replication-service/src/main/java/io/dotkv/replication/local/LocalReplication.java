@@ -39,6 +39,7 @@ import io.dotkv.replication.coordinate.PendingScan;
 import io.dotkv.replication.coordinate.PendingWrite;
 import io.dotkv.replication.coordinate.RequestAdmission;
 import io.dotkv.replication.coordinate.RequestPorts;
+import io.dotkv.replication.coordinate.StringRead;
 import io.dotkv.replication.coordinate.Timers;
 import io.dotkv.replication.evict.Evictor;
 import io.dotkv.replication.feed.Feeds;
@@ -53,10 +54,10 @@ import io.dotkv.replication.strict.GroupSweeper;
 import io.dotkv.replication.strict.StrictKeys;
 import io.dotkv.storage.api.Storage;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -234,9 +235,15 @@ public final class LocalReplication implements Replication, AutoCloseable {
 
     @Override
     public CompletionStage<Result<PlainValues>> read(Operation.Read read) {
-        return read(
-                read,
-                (joined, current) -> joined.liveAt(ports.clock().wallMillis()).values(read, current));
+        CompletionStage<Result<JoinedRow>> row = row(read);
+        return Result.cancelling(
+                row,
+                Result.then(
+                        row,
+                        stored -> new StringRead(read, requests, this::row)
+                                .complete(stored)
+                                .thenApply(whole -> whole.flatMap(
+                                        joined -> joined.values(read, Objects.requireNonNull(topology))))));
     }
 
     @Override
@@ -251,7 +258,8 @@ public final class LocalReplication implements Replication, AutoCloseable {
 
     /** With the leaves that have expired: a deadline is one. */
     private CompletionStage<Result<JoinedRow>> row(Operation.Read read) {
-        return read(read, (joined, _) -> new Result.Done<>(joined));
+        evictor.used(read.key());
+        return unusedRow(read);
     }
 
     /** Runs commands on ordinary keys. */
@@ -264,15 +272,13 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return commands.commit(operation);
     }
 
-    /** @param view what the client gets of a row */
-    private <T> CompletionStage<Result<T>> read(Operation.Read read, BiFunction<JoinedRow, Topology, Result<T>> view) {
-        evictor.used(read.key());
+    /** Reads a row, and does not count that as a use of its key. */
+    private CompletionStage<Result<JoinedRow>> unusedRow(Operation.Read read) {
         return intake.serve(read, requests, current -> {
             DotSet session = read.session().isPresent()
                     ? current.tokens().context(read.session().get(), current.partitionOf(read.key()))
                     : DotSet.EMPTY;
-            return newest -> new PendingRead(read, session, newest, requests)
-                    .start(result -> result.flatMap(joined -> view.apply(joined, newest)));
+            return newest -> new PendingRead(read, session, newest, requests).start(Function.identity());
         });
     }
 
@@ -282,7 +288,9 @@ public final class LocalReplication implements Replication, AutoCloseable {
             Bytes after = scan.page().isPresent()
                     ? current.tokens().page(scan.page().get(), scan.prefix(), scan.range())
                     : Bytes.EMPTY;
-            return newest -> new PendingScan(scan, after, newest, scans).start();
+            return newest -> new PendingScan(
+                            scan, after, newest, scans, read -> new StringRead(read, requests, this::unusedRow).start())
+                    .start();
         });
     }
 

@@ -18,6 +18,7 @@ final class EngineWork implements FaultHooks {
     long gets;
     long scans;
     long writtenBytes;
+    long gottenBytes;
     long largestBatchBytes;
 
     /** How many deleted keys the cursors have passed, as those of an engine do until a compaction. */
@@ -39,7 +40,17 @@ final class EngineWork implements FaultHooks {
         @Override
         public byte @Nullable [] get(byte[] key) {
             gets++;
-            return super.get(key);
+            return counted(super.get(key));
+        }
+
+        @Override
+        public byte @Nullable [] getCached(byte[] key) {
+            return counted(super.getCached(key));
+        }
+
+        private byte @Nullable [] counted(byte @Nullable [] value) {
+            gottenBytes += value == null ? 0 : value.length;
+            return value;
         }
 
         @Override

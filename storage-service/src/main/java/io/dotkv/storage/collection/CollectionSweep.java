@@ -16,6 +16,7 @@ import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.types.Cancels;
 import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.kernel.types.PageLeaves;
 import io.dotkv.kernel.types.RowEdit;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EventLog;
@@ -41,6 +42,7 @@ import java.util.function.Consumer;
  *   <li>The leaves that a mark covers are deleted. A swept mark then records the clock.
  *   <li>When all replicas have that clock, the marks go.
  *   <li>A head without elements goes, and elements without a head get one.
+ *   <li>The head of a string whose header is gone becomes a clear mark.
  * </ol>
  *
  * <p>The node that wrote a leaf acts on it. The others begin a minute later, in case it is gone. They leave the
@@ -106,7 +108,7 @@ public final class CollectionSweep {
             ports.indexes().touched(index);
             return new Progress(index.count(ports.rows(), turn.limit, turn.onDamage), soonMillis);
         }
-        if (!mendDeadline(index, control, markMillis == AT_ONCE, turn)) {
+        if (collection.kind() != Kind.STRING && !mendDeadline(index, control, markMillis == AT_ONCE, turn)) {
             return new Progress(0, turn.nowMillis + AGAIN_MILLIS);
         }
         if (LargeCollections.isPastDeadline(control, turn.passedMillis - ExpiryIndex.GRACE_MILLIS)) {
@@ -144,7 +146,7 @@ public final class CollectionSweep {
 
     /**
      * Deletes the elements of the heads that are about to leave the row of a key, unless a deadline will. They would
-     * get a new head otherwise.
+     * get a new head otherwise. The pages of a string are to get one, since its header may live on.
      */
     public void clearEnded(Key key, Row row, List<Leaf> ended, Turn turn) throws DamagedRowException {
         if (!LargeCollections.hasHead(row)) {
@@ -155,7 +157,7 @@ public final class CollectionSweep {
             List<Leaf> going = heads.stream()
                     .filter(head -> Row.dotsOf(ended).contains(head.dot()))
                     .toList();
-            if (going.isEmpty()) {
+            if (going.isEmpty() || kind == Kind.STRING) {
                 continue;
             }
             ports.indexes().trim();
@@ -296,14 +298,34 @@ public final class CollectionSweep {
         Row row = ports.rows().row(key);
         List<Leaf> heads = LargeCollections.heads(row, kind);
         DotSet clock = ports.rows().clock();
-        if (heads.isEmpty() == (index.size() == 0) || LargeCollections.isPastDeadline(control, turn.nowMillis)) {
+        boolean lacksHeader = kind == Kind.STRING && !PageLeaves.needRows(row.leaves());
+        if (lacksHeader && !heads.isEmpty()) {
+            clearPages(index, control, row, turn);
+        } else if (heads.isEmpty() == (index.size() == 0) || LargeCollections.isPastDeadline(control, turn.nowMillis)) {
             return true;
+        } else if (lacksHeader && !index.hasWholeWrites(clock)) {
+            // The header may be on its way, and a head without it would have the pages deleted.
+            return false;
         } else if (heads.isEmpty() && !isFirstLook && clock.equals(clock.base())) {
             write(key, row, turn, edit -> edit.head(kind, clock, LargeCollections.deadlineMillis(control)));
         } else if (!heads.isEmpty() && isDue(heads, turn) && clock.containsAll(LargeCollections.clocksOf(heads))) {
             write(key, row, turn, edit -> edit.removeHeads(kind));
         }
         return false;
+    }
+
+    /** Deletes the pages of a string that was replaced. Those of a later string can be here already, and stay. */
+    private void clearPages(ElementIndex index, Row control, Row row, Turn turn) {
+        List<Leaf> heads = LargeCollections.heads(row, Kind.STRING);
+        DotSet seen = LargeCollections.seenBy(heads);
+        if (isDue(heads, turn) && ports.rows().clock().containsAll(seen)) {
+            write(
+                    index.control(),
+                    control,
+                    turn,
+                    edit -> edit.clearMark(seen.union(LargeCollections.cleared(control))));
+            write(index.keys().owner(), row, turn, edit -> edit.removeHeads(Kind.STRING));
+        }
     }
 
     private static boolean isDue(List<Leaf> leaves, Turn turn) {

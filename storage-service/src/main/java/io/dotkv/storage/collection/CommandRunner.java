@@ -36,6 +36,7 @@ import io.dotkv.storage.replica.write.RowSummary;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -56,6 +57,7 @@ public final class CommandRunner {
 
     private final CollectionPorts ports;
     private final int maxValueBytes;
+    private final BooleanSupplier hasFeatureOfPages;
     private final Latches latches = new Latches();
     private final Claims claims = new Claims();
     private final CollectionSweep sweep;
@@ -86,6 +88,7 @@ public final class CommandRunner {
         this.ports = ports;
         this.maxValueBytes = maxValueBytes;
         this.sweep = new CollectionSweep(ports, latches);
+        this.hasFeatureOfPages = () -> ports.peers().support(Feature.PAGED_STRINGS);
     }
 
     /** Sets who is told of each element row that is read or staged. The listener must not use this replica. */
@@ -198,7 +201,8 @@ public final class CommandRunner {
                 () -> rowOf(key, attempt),
                 kind -> large(key, kind, attempt),
                 ports.rows().clock(),
-                attempt.nowMillis);
+                attempt.nowMillis,
+                hasFeatureOfPages);
     }
 
     private Row rowOf(Key key, Attempt attempt) {
@@ -284,7 +288,7 @@ public final class CommandRunner {
         }
 
         Execution stage(Reply reply) {
-            boolean adds = edit.string() != null
+            boolean adds = edit.kind() == Kind.STRING
                     || edit.elements().sequencedValues().stream()
                             .anyMatch(each -> !(each instanceof Edit.Remove || each instanceof Edit.Expire));
             if (adds && !attempt.mayAdd && !drainsStream) {
@@ -307,7 +311,8 @@ public final class CommandRunner {
         private boolean isGone() {
             for (Leaf leaf : ports.row(key).liveAt(attempt.nowMillis).leaves()) {
                 Kind headed = LargeCollections.headOf(leaf);
-                if (ElementLeaves.kindOf(leaf) != null || (headed != null && !hasOnlyExpired(headed))) {
+                if (ElementLeaves.kindOf(leaf) != null
+                        || (headed != null && headed != Kind.STRING && !hasOnlyExpired(headed))) {
                     return false;
                 }
             }
@@ -347,6 +352,9 @@ public final class CommandRunner {
         }
 
         private @Nullable Delta planned() {
+            StringPlanner strings = new StringPlanner(
+                    state, edit, maxValueBytes, ports.history().keeps(key));
+            strings.preferWholeValue();
             KeyWrite write = new KeyWrite(
                     ports,
                     new KeyWrite.Writer(
@@ -357,7 +365,7 @@ public final class CommandRunner {
                             attempt.mode.doubtsDeadlines()),
                     key,
                     state.row());
-            new EditPlanner(state, edit, write, ports.peers()).plan();
+            new EditPlanner(state, edit, write, ports.peers()).plan(strings);
             if (!write.isInline()) {
                 return write.stage(requestId);
             } else if (write.inline().isEmpty()) {
@@ -385,7 +393,7 @@ public final class CommandRunner {
             // A new entry of a list or stream competes with no other write. With a high rank it would outlive its pop.
             boolean isPush = edit.kind() == Kind.LIST || edit.kind() == Kind.STREAM;
             // A string that is made from the one at this replica, as by SETBIT, can differ from attempt to attempt.
-            boolean mayDiffer = edit.string() != null && !edit.clears();
+            boolean mayDiffer = edit.patches() != null || (edit.string() != null && !edit.clears());
             return new OwnAttempt(
                     attempt.mode.hasAsked() && !isPush ? Ranking.ASKED : Ranking.BY_REPLACED,
                     0,

@@ -14,6 +14,7 @@ import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.Patches;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.RowEdit;
@@ -99,7 +100,7 @@ final class EditPlanner {
         return after == null ? 0 : after.sizeBytes();
     }
 
-    void plan() {
+    void plan(StringPlanner strings) {
         write.inline().as(keeping);
         Edit.Moved moved = edit.moved();
         if (moved != null) {
@@ -116,7 +117,7 @@ final class EditPlanner {
             }
         }
         Kind kind = edit.kind();
-        boolean isSet = isPut && edit.clears() && !edit.keepsExpiry();
+        boolean isSet = (isPut || edit.patches() != null) && edit.clears() && !edit.keepsExpiry();
         if (string != null && edit.keepsExpiry()) {
             write.inline().putStringInstead(string, expiresMillis);
         } else if (string != null && isPut) {
@@ -126,6 +127,10 @@ final class EditPlanner {
             write.inline().addDecimalToString(decimal, string, expiresMillis);
         } else if (string != null) {
             write.inline().addToString(edit.amount().getAsLong(), string, expiresMillis);
+        } else if (edit.patches() instanceof Patches patches) {
+            write.inline().as(isSet ? setting() : keeping);
+            strings.plan(patches, write, expiresMillis);
+            write.inline().as(keeping);
         } else if (kind != null) {
             planElements(kind);
         }

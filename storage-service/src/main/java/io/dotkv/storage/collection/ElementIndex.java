@@ -3,6 +3,7 @@ package io.dotkv.storage.collection;
 import com.google.common.primitives.Longs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.CancelLeaves;
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -144,6 +145,15 @@ final class ElementIndex {
     /** No command walks a list by digests. */
     private boolean hasDigests() {
         return keys.kind().hasNames() && !header.cleared.isEmpty();
+    }
+
+    /**
+     * Whether a clock without gaps has the whole of each write that made an element. A write changes the row of its key
+     * last, so the next event of its actor must be there.
+     */
+    boolean hasWholeWrites(DotSet clock) {
+        return header.highest.actors().stream()
+                .allMatch(actor -> clock.contains(new Dot(actor, header.highest.highest(actor) + 1)));
     }
 
     DotSet cleared() {

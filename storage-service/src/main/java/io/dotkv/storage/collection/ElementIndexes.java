@@ -11,6 +11,7 @@ import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Cancels;
 import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.kernel.types.PageLeaves;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.store.DamagedRowException;
@@ -176,6 +177,7 @@ public final class ElementIndexes implements Staging.Listener {
             ElementIndex index = of(new ElementRows(key, kind));
             mark(doubted, index, has == (index.size() == 0));
             mark(due, index, has && !KeyExpiry.isUniform(after.leaves()));
+            mark(due, index, has && kind == Kind.STRING && !PageLeaves.needRows(after.leaves()));
         }
     }
 

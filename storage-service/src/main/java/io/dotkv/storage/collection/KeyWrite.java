@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
@@ -19,6 +20,7 @@ import io.dotkv.kernel.types.Draft;
 import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.RowEdit;
+import io.dotkv.kernel.types.WriteStamp;
 import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.WriteId;
@@ -67,6 +69,11 @@ final class KeyWrite {
         Touched(ElementIndex index, Part control) {
             this.index = index;
             this.control = control;
+        }
+
+        /** The pages of a string have no deadline: they end with its header. */
+        long deadlineMillis() {
+            return index.keys().kind() == Kind.STRING ? 0 : expiresMillis;
         }
     }
 
@@ -147,7 +154,7 @@ final class KeyWrite {
         List<Leaf> going = new ArrayList<>(0);
         for (Leaf leaf : new DueLeaves(main.before).endedAt(writer.nowMillis)) {
             Kind headed = LargeCollections.headOf(leaf);
-            if (!leaf.role().isOwn() && headed != null) {
+            if (!leaf.role().isOwn() && headed != null && headed != Kind.STRING) {
                 touch(headed);
             } else if (!leaf.role().isOwn()) {
                 going.add(leaf);
@@ -169,6 +176,25 @@ final class KeyWrite {
                 Refusal.Reason.NOT_VOTING,
                 Refusal.Cause.MAY_LACK_EXPIRY,
                 "the replica may have missed a later expiry of the key");
+    }
+
+    /** Deletes the element rows that the writers of the present heads had. Rows that came ahead of their head stay. */
+    void clearSeenByHeads(Kind kind) {
+        List<Leaf> heads = LargeCollections.heads(main.before, kind);
+        if (!heads.isEmpty()) {
+            touch(kind).moved =
+                    LargeCollections.seenBy(heads).intersect(ports.rows().clock());
+        }
+    }
+
+    /** The dot that it will take first. */
+    Dot firstEvent() {
+        return ports.rows().next(writer.own);
+    }
+
+    /** Names this write. It is newer than the leaves in the row of the key. */
+    WriteStamp stamp() {
+        return new WriteStamp(timeOf(main), writer.own);
     }
 
     /** Sets when the element rows of a kind end; 0 for never. */
@@ -233,6 +259,11 @@ final class KeyWrite {
                 throw mayLackExpiry();
             }
             collection.expiresMillis = collection.isCleared ? 0 : endMillis;
+            if (kind == Kind.STRING) {
+                // The header alone says which pages count. A clear could take those of a later string.
+                collection.isCleared = false;
+                collection.moved = null;
+            }
             return collection;
         });
     }
@@ -268,7 +299,7 @@ final class KeyWrite {
         Iterator<DotSet> known = onlyInline.iterator();
         for (Touched collection : touched.values()) {
             collection.index.onlyInline(known.next());
-            if (!editHead(collection) && collection.expiresMillis != 0) {
+            if (!editHead(collection) && collection.deadlineMillis() != 0) {
                 // The deadline would end the elements of a later collection under this key.
                 Part control = read(collection.index.control());
                 control.edit.deadline(0);
@@ -290,8 +321,8 @@ final class KeyWrite {
         } else if (collection.moved != null) {
             collection.control.edit.partialClearMark(collection.moved.union(LargeCollections.cleared(before)));
         }
-        if (collection.expiresMillis != (collection.isCleared ? 0 : LargeCollections.deadlineMillis(before))) {
-            collection.control.edit.deadline(collection.expiresMillis);
+        if (collection.deadlineMillis() != (collection.isCleared ? 0 : LargeCollections.deadlineMillis(before))) {
+            collection.control.edit.deadline(collection.deadlineMillis());
         }
     }
 

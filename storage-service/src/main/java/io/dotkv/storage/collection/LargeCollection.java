@@ -20,6 +20,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -67,10 +68,13 @@ final class LargeCollection implements AutoCloseable {
     List<Leaf> leaves(Bytes name) {
         ports.indexes().step();
         Key key = index.rowKey(Element.digestOf(name));
-        Row row = ports.row(key);
-        knownBytes += key.bytes().length() + row.weightBytes();
-        if (knownBytes <= KNOWN_BYTES) {
-            known.put(key, row);
+        Row row = known.get(key);
+        if (row == null) {
+            row = ports.row(key);
+            knownBytes += key.bytes().length() + row.weightBytes();
+            if (knownBytes <= KNOWN_BYTES) {
+                known.put(key, row);
+            }
         }
         return live(row);
     }
@@ -95,11 +99,21 @@ final class LargeCollection implements AutoCloseable {
 
     /** The elements from a digest on, but for those with some digests. Their places are their digests. */
     Iterator<Found> byDigest(Bytes from, Set<Bytes> hidden) {
+        return byDigest(
+                from, hidden, (digest, leaves) -> new Found(digest, () -> FieldExpiry.elementOfRow(kind, leaves)));
+    }
+
+    /** The live leaves of each element. */
+    Iterator<List<Leaf>> all() {
+        return byDigest(Bytes.EMPTY, Set.of(), (_, leaves) -> leaves);
+    }
+
+    private <T> Iterator<T> byDigest(Bytes from, Set<Bytes> hidden, BiFunction<Bytes, List<Leaf>, T> shown) {
         boolean isListed = index.isSparse();
         Overlay.Walk walk = opened(isListed ? index.walkDigests(from) : index.walkRows(from));
         return new AbstractIterator<>() {
             @Override
-            protected @Nullable Found computeNext() {
+            protected @Nullable T computeNext() {
                 while (walk.hasNext()) {
                     ports.indexes().step();
                     Overlay.Entry entry = walk.next();
@@ -107,7 +121,7 @@ final class LargeCollection implements AutoCloseable {
                             isListed ? index.listedIn(entry) : index.keys().digestIn(ElementIndex.keyOf(entry));
                     List<Leaf> leaves = live(isListed ? ports.row(index.rowKey(digest)) : rowOf(entry));
                     if (!leaves.isEmpty() && !hidden.contains(digest)) {
-                        return new Found(digest, () -> FieldExpiry.elementOfRow(kind, leaves));
+                        return shown.apply(digest, leaves);
                     }
                 }
                 return endOfData();

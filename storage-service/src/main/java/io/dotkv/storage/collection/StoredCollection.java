@@ -66,6 +66,11 @@ final class StoredCollection {
         return large != null;
     }
 
+    @Nullable
+    LargeCollection rows() {
+        return large;
+    }
+
     /** The row of an element if the command has read it by name. */
     @Nullable
     Row knownRow(Key key) {

@@ -13,11 +13,16 @@ import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.kernel.types.PageLeaves;
+import io.dotkv.kernel.types.PagedString;
+import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Victims;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,15 +36,24 @@ public final class StoredKey implements KeyState, AutoCloseable {
     private final Function<Kind, @Nullable LargeCollection> rows;
     private final DotSet clock;
     private final long nowMillis;
+    private final BooleanSupplier hasFeatureOfPages;
+    private @Nullable Boolean takesLongStrings;
     private @Nullable Row stored;
     private @Nullable Row live;
+    private @Nullable PagedString paged;
     private @Nullable EnumMap<Kind, StoredCollection> collections;
 
     /**
      * @param rows opens the element rows of a kind that has a head; null if their deadline has passed
      * @param clock the events whose effects the rows have
      */
-    StoredKey(Supplier<Row> source, Function<Kind, @Nullable LargeCollection> rows, DotSet clock, long nowMillis) {
+    StoredKey(
+            Supplier<Row> source,
+            Function<Kind, @Nullable LargeCollection> rows,
+            DotSet clock,
+            long nowMillis,
+            BooleanSupplier hasFeatureOfPages) {
+        this.hasFeatureOfPages = hasFeatureOfPages;
         this.clock = clock;
         this.source = source;
         this.rows = rows;
@@ -48,7 +62,7 @@ public final class StoredKey implements KeyState, AutoCloseable {
 
     /** A key whose row has no head. Any one thread. */
     public static StoredKey ofSmall(Row row, long nowMillis) {
-        return new StoredKey(() -> row, _ -> null, row.context(), nowMillis);
+        return new StoredKey(() -> row, _ -> null, row.context(), nowMillis, () -> false);
     }
 
     boolean isRead() {
@@ -66,6 +80,7 @@ public final class StoredKey implements KeyState, AutoCloseable {
     List<Leaf> live() {
         if (live == null) {
             live = row().liveAt(nowMillis);
+            paged = PagedString.shownIn(live.leaves());
         }
         return live.leaves();
     }
@@ -79,13 +94,37 @@ public final class StoredKey implements KeyState, AutoCloseable {
         return nowMillis;
     }
 
+    /** The string, if it is stored in pages. */
+    @Nullable
+    PagedString paged() {
+        return live().isEmpty() ? null : paged;
+    }
+
+    /**
+     * The pages of such a string.
+     *
+     * @throws NotServedException while pages that it has had from the start are on their way, also from another region
+     */
+    StoredPages pages() {
+        PagedString string = Objects.requireNonNull(paged());
+        if (string.lacksPages(live(), clock)) {
+            throw new NotServedException(
+                    Refusal.Reason.NOT_VOTING,
+                    Refusal.Cause.MAY_LACK_ELEMENTS,
+                    "the replica may lack elements of the key: pages of its string are on their way");
+        }
+        return new StoredPages(
+                string, string.hasRows() ? collection(Kind.STRING).rows() : null);
+    }
+
     StoredCollection collection(Kind kind) {
         if (collections == null) {
             collections = new EnumMap<>(Kind.class);
         }
         return collections.computeIfAbsent(kind, _ -> {
             List<Leaf> inline = new ArrayList<>(live().size());
-            boolean hasHead = false;
+            // The header of a string says whether it has rows, whatever has become of their head.
+            boolean hasHead = kind == Kind.STRING && PageLeaves.needRows(live());
             for (Leaf leaf : live()) {
                 hasHead |= LargeCollections.headOf(leaf) == kind;
                 if (ElementLeaves.kindOf(leaf) == kind) {
@@ -96,10 +135,13 @@ public final class StoredKey implements KeyState, AutoCloseable {
         });
     }
 
-    /** The kind of a leaf, or of a head that has elements. */
+    /** The kind of a leaf, or of the head of a collection that has elements. */
     private @Nullable Kind shownKindOf(Leaf leaf) {
         Kind headed = LargeCollections.headOf(leaf);
-        return headed == null ? ElementLeaves.kindOf(leaf) : collection(headed).isEmpty() ? null : headed;
+        if (headed == null) {
+            return ElementLeaves.kindOf(leaf);
+        }
+        return headed == Kind.STRING || collection(headed).isEmpty() ? null : headed;
     }
 
     @Override
@@ -142,7 +184,27 @@ public final class StoredKey implements KeyState, AutoCloseable {
 
     @Override
     public Bytes string() {
-        return ElementLeaves.string(live());
+        return paged() == null ? ElementLeaves.string(live()) : stringPart(0, stringLength());
+    }
+
+    @Override
+    public int stringLength() {
+        PagedString string = paged();
+        return string == null ? string().length() : string.length();
+    }
+
+    @Override
+    public Bytes stringPart(int from, int to) {
+        return paged() == null ? KeyState.super.stringPart(from, to) : pages().part(from, to);
+    }
+
+    /** A header proves that all nodes had the feature. The answer stays the same while the command runs. */
+    @Override
+    public boolean takesLongStrings() {
+        if (takesLongStrings == null) {
+            takesLongStrings = paged() != null || hasFeatureOfPages.getAsBoolean();
+        }
+        return takesLongStrings;
     }
 
     @Override

@@ -67,13 +67,20 @@ final class CommandedReplicas {
     }
 
     List<String> run(Host host, Command command) {
+        Execution execution = runUnheard(host, command, new CommandId(random.nextLong(), random.nextLong()));
+        spread(host, execution);
+        return wordsOf(execution.reply());
+    }
+
+    /** The other replicas get the change only later. */
+    Execution runUnheard(Host host, Command command, CommandId id) {
         Execution execution = host.peer
                 .replica
                 .commands()
                 .run(
                         command,
                         new CommandRunner.Attempt(
-                                new CommandId(random.nextLong(), random.nextLong()),
+                                id,
                                 ANYWAY,
                                 host.peer.actor(),
                                 () -> HybridTime.ofMillis(wallMillis + random.nextInt(50)),
@@ -83,9 +90,14 @@ final class CommandedReplicas {
         if (execution.delta() != null) {
             host.write();
             changes.add(execution);
-            othersThan(host).stream().filter(_ -> random.nextInt(2) == 0).forEach(other -> apply(other, execution));
         }
-        return wordsOf(execution.reply());
+        return execution;
+    }
+
+    void spread(Host from, Execution execution) {
+        if (execution.delta() != null) {
+            othersThan(from).stream().filter(_ -> random.nextInt(2) == 0).forEach(other -> apply(other, execution));
+        }
     }
 
     static List<String> wordsOf(Reply reply) {
@@ -152,7 +164,7 @@ final class CommandedReplicas {
         }
     }
 
-    private void sweep(Host host, int limit) {
+    void sweep(Host host, int limit) {
         hearOthers(host);
         host.peer.replica.maintenance().expire(wallMillis, limit, key -> fail(key + " is not damaged"));
         host.applied(List.of());
@@ -180,6 +192,12 @@ final class CommandedReplicas {
         return first;
     }
 
+    /** The string at a replica; empty for an absent key. */
+    Bytes string(Host host) {
+        Reply reply = runUnheard(host, commandOf("get"), new CommandId(1, 1)).reply();
+        return reply instanceof Reply.Bulk(Bytes bytes) ? bytes : Bytes.EMPTY;
+    }
+
     /** Also after all deltas have come again. */
     void assertNothingIsLeft(Kind kind) {
         rest();
@@ -196,7 +214,7 @@ final class CommandedReplicas {
         }
     }
 
-    private List<Host> othersThan(Host host) {
+    List<Host> othersThan(Host host) {
         return hosts.stream().filter(other -> other != host).toList();
     }
 

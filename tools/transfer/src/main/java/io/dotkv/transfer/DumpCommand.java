@@ -195,7 +195,11 @@ public final class DumpCommand extends ConsoleCommand {
                 otherDatabases.add(number);
                 return;
             }
-            for (DumpEntry entry : page) {
+            for (DumpEntry scanned : page) {
+                DumpEntry entry = large.withString(scanned);
+                if (entry.content().isEmpty()) {
+                    continue;
+                }
                 entries++;
                 write(
                         format == FileFormat.JSONL

@@ -123,7 +123,13 @@ final class EntryWriter {
     private CompletionStage<?> putValues(DumpEntry entry) {
         return switch (entry.plainValues().size()) {
             case 0 -> CompletableFuture.completedFuture(entry);
-            case 1 -> put(entry, 0, PutOptions.DEFAULT);
+            case 1 ->
+                LongStrings.after(
+                        put(entry, 0, PutOptions.DEFAULT),
+                        collections,
+                        entry.key(),
+                        entry.plainValues().getFirst(),
+                        entry.expiryOfValue(0));
             default -> putSiblings(entry);
         };
     }

@@ -27,4 +27,9 @@ interface LargeKeys {
      * key holds, with the collections that have become small since a scan found them large.
      */
     Content<Bytes> read(Bytes key, Parts parts) throws IOException;
+
+    /** The entry with its string, if the scan has only named that. It is empty if the key is gone by now. */
+    default DumpEntry withString(DumpEntry entry) {
+        return entry;
+    }
 }

@@ -2,10 +2,14 @@ package io.dotkv.transfer;
 
 import com.google.common.collect.Lists;
 import io.dotkv.cli.format.PageCursor;
+import io.dotkv.cli.input.TextInput;
 import io.dotkv.client.admin.storage.StoredRow;
+import io.dotkv.client.call.ErrorCode;
+import io.dotkv.client.call.NotAppliedException;
 import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Content;
+import io.dotkv.client.data.DataType;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
@@ -16,6 +20,8 @@ import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.LiveElements;
+import io.dotkv.kernel.types.PageLeaves;
+import io.dotkv.kernel.types.StringAssembly;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,6 +44,7 @@ record LocalElements(LocalScan scan) implements LargeKeys {
     private static final long ELEMENT_BYTES = 200;
 
     private static final List<Kind> LIST_FIRST = ElementRows.kinds().reversed().stream()
+            .filter(kind -> kind != Kind.STRING)
             .sorted(Comparator.comparing(kind -> kind != Kind.LIST))
             .toList();
 
@@ -49,8 +56,8 @@ record LocalElements(LocalScan scan) implements LargeKeys {
     @Override
     public Content<Bytes> read(Bytes key, Parts parts) throws IOException {
         long wallMillis = System.currentTimeMillis();
-        Key name = new Key(io.dotkv.kernel.Bytes.wrap(key.toByteArray()));
-        Row owner = row(name).liveAt(wallMillis);
+        Key name = keyOf(key);
+        Row owner = wholeRow(name, wallMillis);
         for (Kind kind : LIST_FIRST) {
             if (!LargeCollections.heads(owner, kind).isEmpty()) {
                 ElementRows rows = new ElementRows(name, kind);
@@ -67,13 +74,41 @@ record LocalElements(LocalScan scan) implements LargeKeys {
                 }
             }
         }
-        return Contents.withoutLarge(scan.content(
-                key,
-                owner.leaves().stream()
-                        .filter(leaf -> Optional.ofNullable(ElementLeaves.kindOf(leaf)).stream()
-                                .allMatch(kind ->
-                                        LargeCollections.heads(owner, kind).isEmpty()))
-                        .toList()));
+        return Contents.withoutLarge(scan.entry(key, owner).content());
+    }
+
+    @Override
+    public DumpEntry withString(DumpEntry entry) {
+        return entry.content().large().contains(DataType.REGISTER)
+                ? scan.entry(entry.key(), wholeRow(keyOf(entry.key()), System.currentTimeMillis()))
+                : entry;
+    }
+
+    private static Key keyOf(Bytes key) {
+        return new Key(io.dotkv.kernel.Bytes.wrap(key.toByteArray()));
+    }
+
+    /** The live row of a key, with plain values for its strings in pages. */
+    private Row wholeRow(Key key, long wallMillis) {
+        Row owner = row(key).liveAt(wallMillis);
+        if (!PageLeaves.needRows(owner.leaves())) {
+            return owner;
+        }
+        Key control = new ElementRows(key, Kind.STRING).control();
+        LiveElements live = LiveElements.of(row(control), wallMillis);
+        StringAssembly strings = new StringAssembly(owner.leaves());
+        scan.rows(LocalScan.bytes(control.bytes()), PAGE_ROWS)
+                .forEachRemaining(page -> page.forEach(
+                        stored -> strings.add(live.in(LocalScan.row(stored)).leaves())));
+        if (strings.isOutdatedBy(LiveElements.of(row(control), wallMillis))) {
+            throw new NotAppliedException(
+                    "The key " + TextInput.lenient(LocalScan.bytes(key.bytes()))
+                            + " was replaced while its pages were read. Dump again.",
+                    ErrorCode.UNAVAILABLE,
+                    "OVERLOADED",
+                    scan.node());
+        }
+        return new Row(strings.leaves(), owner.context());
     }
 
     private static Optional<Instant> deadline(LiveElements live) {

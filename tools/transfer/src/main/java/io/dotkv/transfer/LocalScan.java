@@ -47,15 +47,21 @@ record LocalScan(DotKv db, Endpoint node, Bytes prefix, int pageSize) {
                 rows.nextToken());
     }
 
+    /** A string with pages in element rows is only named, as a large register. */
     private DumpEntry entry(StoredRow stored) {
-        Row row = row(stored).liveAt(System.currentTimeMillis());
+        return entry(stored.key(), row(stored).liveAt(System.currentTimeMillis()));
+    }
+
+    DumpEntry entry(Bytes key, Row row) {
         List<Leaf> small = row.leaves().stream()
                 .filter(leaf -> {
                     Kind kind = ElementLeaves.kindOf(leaf);
-                    return kind == null || LargeCollections.heads(row, kind).isEmpty();
+                    return kind == null
+                            || kind == Kind.STRING
+                            || LargeCollections.heads(row, kind).isEmpty();
                 })
                 .toList();
-        DumpEntry entry = new DumpEntry(stored.key(), content(stored.key(), small));
+        DumpEntry entry = new DumpEntry(key, content(key, small));
         return entry.isOnlyCounter() && small.stream().anyMatch(PlainLeaves::isIncrement) ? entry.incremented() : entry;
     }
 

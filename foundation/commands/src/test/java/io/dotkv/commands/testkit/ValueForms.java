@@ -1,9 +1,11 @@
 package io.dotkv.commands.testkit;
 
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.types.PagedString;
+import java.util.List;
 
 /** The {@linkplain CommandForms forms} for bits, HyperLogLogs and places. */
-final class ValueForms {
+public final class ValueForms {
 
     private static final String SEARCH_OPTIONS = "asc|desc? count,$count|count,3,any?";
     private static final String DETAILS = "withdist? withcoord? withhash?";
@@ -32,6 +34,23 @@ final class ValueForms {
             geosearchstore @geo @geo fromlonlat $longitude $latitude byradius $distance km OPTIONS
             """);
 
+    /** For strings of many pages, with offsets around their borders. */
+    public static final List<String> LONG_STRINGS = """
+            =setbit @string $bitOffset 0|1
+            =setbit @string $bitOffset 0|1
+            getbit @string $bitOffset
+            =setrange @string $offset $text
+            =append|append|set @string $text
+            =getrange @string $offset $offset|-1
+            =bitcount @string $offset,$offset|$bitOffset,$bitOffset,bit?
+            =bitpos @string 0|1 $offset|$offset,$offset|$bitOffset,$bitOffset,bit?
+            =bitfield @string set,u1,$bitOffset,1|incrby,$width,$bitOffset,$index get,$width,$bitOffset
+            =get|strlen|incr|ttl|getdel @string
+            =expire @string 1000000
+            =bitop and|or|xor @string @string @string
+            =rename @string @string
+            """.lines().toList();
+
     private ValueForms() {}
 
     private static String expanded(String forms) {
@@ -41,6 +60,8 @@ final class ValueForms {
     /** Draws a word of these forms. Any other stands for itself. */
     static String word(String form, RandomSource random) {
         return switch (form) {
+            case "$offset" -> Integer.toString(nearBorder(random));
+            case "$bitOffset" -> Integer.toString(8 * nearBorder(random) + random.nextInt(8));
             case "$width" ->
                 (random.nextInt(2) == 0 ? "i" : "u") + (1 + random.nextInt(random.nextInt(2) == 0 ? 8 : 64));
             case "$longitude" -> Double.toString(random.nextInt(300_000) / 1e4 - 5);
@@ -48,5 +69,10 @@ final class ValueForms {
             case "$distance" -> Integer.toString(random.nextInt(1_000));
             default -> form;
         };
+    }
+
+    private static int nearBorder(RandomSource random) {
+        int page = random.nextInt(random.nextInt(4) == 0 ? 24 : 3);
+        return Math.max(0, page * PagedString.PAGE_BYTES + random.nextInt(8) - 4);
     }
 }

@@ -66,6 +66,7 @@ public final class Edit {
     private boolean keepsExpiry;
     private @Nullable Kind kind;
     private @Nullable Bytes string;
+    private @Nullable Patches patches;
     private OptionalLong amount = OptionalLong.empty();
     private @Nullable BigDecimal decimalAmount;
     private OptionalLong expiry = OptionalLong.empty();
@@ -82,9 +83,19 @@ public final class Edit {
         moved = copied;
     }
 
+    /** Writes the whole string, in place of any other change of it. */
     public void putString(Bytes value) {
         writes(Kind.STRING);
         string = value;
+        patches = null;
+        amount = OptionalLong.empty();
+        decimalAmount = null;
+    }
+
+    /** Changes parts of the string. An absent one counts as empty. */
+    public void patchString(Patches parts) {
+        writes(Kind.STRING);
+        patches = parts;
     }
 
     /** Adds to the integer that the string is. An absent one counts as 0. */
@@ -159,7 +170,7 @@ public final class Edit {
 
     /** Whether it does more than {@linkplain #keep keep} elements. */
     public boolean isVisible() {
-        return clears || changesElements || string != null || expiry.isPresent();
+        return clears || changesElements || kind == Kind.STRING || expiry.isPresent();
     }
 
     public boolean clears() {
@@ -183,6 +194,11 @@ public final class Edit {
     /** The new string, if it writes one. */
     public @Nullable Bytes string() {
         return string;
+    }
+
+    /** What it changes inside the string, if that is how it writes one. */
+    public @Nullable Patches patches() {
+        return patches;
     }
 
     /** What it adds to the string, if that is how it writes one. */

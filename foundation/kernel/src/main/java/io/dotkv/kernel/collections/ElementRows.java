@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param owner the key of the collection
- * @param kind not a string
+ * @param kind the elements of a string are its pages
  */
 public record ElementRows(Key owner, Kind kind) {
 
@@ -29,9 +29,9 @@ public record ElementRows(Key owner, Kind kind) {
 
     private static final int OWNER_AT = PREFIX.length() + Short.BYTES;
     private static final List<Kind> KINDS =
-            Arrays.stream(Kind.values()).filter(kind -> kind != Kind.STRING).toList();
+            List.of(Kind.SET, Kind.HASH, Kind.SORTED_SET, Kind.LIST, Kind.STREAM, Kind.STRING);
 
-    /** The kinds that have elements. A stored kind is its index here. */
+    /** All kinds. A stored kind is its index here, so a new one goes to the end. */
     public static List<Kind> kinds() {
         return KINDS;
     }

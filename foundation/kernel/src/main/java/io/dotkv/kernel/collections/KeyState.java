@@ -1,6 +1,7 @@
 package io.dotkv.kernel.collections;
 
 import io.dotkv.kernel.Bytes;
+import java.util.Arrays;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,21 @@ public interface KeyState {
 
     /** The string; empty if there is none. */
     Bytes string();
+
+    /** The length of the string. It costs the same for any length. */
+    default int stringLength() {
+        return string().length();
+    }
+
+    /** The bytes of the string from one offset to before another, both within its length. It costs what it returns. */
+    default Bytes stringPart(int from, int to) {
+        return Bytes.wrap(Arrays.copyOfRange(string().array(), from, to));
+    }
+
+    /** Whether {@link Patches} can make the string longer than the limit of a value. */
+    default boolean takesLongStrings() {
+        return false;
+    }
 
     /** The number of elements. It costs the same for any size. */
     long size(Kind kind);

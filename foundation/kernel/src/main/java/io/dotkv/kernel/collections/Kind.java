@@ -4,7 +4,7 @@ package io.dotkv.kernel.collections;
  * The data structures that commands work on. A kind says which parts its {@linkplain Element elements} have, and their
  * order, encoding and limits follow from those parts.
  *
- * <p>The codes and letters are stored, and so is the place of a kind in this list. A new kind goes to the end.
+ * <p>The codes and letters are stored, and so is the place of a kind in {@link ElementRows#kinds}.
  */
 public enum Kind {
     /** The plain values and the counter of a key. */

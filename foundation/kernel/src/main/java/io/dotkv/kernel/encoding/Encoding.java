@@ -229,7 +229,7 @@ public final class Encoding {
         writer.writeVarint(dot.counter());
     }
 
-    private static void writeActor(ByteWriter writer, Actor actor) {
+    public static void writeActor(ByteWriter writer, Actor actor) {
         writer.writeVarint(actor.node());
         writer.writeVarint(actor.boot());
     }
@@ -243,7 +243,7 @@ public final class Encoding {
         return new Dot(actor, counter);
     }
 
-    private static Actor readActor(ByteReader reader) throws MalformedException {
+    public static Actor readActor(ByteReader reader) throws MalformedException {
         int node = reader.readSize(Integer.MAX_VALUE);
         int boot = reader.readSize(Integer.MAX_VALUE);
         if (node < 1 || boot < 1) {

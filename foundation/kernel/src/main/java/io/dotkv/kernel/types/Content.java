@@ -15,7 +15,6 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -40,7 +39,8 @@ import java.util.TreeSet;
  * @param sortedSet the elements, in their order
  * @param list the elements, in their order
  * @param stream the records, in their order
- * @param large the collections that have element rows, so that only some of their elements are here
+ * @param large the collections that have element rows, so that only some of their elements are here. The register is
+ *     among them if a string has pages in such rows, and none of its values is here then
  */
 public record Content(
         List<Bytes> values,
@@ -70,13 +70,16 @@ public record Content(
      * @throws MalformedException when a leaf is of no type that is known here, or is none of its type
      */
     public static Content of(List<Leaf> stored) throws MalformedException {
-        List<Leaf> leaves = ShownLeaves.of(stored);
+        List<Leaf> leaves = StringAssembly.ofInline(ShownLeaves.of(stored));
         Gathered root = new Gathered();
+        if (PageLeaves.needRows(leaves) && !PagedString.allIn(leaves).isEmpty()) {
+            root.large.add(DataType.REGISTER);
+            leaves = leaves.stream().filter(PlainLeaves.among(leaves).negate()).toList();
+        }
         boolean hasPlainValue = PlainValue.isRegister(leaves);
         for (Leaf leaf : PlainValue.withFieldsSummed(hasPlainValue ? PlainValue.summed(leaves) : leaves)) {
-            Kind head = LargeCollections.headOf(leaf);
-            if (head != null) {
-                root.large.add(ElementLeaves.typeOf(head));
+            if (LargeCollections.headOf(leaf) != null) {
+                root.large.addAll(largeIn(List.of(leaf)));
                 continue;
             }
             LeafPath path = LeafPath.of(leaf.path());
@@ -111,7 +114,7 @@ public record Content(
     public static List<DataType> largeIn(List<Leaf> leaves) {
         return leaves.stream()
                 .map(LargeCollections::headOf)
-                .filter(Objects::nonNull)
+                .filter(kind -> kind != null && kind != Kind.STRING)
                 .map(ElementLeaves::typeOf)
                 .distinct()
                 .sorted()

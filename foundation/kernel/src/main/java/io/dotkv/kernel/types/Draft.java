@@ -151,7 +151,7 @@ public final class Draft {
                 ageMillis = Math.max(ageMillis, ofLeaf);
             } else if (!isMark && PlainLeaves.isOfString(leaf.path()) && !isExpired(leaf)) {
                 ageMillis = ageMillis < 0 ? ofLeaf : Math.min(ageMillis, ofLeaf);
-                sets |= path.isEmpty() && leaf.role().sets();
+                sets |= PlainLeaves.isOfValue(path) && leaf.role().sets();
             }
         }
         return (sets ? ExpiryRole.SETS : ExpiryRole.KEEPS).aged(ageMillis);

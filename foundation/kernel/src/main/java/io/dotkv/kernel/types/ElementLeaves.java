@@ -50,6 +50,8 @@ public final class ElementLeaves {
 
     static {
         ElementRows.kinds().forEach(kind -> BY_CODE[kind.pathCode()] = kind);
+        BY_CODE[PlainLeaves.HEADER.array()[0]] = Kind.STRING;
+        BY_CODE[PageLeaves.PAGE] = Kind.STRING;
     }
 
     private ElementLeaves() {}
@@ -176,7 +178,7 @@ public final class ElementLeaves {
         return Parts.of(leaves, pathBytes(nameOf(leaves.getFirst()))).newest;
     }
 
-    /** The string of a key with these leaves. */
+    /** The string of a key with these leaves, unless that is a {@link PagedString}. */
     public static Bytes string(List<Leaf> leaves) {
         return leaves.size() == 1 ? sum(leaves) : HyperLogLog.merged(sum(leaves), leaves);
     }

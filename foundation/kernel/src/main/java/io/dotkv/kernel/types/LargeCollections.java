@@ -93,6 +93,15 @@ public final class LargeCollections {
         return last;
     }
 
+    /** What the writers of some heads had applied when they wrote them, with their own writes. */
+    public static DotSet seenBy(List<Leaf> heads) {
+        DotSet seen = clocksOf(heads);
+        for (Leaf head : heads) {
+            seen = seen.union(DotSet.upTo(head.dot().actor(), head.dot().counter()));
+        }
+        return seen;
+    }
+
     /** The same head without a clock, for another cluster. */
     public static Leaf withoutClock(Leaf head) {
         return new Leaf(head.dot(), head.path(), head.time(), encode(DotSet.EMPTY), head.expiresMillis());

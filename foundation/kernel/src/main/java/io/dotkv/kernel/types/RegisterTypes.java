@@ -29,7 +29,9 @@ final class RegisterTypes {
 
     /** The leaves at a place. A register that shows decimal increments also has all shares of its sum. */
     static ExactContext.Part shownAt(Draft draft, Place place) {
-        ExactContext.Part own = Place.at(place.path());
+        ExactContext.Part own = place.equals(Place.PLAIN)
+                ? leaf -> leaf.path().isEmpty() || PageLeaves.isHeader(leaf)
+                : Place.at(place.path());
         boolean isField = place.fields().size() == 1
                 && (place.type() == DataType.REGISTER || place.type() == DataType.LAST_WRITE);
         if (!isField && !place.equals(Place.PLAIN)) {

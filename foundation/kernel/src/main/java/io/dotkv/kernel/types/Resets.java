@@ -7,6 +7,7 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Marks;
+import io.dotkv.kernel.PlainLeaves;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Kind;
 import java.util.ArrayList;
@@ -76,8 +77,9 @@ public final class Resets {
             return !leaf.role().isOwn() && !HyperLogLog.hasHeader(leaf.payload());
         }
         Kind kind = ElementLeaves.kindOf(leaf);
-        return (kind == Kind.HASH || kind == Kind.SORTED_SET)
-                && leaf.path().array()[leaf.path().length() - 1] == DataType.LAST_WRITE.code();
+        return PageLeaves.isHeaderOfValue(leaf)
+                || ((kind == Kind.HASH || kind == Kind.SORTED_SET)
+                        && leaf.path().array()[leaf.path().length() - 1] == DataType.LAST_WRITE.code());
     }
 
     private Delta complete(Concurrency concurrency, long wallMillis) {
@@ -121,12 +123,19 @@ public final class Resets {
 
     /** Whether a removed value has lost to one that stays, or to one that has a mark. */
     private boolean isOutdone(Leaf value) {
-        return after.stream()
-                        .anyMatch(other ->
-                                other.path().equals(value.path()) && Leaf.NEWEST_FIRST.compare(other, value) < 0)
+        return after.stream().anyMatch(other -> outdoes(other, value))
                 || List.of(before, records).stream()
                         .flatMap(List::stream)
                         .anyMatch(mark -> Marks.isRemoval(mark) && Marks.hides(mark, value));
+    }
+
+    private static boolean outdoes(Leaf other, Leaf value) {
+        if (!PageLeaves.isHeader(other) && !PageLeaves.isHeader(value)) {
+            return other.path().equals(value.path()) && Leaf.NEWEST_FIRST.compare(other, value) < 0;
+        }
+        return (other.path().isEmpty() || PageLeaves.isHeaderOfValue(other))
+                && PlainLeaves.isOfValue(value.path())
+                && PlainLeaves.rankOf(other).compareTo(PlainLeaves.rankOf(value)) >= 0;
     }
 
     /** Whether it is a record that this write makes needless, or an expiry mark of a key that it leaves empty. */

@@ -17,6 +17,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -87,6 +88,17 @@ public final class RowEdit {
                 draft.write(Bytes.EMPTY, result, ExactContext.seen(string));
             }
         });
+    }
+
+    /** Writes the header of a {@link PagedString} in place of the string. */
+    void putHeader(Bytes payload, long expiresMillis) {
+        ExactContext string = ExactContext.seen(leaf -> ElementLeaves.kindOf(leaf) == Kind.STRING);
+        add(expiresMillis, draft -> draft.write(PlainLeaves.HEADER, payload, string));
+    }
+
+    /** Writes a page in place of the leaves that it has merged. An older one that is left somewhere does no harm. */
+    void putPage(Bytes path, Bytes payload, Set<Dot> merged) {
+        add(0, draft -> draft.write(path, payload, ExactContext.shown(leaf -> merged.contains(leaf.dot()))));
     }
 
     /** Writes an element in place of all its leaves. */

@@ -11,7 +11,9 @@
  * {@code ExactContext} says what a step covers. <li><b>Types.</b> {@code RegisterTypes}, {@code Counter},
  * {@code AddWinsSet}, {@code RemoveWinsSet}, {@code EnableWinsFlag}, {@code DisableWinsFlag} and {@code CausalMap},
  * each with its mutators and its read function. <li><b>Reading.</b> {@link io.dotkv.kernel.types.Content} is a whole
- * key as a tree of values.
+ * key as a tree of values. <li><b>Strings in pages.</b> A {@link io.dotkv.kernel.types.PageChange} writes a
+ * {@link io.dotkv.kernel.types.PagedString}, and a {@link io.dotkv.kernel.types.StringAssembly} turns it into a plain
+ * value.
  * </ol>
  */
 @NullMarked

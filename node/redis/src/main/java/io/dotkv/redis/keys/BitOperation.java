@@ -3,10 +3,13 @@ package io.dotkv.redis.keys;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
+import io.dotkv.commands.EventClass;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Keyspace;
@@ -17,8 +20,10 @@ import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
+import io.dotkv.redis.session.StepEvents;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntBinaryOperator;
 
@@ -42,7 +47,9 @@ final class BitOperation {
     }
 
     static void addTo(CommandTable table) {
-        table.add(CommandSpec.program("bitop", -4, KeyPositions.range(2, -1, 1), BitOperation::run, Flag.WRITE));
+        table.add(
+                CommandSpec.program("bitop", -4, KeyPositions.range(2, -1, 1), BitOperation::run, Flag.WRITE),
+                StepEvents.storing(EventClass.STRING, "set"));
     }
 
     private static CompletionStage<Reply> run(Session session, Request request, Keyspace keyspace) {
@@ -56,12 +63,19 @@ final class BitOperation {
                     operation.combine(reply instanceof Reply.Bulk(Bytes source) ? source.array() : new byte[0], budget);
                     return reads.hasNext();
                 }))
-                .thenCompose(_ -> keyspace.require(
-                        operation.result.length == 0
-                                ? Command.of(Verbs.DEL, target)
-                                : Command.of(Verbs.SET, target, Bytes.wrap(operation.result))))
+                .thenCompose(_ -> store(Bytes.wrap(operation.result), target, session, keyspace))
                 .thenApply(_ -> Reply.of(operation.result.length))
                 .whenComplete((_, _) -> budget.release());
+    }
+
+    /** {@code SET} takes nothing beyond the limit of a value. */
+    private static CompletionStage<Reply> store(Bytes result, Key target, Session session, Keyspace keyspace) {
+        if (result.length() > session.databases().settings().maxValueBytes()) {
+            return new Destination(keyspace, target, Kind.STRING, 0)
+                    .finish(List.of(Element.field(Bytes.EMPTY, result)));
+        }
+        return keyspace.require(
+                result.isEmpty() ? Command.of(Verbs.DEL, target) : Command.of(Verbs.SET, target, result));
     }
 
     /** The shorter of the two counts as followed by zeros. */

@@ -85,7 +85,10 @@ final class DumpCommands {
 
     /** Fields that expire come first: a cluster that cannot take them yet then refuses before the key is replaced. */
     private static List<Element> writable(DumpedValue value, int maxValueBytes) {
-        value.elements().forEach(element -> Slot.checkSizes(value.kind(), element, maxValueBytes));
+        // A string is one part, which its replica takes or refuses whole.
+        if (value.kind() != Kind.STRING) {
+            value.elements().forEach(element -> Slot.checkSizes(value.kind(), element, maxValueBytes));
+        }
         return value.kind() == Kind.HASH
                 ? value.elements().stream()
                         .sorted(Comparator.comparing(field -> field.expiresMillis() == 0))

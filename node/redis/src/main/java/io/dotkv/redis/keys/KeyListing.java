@@ -140,7 +140,8 @@ record KeyListing(Session session, int database, Bytes prefix) {
                     new ScanRange(
                             after.isEmpty() ? after : Range.above(DatabaseKeys.stored(database, after)),
                             Bytes.EMPTY,
-                            false));
+                            false),
+                    true);
             return session.execute(scan).thenApply(Errors::orThrow).thenAccept(page -> {
                 page.entries().forEach(entry -> keys.add(new Listed(DatabaseKeys.nameOf(entry.key()), kindsOf(entry))));
                 token = page.next().map(PageToken::text).orElse("");

@@ -6,6 +6,7 @@ import io.dotkv.commands.Argument;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.proto.collection.v1.Kind;
 import io.dotkv.proto.collection.v1.LoadRecordsRequest;
 import io.dotkv.proto.collection.v1.LoadRecordsResponse;
@@ -18,7 +19,7 @@ import io.dotkv.wire.AlgebraCodec;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The commands for the rpcs with which tools copy a stream or hash as it is stored. */
+/** The commands for the rpcs with which tools copy a stream or hash as it is stored, or write a long string. */
 final class RecordRpcs {
 
     private RecordRpcs() {}
@@ -55,10 +56,11 @@ final class RecordRpcs {
     }
 
     static Decoded<?, LoadRecordsResponse> load(LoadRecordsRequest load, CollectionRequest request) {
-        Kind kind = request.kind(load.getKind(), Kind.STREAM, Kind.HASH);
+        Kind kind = request.kind(load.getKind(), Kind.STREAM, Kind.HASH, Kind.STRING);
         request.count("records", load.getRecordsCount());
-        // The key keeps its other records and its expiry.
-        Stream<Bytes> options = Stream.of(Bytes.utf8(kind.name()), Argument.of(0), Argument.of(-1));
+        // The key keeps its other records. A collection also keeps its expiry.
+        long expiry = kind == Kind.STRING ? expiryOfString(load, request) : -1;
+        Stream<Bytes> options = Stream.of(Bytes.utf8(kind.name()), Argument.of(0), Argument.of(expiry));
         Stream<Bytes> triples = load.getRecordsList().stream()
                 .limit(CollectionRequest.MAX_ELEMENTS)
                 .flatMap(each -> Stream.of(each.getName(), each.getRank(), each.getValue()))
@@ -67,5 +69,16 @@ final class RecordRpcs {
                 Verbs.LOAD,
                 Stream.concat(options, triples).toList(),
                 _ -> LoadRecordsResponse.newBuilder().setRequestId(request.id()).build());
+    }
+
+    private static long expiryOfString(LoadRecordsRequest load, CollectionRequest request) {
+        ByteString rank = load.getRecordsCount() == 1 ? load.getRecords(0).getRank() : null;
+        if (rank == null || (!rank.isEmpty() && rank.size() != Long.BYTES)) {
+            request.check.wrong("records", "must be one record for a string, with a rank of 0 or 8 bytes");
+            return 0;
+        }
+        return rank.isEmpty()
+                ? 0
+                : Leaf.boundedExpiry(rank.asReadOnlyByteBuffer().getLong());
     }
 }

@@ -202,7 +202,8 @@ public final class ReplicationRequestCodec {
                 portion,
                 request.getWithContent(),
                 deadlineNanos,
-                range));
+                range,
+                request.getKeysOnly() || request.getCountOnly()));
     }
 
     private static ScanRange range(ScanRequest request, RequestCheck check) {

@@ -3,12 +3,14 @@ package io.dotkv.storage.api.feed;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
 
 /**
  * Which changes a consumer wants.
  *
  * @param isExact whether the prefix is the only key
- * @param hasElements whether the element rows of these keys are wanted too, and among events their control rows
+ * @param hasElements whether the element rows of these keys are wanted too, and among events their control rows. The
+ *     pages of a string never are
  */
 public record FeedFilter(Mode mode, Bytes prefix, boolean isExact, boolean hasElements) {
 
@@ -30,7 +32,7 @@ public record FeedFilter(Mode mode, Bytes prefix, boolean isExact, boolean hasEl
     public boolean matches(Key key) {
         ElementRows rows = hasElements ? ElementRows.of(key) : null;
         if (rows != null) {
-            return (mode != Mode.STATES || !rows.isControl(key)) && matches(rows.owner());
+            return rows.kind() != Kind.STRING && (mode != Mode.STATES || !rows.isControl(key)) && matches(rows.owner());
         }
         return isExact
                 ? key.bytes().equals(prefix)

@@ -6,10 +6,13 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.types.Content;
 import io.dotkv.kernel.types.DataType;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LiveElements;
+import io.dotkv.kernel.types.PageLeaves;
+import io.dotkv.kernel.types.StringAssembly;
 import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.View;
@@ -30,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one page of the state stream. The consumer is a passive replica: it gets the rows of the events that it lacks,
@@ -81,7 +85,7 @@ final class StateReader {
         List<Dot> delivered = new ArrayList<>();
         for (Map.Entry<Dot, Key> event : logged.entrySet()) {
             if (!budget.isSpent()) {
-                add(event.getValue(), Optional.of(event.getKey()));
+                add(changedBy(event.getValue()), Optional.of(event.getKey()));
                 delivered.add(event.getKey());
             }
         }
@@ -140,6 +144,22 @@ final class StateReader {
         return Optional.empty();
     }
 
+    /** A pull can bring a page after its header. A string whose header was delivered is then delivered again. */
+    private Key changedBy(Key row) throws DamagedRowException {
+        ElementRows pages = ElementRows.of(row);
+        if (pages == null
+                || pages.kind() != Kind.STRING
+                || !filter.matches(pages.owner())
+                || changes.containsKey(pages.owner())) {
+            return row;
+        }
+        boolean isLate = rowOf(pages.owner()).leaves().stream()
+                        .anyMatch(leaf -> PageLeaves.needsRows(leaf) && seen.contains(leaf.dot()))
+                && (pages.isControl(row)
+                        || !liveOf(pages).in(rowOf(row)).leaves().isEmpty());
+        return isLate ? pages.owner() : row;
+    }
+
     private void add(Key key, Optional<Dot> event) throws DamagedRowException {
         if (!filter.matches(key) || changes.containsKey(key)) {
             budget.spend(0);
@@ -157,13 +177,43 @@ final class StateReader {
         }
     }
 
-    private void put(Key key, Row row, Optional<Dot> event) {
+    private void put(Key key, Row stored, Optional<Dot> event) throws DamagedRowException {
+        Row row = PageLeaves.needRows(stored.leaves()) ? withWholeStrings(key, stored) : stored;
+        if (row == null) {
+            budget.spend(0);
+            return;
+        }
         KeyChange change = new KeyChange(key, row, event, 0, false);
         changes.put(key, change);
         if (filter.hasElements()) {
             large.put(key, Content.largeIn(row.leaves()));
         }
         budget.spend(change.sizeBytes());
+    }
+
+    /**
+     * The row with plain values for its strings in pages, unless one is beyond the limit of a value. Null if the pages
+     * were just deleted or are still on their way: those events follow.
+     */
+    private @Nullable Row withWholeStrings(Key key, Row row) throws DamagedRowException {
+        StringAssembly strings = new StringAssembly(row.liveAt(wallMillis).leaves());
+        if (strings.longestBytes() > replica.settings().keyLimits().valueBytes()) {
+            return row;
+        } else if (strings.lacksPages(replica.reading().clock())) {
+            return null;
+        }
+        ElementRows pages = new ElementRows(key, Kind.STRING);
+        Bytes control = pages.control().bytes();
+        LiveElements counted = LiveElements.of(store.row(view, pages.control()), wallMillis);
+        try (Cursor rows = store.rows(view, control, control)) {
+            while (rows.next()) {
+                strings.add(counted.in(PartitionStore.decode(EngineKeys.keyOf(rows.key()), rows.value()))
+                        .leaves());
+            }
+        }
+        return strings.isOutdatedBy(LiveElements.of(store.row(view, pages.control()), wallMillis))
+                ? null
+                : new Row(strings.leaves(), row.context());
     }
 
     private Row rowOf(Key key) throws DamagedRowException {

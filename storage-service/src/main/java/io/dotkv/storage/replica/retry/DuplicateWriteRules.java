@@ -8,6 +8,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.Addition;
 import io.dotkv.kernel.types.Cancels;
 import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.kernel.types.PageLeaves;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -71,11 +72,13 @@ public final class DuplicateWriteRules {
 
     /**
      * A share also holds other additions, and a head stands for other elements too. The clear marks of two attempts
-     * delete different elements, and a sweep may have begun with either.
+     * delete different elements, and a sweep may have begun with either. A header or a page that merges with another
+     * one holds bits of other writes, which that one may lack.
      */
     private static boolean isValue(Leaf leaf, Row row) {
         return !Addition.isCounter(leaf.path())
                 && LargeCollections.headOf(leaf) == null
+                && !PageLeaves.mergesWithAnother(leaf, row.leaves())
                 && !LargeCollections.clearMarks(row).contains(leaf);
     }
 

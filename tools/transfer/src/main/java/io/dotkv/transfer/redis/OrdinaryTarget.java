@@ -16,6 +16,7 @@ import io.dotkv.client.keys.Keys;
 import io.dotkv.client.keys.PutOptions;
 import io.dotkv.transfer.CollectionWriter;
 import io.dotkv.transfer.Compatibility;
+import io.dotkv.transfer.LongStrings;
 import io.dotkv.transfer.redis.SourceKey.SourceItem;
 import java.util.List;
 import java.util.Map;
@@ -45,10 +46,15 @@ final class OrdinaryTarget implements ImportTarget {
     public void replace(SourceKey key, List<SourceItem> first, IntConsumer counted) {
         var _ = collections.delete(key.name());
         if (key.kind() == StoredKind.STRING) {
-            var _ = strings.put(
+            Bytes value = first.getFirst().first();
+            PutOptions options =
+                    key.expiresAt().map(PutOptions.DEFAULT::withExpiresAt).orElse(PutOptions.DEFAULT);
+            await(LongStrings.after(
+                    strings.async().put(key.name(), value, options),
+                    collections.async(),
                     key.name(),
-                    first.getFirst().first(),
-                    key.expiresAt().map(PutOptions.DEFAULT::withExpiresAt).orElse(PutOptions.DEFAULT));
+                    value,
+                    key.expiresAt()));
             return;
         }
         try {

@@ -30,8 +30,11 @@ public final class BackupStore {
     /** Of a backup with large collections, whose rows a program that knows only the first would misread. */
     static final int FORMAT_OF_COLLECTIONS = 2;
 
-    /** Of a backup with further databases, streams, functions or float increments. It is the highest. */
+    /** Of a backup with further databases, streams, functions or float increments. */
     static final int FORMAT_OF_REDIS_FAMILIES = 3;
+
+    /** Of a backup with strings in pages. It is the highest. */
+    static final int FORMAT_OF_PAGED_STRINGS = 4;
 
     static final String MANIFEST = "manifest.json";
     static final String CHECKSUM = "manifest.sha256";
@@ -148,7 +151,7 @@ public final class BackupStore {
         } catch (InvalidProtocolBufferException e) {
             throw damaged(number, MANIFEST, "it cannot be decoded");
         }
-        if (manifest.getFormat() < FORMAT || manifest.getFormat() > FORMAT_OF_REDIS_FAMILIES) {
+        if (manifest.getFormat() < FORMAT || manifest.getFormat() > FORMAT_OF_PAGED_STRINGS) {
             throw new BackupException("backup " + number + " has format " + manifest.getFormat()
                     + ". Use the version of DotKV that wrote it.");
         } else if (manifest.getPartitionsCount() != manifest.getSource().getPartitions()) {

@@ -1,0 +1,48 @@
+package io.dotkv.kernel.collections;
+
+import io.dotkv.kernel.Bytes;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * What a command changes inside a string. Each patch replaces some bytes, and the string grows by zeros to its end.
+ *
+ * @param all in the order in which they apply
+ */
+public record Patches(Type type, List<Patch> all) {
+    /** How the change merges with concurrent ones. */
+    public enum Type {
+        /** Only the bits that differ are changed. */
+        BITS,
+        BYTES,
+        /** Bytes at the end of the string. */
+        APPEND,
+        /** One patch is the whole new string. */
+        WHOLE
+    }
+
+    public record Patch(int offset, Bytes bytes) {
+        public int end() {
+            return offset + bytes.length();
+        }
+    }
+
+    public static Patches of(Type type, int offset, Bytes bytes) {
+        return new Patches(type, List.of(new Patch(offset, bytes)));
+    }
+
+    /** The length of a string that had this length before. */
+    public int lengthAfter(int before) {
+        int length = type == Type.WHOLE ? 0 : before;
+        for (Patch patch : all) {
+            length = Math.max(length, patch.end());
+        }
+        return length;
+    }
+
+    public Bytes appliedTo(Bytes string) {
+        byte[] changed = Arrays.copyOf(string.array(), lengthAfter(string.length()));
+        all.forEach(patch -> System.arraycopy(patch.bytes.array(), 0, changed, patch.offset, patch.bytes.length()));
+        return Bytes.wrap(changed);
+    }
+}

@@ -1,0 +1,199 @@
+package io.dotkv.kernel.types;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.PlainLeaves;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.encoding.ByteReader;
+import io.dotkv.kernel.encoding.ByteWriter;
+import io.dotkv.kernel.encoding.Encoding;
+import io.dotkv.kernel.encoding.MalformedException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leaves of a {@link PagedString}. Its pages are the {@linkplain ElementRows element rows} of the kind
+ * {@link Kind#STRING}.
+ *
+ * <pre>
+ * in the key's row    20           header: 0, origin, length, how many pages follow, (number, page) for each, padding;
+ *                                  or, if the pages have rows: 1, origin, length, the copies of earlier writes, and
+ *                                  the counter of this write's first event if it has copied pages, or else 0
+ * in an element row   21, name, 2  origin, page. The name is the number of the page, in two bytes
+ * </pre>
+ *
+ * <p>The header of a string without rows is padded by zeros to the length of the string. So whatever limits rows by
+ * their bytes also limits the values that readers make of them.
+ */
+public final class PageLeaves {
+    static final byte PAGE = 21;
+
+    /** A decoded leaf of an element row. */
+    record InRow(int number, StringOrigin origin, StringPage page) {}
+
+    private PageLeaves() {}
+
+    public static boolean isHeader(Leaf leaf) {
+        return leaf.path().equals(PlainLeaves.HEADER);
+    }
+
+    /** Whether a leaf is a header or a page, or the head of the pages. */
+    public static boolean isOfPages(Leaf leaf) {
+        return isHeader(leaf) || isPage(leaf) || isHead(leaf);
+    }
+
+    static boolean isPage(Leaf leaf) {
+        return !leaf.path().isEmpty() && leaf.path().array()[0] == PAGE;
+    }
+
+    /** Unlike the head of a collection, this one makes no key exist. */
+    public static boolean isHead(Leaf leaf) {
+        return LargeCollections.headOf(leaf) == Kind.STRING;
+    }
+
+    /** Whether a leaf is the header of a string whose pages have rows. */
+    public static boolean needsRows(Leaf leaf) {
+        return isHeader(leaf) && !leaf.payload().isEmpty() && leaf.payload().array()[0] == 1;
+    }
+
+    /**
+     * Whether a leaf is the header of a string that began as a whole value. Blank ones merge, and so make none lose.
+     */
+    static boolean isHeaderOfValue(Leaf leaf) {
+        return isHeader(leaf) && leaf.payload().length() > 1 && leaf.payload().array()[1] == 0;
+    }
+
+    /** Whether one of the leaves of a key is a header that needs rows. */
+    public static boolean needRows(List<Leaf> leaves) {
+        for (int index = 0; index < leaves.size(); index++) {
+            if (needsRows(leaves.get(index))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a leaf is a header or a page that merges with another leaf of its row. */
+    public static boolean mergesWithAnother(Leaf leaf, List<Leaf> row) {
+        StringOrigin origin = originOf(leaf);
+        return origin != null
+                && row.stream()
+                        .filter(other -> !other.dot().equals(leaf.dot()))
+                        .map(PageLeaves::originOf)
+                        .anyMatch(other -> other != null && other.matches(origin));
+    }
+
+    private static @Nullable StringOrigin originOf(Leaf leaf) {
+        PagedString string = headerIn(leaf);
+        InRow page = pageIn(leaf);
+        return string != null ? string.origin() : page != null ? page.origin : null;
+    }
+
+    /** Whether a leaf is a page that can be decoded. */
+    public static boolean isValidPage(Leaf leaf) {
+        return pageIn(leaf) != null;
+    }
+
+    /** The name of a page as an element. */
+    public static Bytes nameOf(int number) {
+        return Bytes.wrap(new byte[] {(byte) (number >> Byte.SIZE), (byte) number});
+    }
+
+    static Bytes pathOf(int number) {
+        return Bytes.wrap(new byte[] {PAGE, Short.BYTES, (byte) (number >> Byte.SIZE), (byte) number, 2});
+    }
+
+    static Bytes payloadOf(StringOrigin origin, StringPage page) {
+        ByteWriter writer = new ByteWriter(StringPage.BYTES + 64);
+        origin.write(writer);
+        page.write(writer);
+        return Bytes.wrap(writer.toByteArray());
+    }
+
+    /** Null for any other leaf, and for one that cannot be decoded. */
+    static @Nullable InRow pageIn(Leaf leaf) {
+        byte[] path = leaf.path().array();
+        int number = path.length > 3 ? ByteBuffer.wrap(path).getChar(2) : 0;
+        if (!leaf.path().equals(pathOf(number))) {
+            return null;
+        }
+        try {
+            ByteReader reader = new ByteReader(leaf.payload().array());
+            InRow page = new InRow(number, StringOrigin.read(reader), StringPage.read(reader));
+            reader.expectEnd();
+            return page;
+        } catch (MalformedException e) {
+            return null;
+        }
+    }
+
+    /** The header of a string without rows. */
+    static Bytes headerOf(StringOrigin origin, int length, SortedMap<Integer, StringPage> pages) {
+        ByteWriter writer = begin(false, origin, length);
+        writer.writeVarint(pages.size());
+        pages.forEach((number, page) -> {
+            writer.writeVarint(number);
+            page.write(writer);
+        });
+        byte[] bytes = writer.toByteArray();
+        return Bytes.wrap(bytes.length >= length ? bytes : Arrays.copyOf(bytes, length));
+    }
+
+    /** The header of a string with rows. */
+    static Bytes headerOf(StringOrigin origin, int length, DotSet copies, long firstCopy) {
+        ByteWriter writer = begin(true, origin, length);
+        Encoding.writeDotSet(writer, copies);
+        writer.writeVarint(firstCopy);
+        return Bytes.wrap(writer.toByteArray());
+    }
+
+    private static ByteWriter begin(boolean hasRows, StringOrigin origin, int length) {
+        ByteWriter writer = new ByteWriter(64);
+        writer.writeByte(hasRows ? 1 : 0);
+        origin.write(writer);
+        writer.writeVarint(length);
+        return writer;
+    }
+
+    /** The header comes last in its write, so the pages have the events before its own. */
+    private static DotSet readCopies(ByteReader reader, Dot header) throws MalformedException {
+        DotSet earlier = Encoding.readDotSet(reader);
+        long first = reader.readVarint();
+        return first < 1 || first > header.counter()
+                ? earlier
+                : earlier.union(
+                        DotSet.upTo(header.actor(), header.counter()).minus(DotSet.upTo(header.actor(), first - 1)));
+    }
+
+    /** What one header says. Null for any other leaf, and for one that cannot be decoded. */
+    static @Nullable PagedString headerIn(Leaf leaf) {
+        if (!isHeader(leaf)) {
+            return null;
+        }
+        try {
+            ByteReader reader = new ByteReader(leaf.payload().array());
+            boolean hasRows = reader.readSize(1) == 1;
+            StringOrigin origin = StringOrigin.read(reader);
+            int length = reader.readSize(
+                    hasRows ? PagedString.MAX_BYTES : leaf.payload().length());
+            if (hasRows) {
+                return new PagedString(
+                        origin, length, true, Collections.emptySortedMap(), readCopies(reader, leaf.dot()));
+            }
+            SortedMap<Integer, StringPage> inline = new TreeMap<>();
+            for (int left = reader.readSize(Math.ceilDiv(length, StringPage.BYTES)); left > 0; left--) {
+                inline.put(reader.readSize(length / StringPage.BYTES), StringPage.read(reader));
+            }
+            return new PagedString(origin, length, false, inline, DotSet.EMPTY);
+        } catch (MalformedException e) {
+            return null;
+        }
+    }
+}

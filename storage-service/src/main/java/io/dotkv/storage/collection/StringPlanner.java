@@ -1,0 +1,113 @@
+package io.dotkv.storage.collection;
+
+import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Edit;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.Patches;
+import io.dotkv.kernel.types.PageChange;
+import io.dotkv.kernel.types.PagedString;
+import io.dotkv.kernel.types.WriteStamp;
+
+/**
+ * Decides how the change of a string is stored: as a whole value, as pages in the header, or as pages in element rows.
+ *
+ * <p>Changes of bits go to pages at any length, so that they merge. Changes of bytes do when the string is long. A key
+ * with a history keeps its string in one row as long as it can, because the history has only whole rows.
+ */
+final class StringPlanner {
+    /** Up to this length, a change of bytes writes a whole value again. */
+    private static final int SHORT_BYTES = 16 << 10;
+
+    private final StoredKey state;
+    private final Edit edit;
+    private final int maxValueBytes;
+    private final boolean hasHistory;
+
+    StringPlanner(StoredKey state, Edit edit, int maxValueBytes, boolean hasHistory) {
+        this.state = state;
+        this.edit = edit;
+        this.maxValueBytes = maxValueBytes;
+        this.hasHistory = hasHistory;
+    }
+
+    /** Turns the edit into a put of the whole value, where that is how it is stored. */
+    void preferWholeValue() {
+        Patches patches = edit.patches();
+        Bytes result = edit.string();
+        if (patches != null && !goesToPages(patches)) {
+            edit.putString(wholeResult(patches));
+        } else if (result != null && !edit.clears() && state.paged() != null) {
+            // An increment cannot add to pages.
+            edit.putString(result);
+        } else if (edit.expiry().isPresent() && !edit.clears() && state.paged() != null) {
+            // A new expiry writes the head. That of a replica which lacks pages would no longer name them.
+            var _ = state.pages();
+        }
+    }
+
+    private boolean goesToPages(Patches patches) {
+        boolean isLong = lengthAfter(patches) > (hasHistory ? maxValueBytes : Math.min(SHORT_BYTES, maxValueBytes));
+        return state.takesLongStrings()
+                && switch (patches.type()) {
+                    case BITS, WHOLE -> true;
+                    case BYTES -> isLong || state.paged() != null;
+                    case APPEND -> isLong;
+                };
+    }
+
+    private int lengthAfter(Patches patches) {
+        return patches.lengthAfter(state.stringLength());
+    }
+
+    /** Writes the patches that are left. */
+    void plan(Patches patches, KeyWrite write, long expiresMillis) {
+        WriteStamp stamp = write.stamp();
+        PagedString paged = state.paged();
+        int length = lengthAfter(patches);
+        boolean isWhole = isWholeWrite(patches, stamp.actor());
+        boolean hadRows = !isWhole && paged != null && paged.hasRows();
+        PageChange change = isWhole ? PageChange.ofNew(wholeResult(patches), stamp) : patched(patches, stamp);
+        if (!hadRows && length <= (hasHistory ? maxValueBytes : PagedString.PAGE_BYTES)) {
+            change.writeInline(write.inline(), expiresMillis);
+            return;
+        }
+        if (!hadRows) {
+            write.clearSeenByHeads(Kind.STRING);
+        }
+        write.expire(Kind.STRING, expiresMillis);
+        write.spareReads(Kind.STRING, state.collection(Kind.STRING)::knownRow);
+        change.writeToRows(write.inline(), expiresMillis, write.firstEvent(), name -> write.element(Kind.STRING, name));
+    }
+
+    /**
+     * The pages of concurrent appends would mix. So only one actor appends in place, and any other writes the whole
+     * string and becomes that actor. Beyond the limit of a value this would cost too much.
+     */
+    private boolean isWholeWrite(Patches patches, Actor own) {
+        PagedString paged = state.paged();
+        return patches.type() == Patches.Type.WHOLE
+                || (patches.type() == Patches.Type.APPEND
+                        && (paged == null || (!paged.isValueOf(own) && paged.length() <= maxValueBytes)));
+    }
+
+    /** Closes the cursors that it opens, because rows are staged next. */
+    private Bytes wholeResult(Patches patches) {
+        try (state) {
+            return patches.type() == Patches.Type.WHOLE
+                    ? patches.all().getFirst().bytes()
+                    : patches.appliedTo(state.string());
+        }
+    }
+
+    private PageChange patched(Patches patches, WriteStamp stamp) {
+        PagedString paged = state.paged();
+        PageChange change = paged != null
+                ? new PageChange(paged, state.pages()::leavesOf)
+                : state.has(Kind.STRING)
+                        ? PageChange.ofValueIn(state.live(), state.row(), stamp)
+                        : PageChange.ofAbsent(stamp);
+        change.apply(patches, stamp);
+        return change;
+    }
+}
