@@ -54,19 +54,19 @@ final class MembershipMerge {
         return learn(heard, Source.OTHER, now);
     }
 
-    /** Somebody believes this of this node itself. */
-    List<MembershipEffect> learnOwnAsSeen(Optional<Member> seen, Now now) {
-        return seen.filter(member -> member.node().equals(own.get().node()))
-                .map(member -> learnFromOther(member, now))
+    /** Another node believes this of this node itself. If a member does, it is refuted whoever has noticed it. */
+    List<MembershipEffect> learnOwnAsSeen(Optional<Member> seen, NodeId believer) {
+        return seen.filter(member -> member.node().equals(own.get().node()) && !table.isGivenUp(believer.name()))
+                .map(this::learnOfSelf)
                 .orElse(List.of());
     }
 
     private List<MembershipEffect> learn(Member heard, Source source, Now now) {
-        if (heard.node().equals(own.get().node())) {
+        if (heard.health() != Health.ALIVE && table.isGivenUp(heard.noticedBy())) {
+            return List.of();
+        } else if (heard.node().equals(own.get().node())) {
             return learnOfSelf(heard);
-        }
-        if (table.departure(heard).isPresent()
-                || (heard.health() != Health.ALIVE && table.isGivenUp(heard.noticedBy()))) {
+        } else if (table.departure(heard).isPresent()) {
             return List.of();
         }
         Optional<Member> believed = table.get(heard.node()).isPresent()

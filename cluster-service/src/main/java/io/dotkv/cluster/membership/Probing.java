@@ -67,7 +67,7 @@ public final class Probing {
                 && admission.incumbent(prober).isEmpty()) {
             effects.addAll(merge.learnFromSelf(prober, now));
         }
-        effects.addAll(merge.learnOwnAsSeen(probe.targetAsSeen(), now));
+        effects.addAll(merge.learnOwnAsSeen(probe.targetAsSeen(), prober.node()));
         return effects;
     }
 
@@ -91,7 +91,7 @@ public final class Probing {
         }
         detector.answered(target.node());
         List<MembershipEffect> effects = new ArrayList<>(merge.learnFromSelf(answer.target(), now));
-        effects.addAll(merge.learnOwnAsSeen(answer.proberAsSeen(), now));
+        effects.addAll(merge.learnOwnAsSeen(answer.proberAsSeen(), target.node()));
         boolean isDifferent = answer.stateHash() != 0 && answer.stateHash() != table.stateHash();
         effects.add(new MembershipEffect.Compared(target.clusterAddress(), isDifferent));
         return effects;

@@ -92,6 +92,15 @@ class GivenUpRegionsTest {
                         .isPresent()));
     }
 
+    private static long incarnationOf(ScriptedNode node) {
+        return node.machine()
+                .view()
+                .orElseThrow()
+                .member(node.id())
+                .orElseThrow()
+                .incarnation();
+    }
+
     private static GiveUpPlan giveUp(SimulatedCluster c, ScriptedNode at, String region) {
         awaitDead(c, at, region);
         return c.await(at.admin().giveUp(region, true));
@@ -198,9 +207,13 @@ class GivenUpRegionsTest {
         awaitMoved(c, eu1);
         awaitRetired(c, eu1);
         c.region("us").nodes().forEach(node -> node.machine().withhold());
+        long incarnation = incarnationOf(eu1);
         c.heal();
         c.passUntil(() ->
                 c.region("us").nodes().stream().noneMatch(node -> node.machine().isUp()));
+        assertThat(incarnationOf(eu1))
+                .as("eu1 ignores that they took it for dead")
+                .isEqualTo(incarnation);
         assertThat(eu1.has("late")).isEmpty();
 
         c.region("us").cutOff();
