@@ -148,6 +148,9 @@ final class FieldExpiryVerbs {
             hash.removeNamed(fields.stream().map(Element::name).toList());
             return Reply.of(CHANGED);
         }
+        if (options.has("keepttl")) {
+            slot.edit().keepExpiry();
+        }
         for (Element field : fields) {
             long millis = options.has("keepttl") ? expiryOf(hash.get(field.name())) : expiry.orElse(0);
             hash.put(field.expiring(millis));

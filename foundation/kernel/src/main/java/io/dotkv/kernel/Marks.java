@@ -2,6 +2,7 @@ package io.dotkv.kernel;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * The leaves that say something about other leaves, and that no reader sees.
@@ -35,6 +36,11 @@ public final class Marks {
         return !leaf.path().isEmpty() && leaf.path().array()[0] == REMOVAL.array()[0];
     }
 
+    /** Whether it is the record of a removal: a removal mark, or the cancel of a reset. */
+    public static boolean isRecord(Leaf leaf) {
+        return isRemoval(leaf) || CancelLeaves.isReset(leaf);
+    }
+
     /** The mark that stands for a removed value. */
     public static Leaf removalOf(Leaf value, Dot dot, long wallMillis) {
         return new Leaf(
@@ -64,6 +70,21 @@ public final class Marks {
     /** The header of a string in pages competes with the plain values. */
     private static Bytes placeOf(Leaf value) {
         return PlainLeaves.isOfValue(value.path()) ? Bytes.EMPTY : value.path();
+    }
+
+    /** Whether a leaf has lost to a newer value of a command among some leaves, or to one that they mark as removed. */
+    public static boolean hasLost(Leaf value, List<Leaf> others) {
+        for (Leaf other : others) {
+            if (isRemoval(other)
+                    ? hides(other, value)
+                    : !other.role().isOwn()
+                            && !value.role().isOwn()
+                            && other.path().equals(value.path())
+                            && Leaf.NEWEST_FIRST.compare(other, value) < 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static Bytes sortable(Dot dot) {

@@ -44,10 +44,7 @@ public final class ShownLeaves {
 
     /** Whether a clear mark deletes a leaf. It spares the records of earlier removals. */
     public static boolean isDeleted(Leaf leaf, DotSet cleared) {
-        return !cleared.isEmpty()
-                && cleared.contains(leaf.dot())
-                && !Marks.isRemoval(leaf)
-                && !CancelLeaves.isReset(leaf);
+        return !cleared.isEmpty() && cleared.contains(leaf.dot()) && !Marks.isRecord(leaf);
     }
 
     private static boolean isValueOfElement(Leaf leaf) {

@@ -2,6 +2,7 @@ package io.dotkv.replication.feed;
 
 import com.google.common.collect.Maps;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
@@ -173,6 +174,7 @@ final class FeedDelivery {
                 change.wallMillis(),
                 collection.digestIn(change.key()),
                 change.row().leaves().stream()
+                        .filter(leaf -> !Marks.isMark(leaf))
                         .findFirst()
                         .filter(_ -> collection.kind().hasNames())
                         .map(ElementLeaves::nameOf),

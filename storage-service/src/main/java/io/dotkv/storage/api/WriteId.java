@@ -57,11 +57,13 @@ public record WriteId(long firstHalf, long secondHalf) {
      */
     public static @Nullable WriteId ofPart(String requestId, Delta part) {
         AttemptFacts facts = part.attempt();
-        List<Dot> events = facts == null || facts.amounts().isEmpty()
+        // The records of what a write takes away follow its steps, and depend on the replica.
+        List<Dot> steps = facts == null
                 ? part.events()
-                : part.events().stream()
-                        .filter(Row.dotsOf(part.leaves())::contains)
-                        .toList();
+                : part.events().subList(0, Math.min(facts.steps(), part.events().size()));
+        List<Dot> events = facts == null || facts.amounts().isEmpty()
+                ? steps
+                : steps.stream().filter(Row.dotsOf(part.leaves())::contains).toList();
         return events.isEmpty() ? null : of(ofShape(requestId, part, events), part.key());
     }
 

@@ -14,6 +14,7 @@ import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.types.Cancels;
+import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.PageLeaves;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The work behind deletes and expiries of large collections. All its changes are events, so that a replica which is
@@ -171,6 +173,21 @@ public final class CollectionSweep {
                     edit.deadline(isWhole ? 0 : LargeCollections.endMillis(heads, control));
                 });
             }
+        }
+    }
+
+    /** Removes the inline values that have lost to leaves which are about to leave the row of their element. */
+    public void removeLosers(Key key, Row going, Turn turn) throws DamagedRowException {
+        ElementRows collection = ElementRows.of(key);
+        if (collection == null
+                || !collection.kind().hasIncrements()
+                || going.leaves().isEmpty()) {
+            return;
+        }
+        Row owner = ports.rows().row(collection.owner());
+        Predicate<Leaf> hasLost = leaf -> ElementLeaves.hasLost(leaf, going);
+        if (owner.leaves().stream().anyMatch(hasLost)) {
+            write(collection.owner(), owner, turn, edit -> edit.remove(hasLost));
         }
     }
 

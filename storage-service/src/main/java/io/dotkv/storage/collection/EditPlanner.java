@@ -4,7 +4,6 @@ import com.google.common.collect.Iterables;
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.CommandException;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
@@ -191,7 +190,7 @@ final class EditPlanner {
         RowEdit row = place == ElementPlace.INLINE ? write.inline() : write.element(kind, element.name());
         long millis = place == ElementPlace.INLINE ? expiresMillis : ownExpiry(kind, change);
         if (place != ElementPlace.INLINE && kind.hasIncrements()) {
-            row.as(kind == Kind.HASH && !adds ? setting() : keeping);
+            row.as(kind == Kind.HASH && !adds && !edit.keepsExpiry() ? setting() : keeping);
         }
         if (change instanceof Edit.Add add) {
             row.add(kind, add, millis);
@@ -254,7 +253,7 @@ final class EditPlanner {
     private int records() {
         int count = 0;
         for (Leaf leaf : state.row().leaves()) {
-            count += Marks.isRemoval(leaf) || CancelLeaves.isReset(leaf) ? 1 : 0;
+            count += Marks.isRecord(leaf) ? 1 : 0;
         }
         return count;
     }

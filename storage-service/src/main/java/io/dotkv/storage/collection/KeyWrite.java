@@ -16,6 +16,7 @@ import io.dotkv.kernel.collections.CopyContext;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.types.Cancels;
 import io.dotkv.kernel.types.Draft;
 import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.LargeCollections;
@@ -133,6 +134,11 @@ final class KeyWrite {
                 leaf -> LargeCollections.headOf(leaf) == null && copied.events().contains(leaf.dot());
         if (main.before.leaves().stream().anyMatch(isCopied)) {
             main.edit.remove(isCopied);
+        }
+        for (Leaf share : ports.peers().support(Feature.RESETS) ? copied.shares() : List.<Leaf>of()) {
+            if (main.before.leaves().stream().anyMatch(later -> Cancels.continues(later, share))) {
+                main.edit.cancel(share, writer.nowMillis);
+            }
         }
         if (copied.hasElementRows()
                 && !LargeCollections.heads(main.before, kind).isEmpty()) {
@@ -386,7 +392,20 @@ final class KeyWrite {
             delta = delta.withAttempt(
                     writer.attempt.of(delta, part.before, timeOf(part), clearedTime(), draft.amounts()));
         }
-        return ports.withResets(part == main ? delta.removing(ended) : delta, part.before, writer.nowMillis);
+        return ports.withResets(
+                delta.removing(part == main ? ended : staleMarks(part, delta)), part.before, writer.nowMillis);
+    }
+
+    /** The expiry marks of an element that a write begins anew, or whose expiry its new value says. */
+    private DotSet staleMarks(Part part, Delta write) {
+        List<Leaf> marks = part.before.leaves().stream().filter(Marks::isExpiry).toList();
+        boolean areStale = !marks.isEmpty()
+                && (part.before.liveAt(writer.nowMillis).leaves().isEmpty()
+                        || write.leaves().stream()
+                                .anyMatch(leaf -> write.events().contains(leaf.dot())
+                                        && !Cancels.isShare(leaf)
+                                        && (leaf.role().isOwn() || leaf.role().sets())));
+        return areStale ? Row.dotsOf(marks) : DotSet.EMPTY;
     }
 
     /** A write that deletes a collection replaces elements whose rows it does not read. The head tells their time. */

@@ -66,6 +66,11 @@ final class LargeCollection implements AutoCloseable {
 
     /** The live leaves in the row of an element. */
     List<Leaf> leaves(Bytes name) {
+        return live(row(name));
+    }
+
+    /** The row of an element as it is stored. */
+    Row row(Bytes name) {
         ports.indexes().step();
         Key key = index.rowKey(Element.digestOf(name));
         Row row = known.get(key);
@@ -76,7 +81,7 @@ final class LargeCollection implements AutoCloseable {
                 known.put(key, row);
             }
         }
-        return live(row);
+        return row;
     }
 
     /** Whether an element has a row, and the clock has no gap below the dots of its leaves. */
@@ -90,7 +95,7 @@ final class LargeCollection implements AutoCloseable {
         return known.get(key);
     }
 
-    private List<Leaf> live(Row row) {
+    List<Leaf> live(Row row) {
         List<Leaf> undeleted = index.undeleted(row);
         return (undeleted == row.leaves() ? row : new Row(undeleted, row.context()))
                 .liveAt(nowMillis)

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One collection of a key: its inline leaves, and its element rows if it has any. After concurrent writes an element
- * can be in both. It then has the leaves of both, and counts once.
+ * can be in both. It then has the leaves of both, and counts once. An inline value that has lost to one in the row
+ * of its element stays away when that one ends.
  */
 final class StoredCollection {
 
@@ -59,7 +60,9 @@ final class StoredCollection {
     }
 
     boolean isEmpty() {
-        return inline.isEmpty() && (large == null || large.isEmpty());
+        return large == null
+                ? inline.isEmpty()
+                : large.isEmpty() && inlineElements().isEmpty();
     }
 
     boolean isLarge() {
@@ -85,10 +88,11 @@ final class StoredCollection {
     @Nullable
     Element element(Bytes name) {
         Bytes path = ElementLeaves.pathOf(kind, name);
-        List<Leaf> leaves = new ArrayList<>(large == null ? List.of() : large.leaves(name));
+        Row row = large == null ? Row.EMPTY : large.row(name);
+        List<Leaf> leaves = new ArrayList<>(large == null ? List.of() : large.live(row));
         int inRow = leaves.size();
         for (Leaf leaf : inline) {
-            if (leaf.path().startsWith(path)) {
+            if (leaf.path().startsWith(path) && !ElementLeaves.hasLost(leaf, row)) {
                 leaves.add(leaf);
             }
         }
@@ -226,14 +230,18 @@ final class StoredCollection {
         if (rows.index().onlyInline().containsAll(dots)) {
             return;
         }
+        boolean hasLosers = false;
         for (Map.Entry<Bytes, List<Leaf>> element : elements.sequencedEntrySet()) {
-            List<Leaf> inRow = rows.leaves(element.getKey());
-            if (element.getValue().addAll(inRow)) {
+            Row row = rows.row(element.getKey());
+            List<Leaf> inRow = rows.live(row);
+            hasLosers |= element.getValue().removeIf(leaf -> ElementLeaves.hasLost(leaf, row));
+            if (!element.getValue().isEmpty() && element.getValue().addAll(inRow)) {
                 hiddenOrders.add(ElementLeaves.element(kind, inRow).order());
                 inBoth.add(Element.digestOf(element.getKey()));
             }
         }
-        rows.index().onlyInline(inBoth.isEmpty() ? dots : DotSet.EMPTY);
+        elements.sequencedValues().removeIf(List::isEmpty);
+        rows.index().onlyInline(inBoth.isEmpty() && !hasLosers ? dots : DotSet.EMPTY);
     }
 
     void close() {

@@ -11,6 +11,7 @@ import io.dotkv.kernel.collections.GroupIndex;
 import io.dotkv.kernel.collections.KeyState;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
+import io.dotkv.kernel.types.Cancels;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.PageLeaves;
@@ -41,6 +42,7 @@ public final class StoredKey implements KeyState, AutoCloseable {
     private @Nullable Row stored;
     private @Nullable Row live;
     private @Nullable PagedString paged;
+    private boolean hasHead;
     private @Nullable EnumMap<Kind, StoredCollection> collections;
 
     /**
@@ -81,6 +83,7 @@ public final class StoredKey implements KeyState, AutoCloseable {
         if (live == null) {
             live = row().liveAt(nowMillis);
             paged = PagedString.shownIn(live.leaves());
+            hasHead = LargeCollections.hasHead(live);
         }
         return live.leaves();
     }
@@ -124,24 +127,23 @@ public final class StoredKey implements KeyState, AutoCloseable {
         return collections.computeIfAbsent(kind, _ -> {
             List<Leaf> inline = new ArrayList<>(live().size());
             // The header of a string says whether it has rows, whatever has become of their head.
-            boolean hasHead = kind == Kind.STRING && PageLeaves.needRows(live());
+            boolean isHeaded = kind == Kind.STRING && PageLeaves.needRows(live());
             for (Leaf leaf : live()) {
-                hasHead |= LargeCollections.headOf(leaf) == kind;
+                isHeaded |= LargeCollections.headOf(leaf) == kind;
                 if (ElementLeaves.kindOf(leaf) == kind) {
                     inline.add(leaf);
                 }
             }
-            return new StoredCollection(kind, inline, hasHead ? rows.apply(kind) : null);
+            return new StoredCollection(kind, inline, isHeaded ? rows.apply(kind) : null);
         });
     }
 
-    /** The kind of a leaf, or of the head of a collection that has elements. */
+    /** The kind of a leaf or a head, unless its collection has no elements left. */
     private @Nullable Kind shownKindOf(Leaf leaf) {
         Kind headed = LargeCollections.headOf(leaf);
-        if (headed == null) {
-            return ElementLeaves.kindOf(leaf);
-        }
-        return headed == Kind.STRING || collection(headed).isEmpty() ? null : headed;
+        Kind kind = headed == null ? ElementLeaves.kindOf(leaf) : headed;
+        boolean mayBeEmpty = headed != null || (hasHead && kind == Kind.HASH);
+        return headed == Kind.STRING || (kind != null && mayBeEmpty && collection(kind).isEmpty()) ? null : kind;
     }
 
     @Override
@@ -248,7 +250,10 @@ public final class StoredKey implements KeyState, AutoCloseable {
 
     @Override
     public CopyContext copyContext(Kind kind) {
-        return new CopyContext(clock, collection(kind).isLarge());
+        return new CopyContext(
+                clock,
+                collection(kind).isLarge(),
+                live().stream().filter(Cancels::isShare).toList());
     }
 
     /** A change writes or removes a leaf, or renews one. That of an element row writes the head. */

@@ -21,6 +21,7 @@ import io.dotkv.storage.replica.store.DueLeaves;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.ExpiryIndex;
 import io.dotkv.storage.replica.write.RowWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -216,6 +217,11 @@ public final class ExpirySweep {
         }
         List<Leaf> ended = due.endedAt(endMillis);
         collections.clearEnded(key, row, ended, turn);
+        if (key.isInternal()) {
+            List<Leaf> going = new ArrayList<>(row.leaves());
+            going.removeAll(remaining);
+            collections.removeLosers(key, new Row(going, row.context()), turn);
+        }
         if (needsEvent || (history.keeps(key) && !ended.isEmpty())) {
             List<Leaf> renewed = due.renewed(remaining, history.next(turn.own(), key));
             history.rewrite(turn.own(), key, row, renewed, turn.nowMillis(), !ended.isEmpty());

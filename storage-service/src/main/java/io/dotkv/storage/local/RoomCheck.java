@@ -4,6 +4,7 @@ import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
@@ -196,20 +197,30 @@ final class RoomCheck {
 
     /** Of a replica's write. */
     private static boolean takes(Level level, StorageState state, Delta delta) {
-        boolean isRemoval = delta.leaves().isEmpty();
+        boolean isRemoval = onlyRemoves(delta);
         return switch (level) {
             case ROOM, FULL -> true;
             case OVERFULL -> isRemoval || addsNextToNothing(delta, stored(state, delta.key()));
             case NO_DISK -> isRemoval;
-            case EXHAUSTED -> isRemoval && coversAll(delta, stored(state, delta.key()));
+            case EXHAUSTED ->
+                isRemoval
+                        && coversAll(
+                                delta,
+                                stored(state, delta.key()).stream()
+                                        .filter(leaf -> !Marks.isRecord(leaf))
+                                        .toList());
         };
+    }
+
+    private static boolean onlyRemoves(Delta delta) {
+        return delta.leaves().stream().allMatch(Marks::isRecord);
     }
 
     private static boolean addsNextToNothing(Delta delta, List<Leaf> stored) {
         List<Leaf> replaced = covered(stored, delta.context());
         return !replaced.isEmpty()
                 && delta.history().isEmpty()
-                && delta.parts().stream().allMatch(part -> part.leaves().isEmpty())
+                && delta.parts().stream().allMatch(RoomCheck::onlyRemoves)
                 && Leaf.sizeBytes(delta.leaves()) - Leaf.sizeBytes(replaced) <= RECORD_BYTES;
     }
 

@@ -20,6 +20,7 @@ import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.SeededRandom;
@@ -118,6 +119,19 @@ class RoomCheckTest {
 
         usedBytes = FULL - 1;
         done(mutate(putting("b", "2")));
+    }
+
+    @Test
+    void aReplicaWithoutDiskTakesADeleteThatLeavesARecord() {
+        Delta put = put("a", 10);
+        done(apply(put));
+        isDiskFull = true;
+        Dot dot = new Dot(PEER, ++counter);
+        Leaf mark = Marks.removalOf(put.leaves().getFirst(), dot, 1);
+
+        done(apply(new Delta(put.key(), List.of(mark), put.context().with(dot), List.of(dot))));
+
+        assertThat(leaves("a")).containsExactly(mark);
     }
 
     @Test

@@ -73,6 +73,19 @@ class DeletesOfCopiesTest {
     }
 
     @Test
+    void anIncrementAfterTheCopyStaysWithoutTheCopiedOnes() {
+        run(ben, "hincrby n 100");
+        ann.pull(ben);
+        Bytes context = page(ann, Bytes.EMPTY);
+        run(ben, "hincrby n 1");
+        ann.pull(ben);
+
+        drop(ann, context);
+
+        assertEverywhere("hget n", "1");
+    }
+
+    @Test
     void aKeyOfSeveralKindsIsNotCopied() {
         run(ann, "hset f 1");
         run(ben, "sadd m");

@@ -289,6 +289,47 @@ class ResetsAndExpiriesTest {
         assertThat(regions.agreed("hkeys")).containsExactly("filling");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFieldThatIsWrittenAgainLosesItsEarlierExpiry(boolean expiresAgain) {
+        regions.run(eu, "hsetex ex 100 fields 1 f 5", "hexpire 1000 fields 1 f", "hsetex ex 10 fields 1 f 7");
+        regions.wallMillis += 12_000;
+        regions.run(eu, "hincrby f 1");
+        if (expiresAgain) {
+            regions.run(eu, "hexpire 5000 fields 1 f");
+        }
+
+        regions.rest();
+        regions.wallMillis += 1_000_000;
+
+        assertThat(regions.agreed("hget f")).containsExactly("1");
+    }
+
+    @Test
+    void aFieldThatKeepsItsExpiryHasNoSayInIt() {
+        regions.send(eu, "hsetex ex 100 fields 1 f 5");
+        regions.run(eu, "hpexpireat 2000000 fields 1 f");
+        regions.run(us, "hsetex keepttl fields 1 f 7");
+        regions.meet();
+
+        assertThat(regions.agreed("hpexpiretime fields 1 f")).containsExactly("2000000");
+    }
+
+    @Test
+    void anInlineValueStaysAwayWhenItHasLostToAFieldThatExpires() {
+        regions.run(us, "hset f old");
+        regions.run(eu, "hsetex pxat 1005000 fields 1 f new");
+        regions.meet();
+        assertThat(regions.agreed("hpexpiretime fields 1 f")).containsExactly("1005000");
+        assertThat(regions.agreed("hgetall")).containsExactly("f", "new");
+
+        regions.wallMillis = 1_005_000;
+
+        assertThat(regions.agreed("hget f")).isEmpty();
+        assertThat(regions.agreed("exists")).containsExactly("0");
+        regions.assertNothingIsLeft();
+    }
+
     @Test
     void valuesOfTheRpcsKeepTheirOwnExpiriesAndNeverLose() {
         us.mutate(KEY, Bytes.utf8("sibling"), Optional.of(DotSet.EMPTY));

@@ -15,9 +15,11 @@ import io.dotkv.client.data.Page;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PlainLeaves;
+import io.dotkv.kernel.Renewal;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
@@ -88,12 +90,15 @@ record LocalScan(DotKv db, Endpoint node, Bytes prefix, int pageSize) {
     }
 
     private static Leaf leaf(StoredRow.Leaf leaf) {
+        Dot dot = new Dot(new Actor(leaf.node(), leaf.boot()), leaf.counter());
         return new Leaf(
-                new Dot(new Actor(leaf.node(), leaf.boot()), leaf.counter()),
+                dot,
                 io.dotkv.kernel.Bytes.wrap(leaf.path().toByteArray()),
                 new HybridTime(leaf.hybridTime()),
                 io.dotkv.kernel.Bytes.wrap(leaf.payload().toByteArray()),
-                leaf.expiresAt().map(Instant::toEpochMilli).orElse(0L));
+                leaf.expiresAt().map(Instant::toEpochMilli).orElse(0L),
+                leaf.renewedHybridTime() == 0 ? null : new Renewal(dot, new HybridTime(leaf.renewedHybridTime())),
+                ExpiryRole.of(leaf.expiryRole()));
     }
 
     private static Content<Bytes> content(io.dotkv.kernel.types.Content stored) {

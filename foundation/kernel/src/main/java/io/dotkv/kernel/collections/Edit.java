@@ -143,7 +143,7 @@ public final class Edit {
         expiry = OptionalLong.of(Leaf.boundedExpiry(millis));
     }
 
-    /** Says that the expiry after its clearing is the one that the key has had, and no new one. */
+    /** Says that the string or the fields that it writes get the expiry that they have had, and no new one. */
     public void keepExpiry() {
         keepsExpiry = true;
     }

@@ -3,7 +3,9 @@ package io.dotkv.kernel.types;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.PlainLeaves;
+import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
@@ -176,6 +178,11 @@ public final class ElementLeaves {
     /** The leaf that has the value of the element with these leaves; null if it has only increments. */
     static @Nullable Leaf newestValue(Kind kind, List<Leaf> leaves) {
         return Parts.of(leaves, pathBytes(nameOf(leaves.getFirst()))).newest;
+    }
+
+    /** Whether it is a value of an element that has lost to one in another row, live or not. */
+    public static boolean hasLost(Leaf leaf, Row other) {
+        return !other.leaves().isEmpty() && !Addition.isCounter(leaf.path()) && Marks.hasLost(leaf, other.leaves());
     }
 
     /** The string of a key with these leaves, unless that is a {@link PagedString}. */

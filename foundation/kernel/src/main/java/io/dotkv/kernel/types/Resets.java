@@ -98,7 +98,7 @@ public final class Resets {
         }
         List<Leaf> going = before.stream().filter(this::isObsolete).toList();
         List<Leaf> spared = before.stream()
-                .filter(leaf -> isRecord(leaf) && removed.contains(leaf) && !going.contains(leaf))
+                .filter(leaf -> Marks.isRecord(leaf) && removed.contains(leaf) && !going.contains(leaf))
                 .toList();
         DotSet context = spared.isEmpty() ? write.context() : write.context().sparing(Row.dotsOf(spared), before);
         List<Leaf> leaves = new ArrayList<>(write.leaves());
@@ -115,10 +115,6 @@ public final class Resets {
                 write.history(),
                 write.parts(),
                 write.attempt());
-    }
-
-    private static boolean isRecord(Leaf leaf) {
-        return Marks.isRemoval(leaf) || CancelLeaves.isReset(leaf);
     }
 
     /** Whether a removed value has lost to one that stays, or to one that has a mark. */

@@ -69,6 +69,15 @@ public final class RowEdit {
         mutators.add(draft -> draft.remove(ExactContext.seen(part::test)));
     }
 
+    /** Takes all that a share has held from its later versions. */
+    public void cancel(Leaf share, long wallMillis) {
+        Bytes payload = Cancels.resetOf(share, share.dot(), wallMillis).payload();
+        add(wallMillis, draft -> {
+            draft.role(ExpiryRole.OWN);
+            draft.write(share.path(), payload, ExactContext.shown(_ -> false));
+        });
+    }
+
     /** @param isAlone whether it replaces everything under the key, and not only the string */
     public void putString(Bytes value, boolean isAlone, long expiresMillis) {
         ExactContext.Part replaced = leaf -> isAlone || ElementLeaves.kindOf(leaf) == Kind.STRING;

@@ -135,9 +135,9 @@ public final class StorageAnswerCodec {
             return List.of(first);
         }
         int count = assigned.getDots();
-        // A restored row takes a dot for each of its leaves.
-        int most = Math.max(
-                Update.MAX_STEPS + assigned.getPartsCount(), assigned.getRow().getLeavesCount());
+        // A restored row takes a dot for each of its leaves, and a removal for each of its records.
+        int most =
+                Update.MAX_STEPS + assigned.getPartsCount() + assigned.getRow().getLeavesCount();
         if (count < 0 || count > most || first.counter() > Long.MAX_VALUE - most - 1) {
             throw new MalformedException("a mutation takes at most " + most + " dots, not "
                     + Integer.toUnsignedString(count) + " from " + first + " on");

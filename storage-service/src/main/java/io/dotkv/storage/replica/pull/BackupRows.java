@@ -1,8 +1,10 @@
 package io.dotkv.storage.replica.pull;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
@@ -14,7 +16,9 @@ import io.dotkv.storage.api.engine.View;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.PartitionStore;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +64,7 @@ public final class BackupRows {
         }
         Row element = live == null || rows.isControl(key) ? Row.EMPTY : live.in(row);
         if (!element.leaves().isEmpty()) {
-            saved.add(new KeyedRow(key, element));
+            saved.add(new KeyedRow(key, withMarks(element.leaves(), row)));
         }
         return saved;
     }
@@ -84,7 +88,18 @@ public final class BackupRows {
                 }
             }
         }
-        return new Row(leaves, owner.context());
+        return withMarks(leaves, owner);
+    }
+
+    /** The marks have had their effect. Their dots tell an incremental backup that the row has changed. */
+    private static Row withMarks(List<Leaf> shown, Row stored) {
+        return new Row(
+                Stream.concat(
+                                shown.stream().map(leaf -> leaf.as(ExpiryRole.OWN)),
+                                stored.leaves().stream().filter(Marks::isMark))
+                        .sorted(Comparator.comparing(Leaf::dot))
+                        .toList(),
+                stored.context());
     }
 
     private boolean hasRows(ElementRows rows) {

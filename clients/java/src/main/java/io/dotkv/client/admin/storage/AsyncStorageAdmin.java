@@ -79,6 +79,8 @@ public final class AsyncStorageAdmin {
                 Messages.bytes(leaf.getPayload()),
                 leaf.getExpiresMillis() == 0
                         ? Optional.empty()
-                        : Optional.of(Instant.ofEpochMilli(leaf.getExpiresMillis())));
+                        : Optional.of(Instant.ofEpochMilli(leaf.getExpiresMillis())),
+                leaf.getRenewedTime(),
+                leaf.getExpiryRole());
     }
 }

@@ -23,6 +23,8 @@ public record StoredRow(Bytes key, List<Leaf> leaves) {
      *     16
      * @param payload the value
      * @param expiresAt empty if it does not expire
+     * @param renewedHybridTime the time of the event that has set that expiry; 0 if the write itself did
+     * @param expiryRole 0 if that expiry counts. Otherwise the leaf ends with its key, as {@code storage.proto} says
      */
     public record Leaf(
             int node,
@@ -31,5 +33,19 @@ public record StoredRow(Bytes key, List<Leaf> leaves) {
             Bytes path,
             long hybridTime,
             Bytes payload,
-            Optional<Instant> expiresAt) {}
+            Optional<Instant> expiresAt,
+            long renewedHybridTime,
+            long expiryRole) {
+        /** A leaf with the expiry of its write. */
+        public Leaf(
+                int node,
+                int boot,
+                long counter,
+                Bytes path,
+                long hybridTime,
+                Bytes payload,
+                Optional<Instant> expiresAt) {
+            this(node, boot, counter, path, hybridTime, payload, expiresAt, 0, 0);
+        }
+    }
 }
