@@ -26,6 +26,7 @@ final class StringPairs {
     }
 
     /** A command with what it makes of the string alone. It writes the bytes from one offset to before another. */
+    @SuppressWarnings("ArrayRecordComponent")
     private record Side(String line, Effect effect, byte[] result, int from, int to) {
         boolean writes(int page) {
             return from / PAGE <= page && page <= (to - 1) / PAGE;

@@ -9,7 +9,7 @@ import io.dotkv.kernel.Row;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 public final class StringAssembly {
     private final List<Leaf> leaves;
     private final List<PagedString> strings;
-    private final Map<PagedString, byte[]> contents = new IdentityHashMap<>();
+    private final Map<PagedString, byte[]> contents = new LinkedHashMap<>();
 
     /** @param leaves the live leaves in the row of a key */
     public StringAssembly(List<Leaf> leaves) {

@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The counts are kept in <i>planes</i>: plane k has bit k of each count. Plane 0 is therefore the content, and a
  * page in which no bit was ever cleared has no other.
- *
- * <p>Source: Yu, Rostad, <i>A Low-Cost Set CRDT Based on Causal Lengths</i>, PaPoC 2020.
  */
 final class StringPage {
     static final int BYTES = 1 << 10;

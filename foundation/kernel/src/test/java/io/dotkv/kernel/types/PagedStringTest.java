@@ -25,6 +25,7 @@ class PagedStringTest {
     private static final int[] BITS = {0, 1, 7, 8, 4_000, 8_191};
 
     /** A page with its definition: an epoch, and a count for each of some bits. */
+    @SuppressWarnings("ArrayRecordComponent")
     private record Counted(StringPage page, int epoch, int[] flips) {
         static Counted any(RandomSource random) {
             int epoch = random.nextInt(4) == 0 ? 1 + random.nextInt(2) : 0;
