@@ -1,6 +1,7 @@
 package io.dotkv.kernel.types;
 
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ShownLeaves;
@@ -36,6 +37,7 @@ public record LiveElements(DotSet cleared, long deadlineMillis, long wallMillis)
     public List<Leaf> withOwnExpiries(List<Leaf> leaves) {
         return leaves.stream()
                 .map(leaf -> leaf.expiresMillis() == deadlineMillis ? leaf.expiring(0, null) : leaf)
+                .map(LiveElements::apart)
                 .toList();
     }
 
@@ -45,6 +47,12 @@ public record LiveElements(DotSet cleared, long deadlineMillis, long wallMillis)
                 .map(leaf -> deadlineMillis != 0 && (leaf.expiresMillis() == 0 || leaf.expiresMillis() > deadlineMillis)
                         ? leaf.expiring(deadlineMillis, null)
                         : leaf)
+                .map(LiveElements::apart)
                 .toList();
+    }
+
+    /** The leaves of several elements are read together next, and the expiry of one must not pass to the others. */
+    private static Leaf apart(Leaf leaf) {
+        return leaf.as(ExpiryRole.OWN);
     }
 }
