@@ -173,6 +173,22 @@ final class LongStringsTest extends CommandTest {
         assertThat(folder.resolve("backup-000001/manifest.json")).content().startsWith("{\"format\":4");
     }
 
+    @Test
+    void aBackupHasAnEarlierFormatWhileEachStringCanBeAPlainValue() {
+        String small = bitmap("k/small", 100);
+        String large = bitmap("k/large", MIB);
+        expect(0, "backup create " + folder);
+        redis.call("SETBIT", "k/large", 2, 1);
+        expect(0, "backup create --incremental " + folder);
+        redis.call("SETBIT", "k/large", 90_000, 1);
+
+        expect(0, "restore --prefix k/ --mode overwrite " + folder);
+
+        assertHolds("k/small", small);
+        assertHolds("k/large", "`" + large.substring(1));
+        assertThat(folder.resolve("backup-000002/manifest.json")).content().doesNotStartWith("{\"format\":4");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"dump", "dump --local"})
     void aDumpHoldsIt(String dump) throws IOException {

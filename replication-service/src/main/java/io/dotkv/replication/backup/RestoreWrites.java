@@ -7,6 +7,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.Cancels;
 import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
+import io.dotkv.kernel.types.StringAssembly;
 import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.replication.api.AppliedWrite;
@@ -62,7 +63,7 @@ record RestoreWrites(RequestPorts port, StrictKeys names, long deadlineNanos) {
     }
 
     private static List<List<Object>> withoutDots(List<Leaf> leaves) {
-        return Cancels.applied(leaves).stream()
+        return StringAssembly.ofInline(Cancels.applied(leaves)).stream()
                 .map(leaf -> List.<Object>of(leaf.path(), leaf.time(), leaf.payload(), leaf.expiresMillis()))
                 .toList();
     }

@@ -283,7 +283,11 @@ final class SnapshotReads {
                                 .inBatchesOf(replica.settings().pullBytes());
                         answer = request.far().isPresent() ? answer.omittingKnown() : answer;
                         answer = request.isBrief(theirs.partition()) ? answer.neverFull() : answer;
-                        return request.isOfBackup() ? answer.asSnapshot(clock.wallMillis()) : answer;
+                        return request.isOfBackup()
+                                ? answer.asSnapshot(
+                                        clock.wallMillis(),
+                                        replica.settings().keyLimits().valueBytes())
+                                : answer;
                     });
                 }
             });

@@ -132,8 +132,8 @@ public final class PullAnswer {
     }
 
     /** Sends all rows as a backup has them at this time, in the order of their keys, and no names. */
-    public PullAnswer asSnapshot(long wallMillis) {
-        backup = new BackupRows(view, store, wallMillis);
+    public PullAnswer asSnapshot(long wallMillis, int maxValueBytes) {
+        backup = new BackupRows(view, store, wallMillis, sender.clock(), maxValueBytes);
         full = true;
         need = DotSet.EMPTY;
         sentUpTo = Bytes.EMPTY;

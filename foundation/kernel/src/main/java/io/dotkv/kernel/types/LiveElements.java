@@ -25,10 +25,14 @@ public record LiveElements(DotSet cleared, long deadlineMillis, long wallMillis)
         return deadlineMillis != 0 && deadlineMillis <= wallMillis;
     }
 
-    /** An element row without the leaves that are deleted or have expired. */
+    /**
+     * An element row without the leaves that are deleted or have expired. The others lose their roles, because readers
+     * put several elements together, and the expiry of one must not pass to the others.
+     */
     public Row in(Row element) {
         List<Leaf> live = ShownLeaves.of(element.leaves(), cleared).stream()
                 .filter(leaf -> !isPastDeadline() && !leaf.isExpiredAt(wallMillis))
+                .map(leaf -> leaf.as(ExpiryRole.OWN))
                 .toList();
         return new Row(live, element.context());
     }
@@ -37,7 +41,6 @@ public record LiveElements(DotSet cleared, long deadlineMillis, long wallMillis)
     public List<Leaf> withOwnExpiries(List<Leaf> leaves) {
         return leaves.stream()
                 .map(leaf -> leaf.expiresMillis() == deadlineMillis ? leaf.expiring(0, null) : leaf)
-                .map(LiveElements::apart)
                 .toList();
     }
 
@@ -47,12 +50,6 @@ public record LiveElements(DotSet cleared, long deadlineMillis, long wallMillis)
                 .map(leaf -> deadlineMillis != 0 && (leaf.expiresMillis() == 0 || leaf.expiresMillis() > deadlineMillis)
                         ? leaf.expiring(deadlineMillis, null)
                         : leaf)
-                .map(LiveElements::apart)
                 .toList();
-    }
-
-    /** The leaves of several elements are read together next, and the expiry of one must not pass to the others. */
-    private static Leaf apart(Leaf leaf) {
-        return leaf.as(ExpiryRole.OWN);
     }
 }

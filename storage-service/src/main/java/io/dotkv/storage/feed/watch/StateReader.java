@@ -25,6 +25,7 @@ import io.dotkv.storage.replica.PullAnswer;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EngineKeys;
+import io.dotkv.storage.replica.store.PageRows;
 import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.store.RowFinder;
 import java.util.ArrayList;
@@ -202,18 +203,9 @@ final class StateReader {
         } else if (strings.lacksPages(replica.reading().clock())) {
             return null;
         }
-        ElementRows pages = new ElementRows(key, Kind.STRING);
-        Bytes control = pages.control().bytes();
-        LiveElements counted = LiveElements.of(store.row(view, pages.control()), wallMillis);
-        try (Cursor rows = store.rows(view, control, control)) {
-            while (rows.next()) {
-                strings.add(counted.in(PartitionStore.decode(EngineKeys.keyOf(rows.key()), rows.value()))
-                        .leaves());
-            }
-        }
-        return strings.isOutdatedBy(LiveElements.of(store.row(view, pages.control()), wallMillis))
-                ? null
-                : new Row(strings.leaves(), row.context());
+        PageRows pages = new PageRows(store, view, wallMillis);
+        pages.forEachPage(key, strings::add);
+        return strings.isOutdatedBy(pages.liveOf(key)) ? null : new Row(strings.leaves(), row.context());
     }
 
     private Row rowOf(Key key) throws DamagedRowException {

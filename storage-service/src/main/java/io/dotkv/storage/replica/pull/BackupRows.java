@@ -1,6 +1,8 @@
 package io.dotkv.storage.replica.pull;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -10,14 +12,20 @@ import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.LiveElements;
+import io.dotkv.kernel.types.PageLeaves;
+import io.dotkv.kernel.types.StringAssembly;
 import io.dotkv.storage.api.RowPage.KeyedRow;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.View;
 import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.store.PageRows;
 import io.dotkv.storage.replica.store.PartitionStore;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,12 +35,16 @@ import org.jspecify.annotations.Nullable;
  * <p>A restore decides for a key as a whole, and reads a backup in the order of keys. So the row of a key with large
  * collections is moved to {@link ElementRows#prefixOf}, directly before its elements. Control rows and dead elements
  * are left out: their dots mean nothing in another cluster. The heads have no clock, and carry the deadlines.
+ *
+ * <p>A string in pages is saved as a plain value if it can be one, so that every release takes and restores the backup.
  */
 public final class BackupRows {
 
     private final View view;
     private final PartitionStore store;
     private final long wallMillis;
+    private final DotSet clock;
+    private final int maxValueBytes;
 
     /** Of the last element row or control row. */
     private @Nullable ElementRows collection;
@@ -40,8 +52,10 @@ public final class BackupRows {
     /** Null if the key has no head of that collection. */
     private @Nullable LiveElements live;
 
-    public BackupRows(View view, PartitionStore store, long wallMillis) {
+    public BackupRows(View view, PartitionStore store, long wallMillis, DotSet clock, int maxValueBytes) {
         this.view = view;
+        this.clock = clock;
+        this.maxValueBytes = maxValueBytes;
         this.store = store;
         this.wallMillis = wallMillis;
     }
@@ -50,11 +64,12 @@ public final class BackupRows {
     public List<KeyedRow> of(Key key, Row row) throws DamagedRowException {
         ElementRows rows = ElementRows.of(key);
         if (rows == null) {
-            return !LargeCollections.hasHead(row) ? List.of(new KeyedRow(key, row)) : inPlace(key, saved(key, row));
+            Row whole = withWholeStrings(key, row);
+            return inPlace(key, LargeCollections.hasHead(whole) ? saved(key, whole) : whole);
         }
         List<KeyedRow> saved = new ArrayList<>(1);
         if (!rows.equals(collection)) {
-            Row owner = saved(rows.owner(), store.row(view, rows.owner()));
+            Row owner = saved(rows.owner(), withWholeStrings(rows.owner(), store.row(view, rows.owner())));
             if (LargeCollections.hasHead(owner)
                     && (collection == null || !collection.owner().equals(rows.owner()))) {
                 saved.add(new KeyedRow(new Key(ElementRows.prefixOf(rows.owner())), owner));
@@ -67,6 +82,29 @@ public final class BackupRows {
             saved.add(new KeyedRow(key, withMarks(element.leaves(), row)));
         }
         return saved;
+    }
+
+    /** The headers and pages that it leaves out become marks, whose dots tell an incremental backup of a change. */
+    private Row withWholeStrings(Key key, Row row) throws DamagedRowException {
+        if (row.leaves().stream().noneMatch(PageLeaves::isHeader)) {
+            return row;
+        }
+        List<Leaf> live = row.liveAt(wallMillis).leaves();
+        StringAssembly strings = new StringAssembly(live);
+        if (strings.longestBytes() > maxValueBytes || strings.lacksPages(clock)) {
+            return row;
+        }
+        SortedMap<Dot, Leaf> leaves = new TreeMap<>();
+        Consumer<Leaf> mark = leaf -> leaves.put(leaf.dot(), Marks.removalOf(leaf, leaf.dot(), wallMillis));
+        live.stream().filter(PageLeaves::isHeader).forEach(mark);
+        new PageRows(store, view, wallMillis).forEachPage(key, page -> {
+            strings.add(page);
+            page.forEach(mark);
+        });
+        Stream.concat(row.leaves().stream().filter(Marks::isMark), strings.leaves().stream())
+                .filter(leaf -> !PageLeaves.isHead(leaf))
+                .forEach(leaf -> leaves.put(leaf.dot(), leaf.as(ExpiryRole.OWN)));
+        return new Row(List.copyOf(leaves.values()), row.context());
     }
 
     private static List<KeyedRow> inPlace(Key key, Row owner) {
