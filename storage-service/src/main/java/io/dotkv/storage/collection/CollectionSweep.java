@@ -362,7 +362,10 @@ public final class CollectionSweep {
             Delta delta = edit.draft(
                             key, before.fill(rows.clock()), next, HybridTime.ofMillis(turn.nowMillis), turn.nowMillis)
                     .delta(ports.peers().everywhere(rows.clock()));
-            rows.join(ports.history().record(delta, before, turn.nowMillis, false), before);
+            rows.join(
+                    ports.history()
+                            .record(ports.withResets(delta, before, turn.nowMillis), before, turn.nowMillis, false),
+                    before);
         } catch (ImpossibleChangeException e) {
             throw new IllegalStateException("marks and heads can always be written", e);
         }

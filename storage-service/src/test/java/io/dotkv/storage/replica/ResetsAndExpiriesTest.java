@@ -276,6 +276,22 @@ class ResetsAndExpiriesTest {
     }
 
     @Test
+    void theSweepRemovesTheExpiryMarkWithTheLastHead() {
+        regions.run(eu, "hset a " + "v".repeat(20_000), "hset b 1", "expire 3600");
+        regions.meet();
+        regions.run(eu, "hdel a");
+        regions.run(us, "hdel b");
+        regions.meet();
+
+        while (LargeCollections.hasHead(us.stored(KEY))) {
+            regions.wallMillis += 1_000;
+            regions.sweep(us);
+        }
+
+        assertThat(us.stored(KEY).leaves()).isEmpty();
+    }
+
+    @Test
     void aFieldHasOneExpiryToo() {
         fill(20_000);
         regions.send(us, "hincrby n 1");
