@@ -57,7 +57,7 @@ public record Row(List<Leaf> leaves, DotSet context) {
     /** With the leaves {@linkplain ShownLeaves as readers see them}. The others stay covered, like deleted ones. */
     public Row shown() {
         List<Leaf> shown = ShownLeaves.of(leaves);
-        return shown == leaves ? this : new Row(shown, context);
+        return shown.equals(leaves) ? this : new Row(shown, context);
     }
 
     /** The same without the leaves that have expired. */

@@ -162,7 +162,7 @@ class FullLinkTest {
         c.pass(5 * SECOND);
 
         List<Key> held = us1.rows(DatabaseKeys.prefix(CACHE)).stream()
-                .filter(row -> !row.row().leaves().isEmpty())
+                .filter(row -> !row.row().shown().leaves().isEmpty())
                 .map(RowPage.KeyedRow::key)
                 .toList();
         assertThat(held)

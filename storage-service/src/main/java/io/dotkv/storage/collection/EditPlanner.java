@@ -116,6 +116,7 @@ final class EditPlanner {
             }
         }
         Kind kind = edit.kind();
+        Patches patches = edit.patches();
         boolean isSet = (isPut || edit.patches() != null) && edit.clears() && !edit.keepsExpiry();
         if (string != null && edit.keepsExpiry()) {
             write.inline().putStringInstead(string, expiresMillis);
@@ -126,7 +127,7 @@ final class EditPlanner {
             write.inline().addDecimalToString(decimal, string, expiresMillis);
         } else if (string != null) {
             write.inline().addToString(edit.amount().getAsLong(), string, expiresMillis);
-        } else if (edit.patches() instanceof Patches patches) {
+        } else if (patches != null) {
             write.inline().as(isSet ? setting() : keeping);
             strings.plan(patches, write, expiresMillis);
             write.inline().as(keeping);

@@ -393,7 +393,9 @@ final class KeyWrite {
                     writer.attempt.of(delta, part.before, timeOf(part), clearedTime(), draft.amounts()));
         }
         return ports.withResets(
-                delta.removing(part == main ? ended : staleMarks(part, delta)), part.before, writer.nowMillis);
+                delta.removing(part.key.equals(main.key) ? ended : staleMarks(part, delta)),
+                part.before,
+                writer.nowMillis);
     }
 
     /** The expiry marks of an element that a write begins anew, or whose expiry its new value says. */

@@ -97,7 +97,7 @@ final class LargeCollection implements AutoCloseable {
 
     List<Leaf> live(Row row) {
         List<Leaf> undeleted = index.undeleted(row);
-        return (undeleted == row.leaves() ? row : new Row(undeleted, row.context()))
+        return (undeleted.equals(row.leaves()) ? row : new Row(undeleted, row.context()))
                 .liveAt(nowMillis)
                 .leaves();
     }

@@ -141,9 +141,12 @@ public final class StoredKey implements KeyState, AutoCloseable {
     /** The kind of a leaf or a head, unless its collection has no elements left. */
     private @Nullable Kind shownKindOf(Leaf leaf) {
         Kind headed = LargeCollections.headOf(leaf);
+        if (headed == Kind.STRING) {
+            return null;
+        }
         Kind kind = headed == null ? ElementLeaves.kindOf(leaf) : headed;
         boolean mayBeEmpty = headed != null || (hasHead && kind == Kind.HASH);
-        return headed == Kind.STRING || (kind != null && mayBeEmpty && collection(kind).isEmpty()) ? null : kind;
+        return kind != null && mayBeEmpty && collection(kind).isEmpty() ? null : kind;
     }
 
     @Override

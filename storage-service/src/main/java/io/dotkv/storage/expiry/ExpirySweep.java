@@ -187,7 +187,7 @@ public final class ExpirySweep {
         long dueMillis = ExpiryIndex.dueMillis(key, row);
         if (dueMillis == 0 || dueMillis > passedMillis) {
             // A row of format 4 has its only mark at the expiry of an attempt that is kept now.
-            return row.leaves().size() > 1 || row.shown() != row ? dueMillis : 0;
+            return row.leaves().size() > 1 || !row.shown().equals(row) ? dueMillis : 0;
         }
         if (KeySpace.isGroup(key)) {
             var _ = dueGroups.offer(key);

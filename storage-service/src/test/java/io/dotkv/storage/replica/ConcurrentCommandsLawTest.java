@@ -157,12 +157,12 @@ class ConcurrentCommandsLawTest {
         /** Changes the model, and returns the command that does the same. */
         private String commandOn(MergeModel model, long millis) {
             String element = type == Type.STRING ? "" : ELEMENTS.get(random.nextInt(2));
-            long number = 1 + random.nextInt(999);
+            long number = 1L + random.nextInt(999);
             long expiry = FAR_MILLIS + 1_000_000L * random.nextInt(9);
-            switch (random.nextInt(11)) {
+            return switch (random.nextInt(11)) {
                 case 0, 1, 2 -> {
                     model.add(element, number, millis);
-                    return switch (type) {
+                    yield switch (type) {
                         case STRING -> (random.nextInt(2) == 0 ? "incrby " : "incrbyfloat ") + number;
                         case HASH -> (random.nextInt(2) == 0 ? "hincrby " : "hincrbyfloat ") + element + " " + number;
                         case SORTED_SET -> "zincrby " + number + " " + element;
@@ -174,7 +174,7 @@ class ConcurrentCommandsLawTest {
                     } else {
                         model.put(element, number, millis);
                     }
-                    return switch (type) {
+                    yield switch (type) {
                         case STRING -> "set " + number + " keepttl";
                         case HASH -> "hset " + element + " " + number;
                         case SORTED_SET -> "zadd " + number + " " + element;
@@ -183,26 +183,26 @@ class ConcurrentCommandsLawTest {
                 case 5, 6 -> {
                     if (type != Type.STRING) {
                         model.remove(element);
-                        return (type == Type.HASH ? "hdel " : "zrem ") + element;
+                        yield (type == Type.HASH ? "hdel " : "zrem ") + element;
                     }
                     model.set(number, number % 2 == 0 ? 0 : expiry, millis);
-                    return "set " + number + (number % 2 == 0 ? "" : " pxat " + expiry);
+                    yield "set " + number + (number % 2 == 0 ? "" : " pxat " + expiry);
                 }
                 case 7 -> {
                     if (model.exists()) {
                         model.delete();
                     }
-                    return "del";
+                    yield "del";
                 }
                 case 8 -> {
                     model.expire(0, millis);
-                    return "persist";
+                    yield "persist";
                 }
                 default -> {
                     model.expire(expiry, millis);
-                    return "pexpireat " + expiry;
+                    yield "pexpireat " + expiry;
                 }
-            }
+            };
         }
 
         private void assertAsModel(String when) {

@@ -99,7 +99,10 @@ public final class StringAssembly {
 
     private List<Leaf> headersOf(PagedString string) {
         return leaves.stream()
-                .filter(leaf -> PageLeaves.headerIn(leaf) instanceof PagedString own && own.matches(string))
+                .filter(leaf -> {
+                    PagedString own = PageLeaves.headerIn(leaf);
+                    return own != null && own.matches(string);
+                })
                 .toList();
     }
 }

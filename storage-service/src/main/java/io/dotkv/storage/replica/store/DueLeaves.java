@@ -21,11 +21,13 @@ import org.jspecify.annotations.Nullable;
 public final class DueLeaves {
     private final Row row;
     private final Row shown;
+    private final boolean isAsStored;
     private final KeptAttempts kept;
 
     public DueLeaves(Row row) {
         this.row = row;
         this.shown = row.shown();
+        this.isAsStored = shown.leaves().equals(row.leaves());
         this.kept = new KeptAttempts(shown);
     }
 
@@ -52,7 +54,7 @@ public final class DueLeaves {
     }
 
     private @Nullable Leaf shownAs(Leaf leaf) {
-        return shown == row ? leaf : shown.leaf(leaf.dot()).orElse(null);
+        return isAsStored ? leaf : shown.leaf(leaf.dot()).orElse(null);
     }
 
     private boolean isLoneExpiry(Leaf leaf) {
