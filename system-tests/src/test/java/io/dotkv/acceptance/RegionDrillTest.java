@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Counters, sets, streams and sessions are written in two regions of three nodes, while the link between them is silent
  * and nodes are killed. Both regions go on, also with nodes that start inside the cut. Afterwards they are equal, no
- * acknowledged write is lost, and no delete is undone. With {@code -Ddotkv.figures=full} there are six cuts, and in
- * every second one a whole region is killed.
+ * acknowledged write is lost, no delete is undone, and the {@link RegionMerges concurrent commands} have merged by
+ * their rules. With {@code -Ddotkv.figures=full} there are six cuts, and in every second one a whole region is killed.
  */
 @Tag("acceptance")
 @Tag("drill")
@@ -42,12 +42,15 @@ final class RegionDrillTest {
                 List<RunningNode> first = random.nextBoolean() ? eu : us;
                 List<RunningNode> second = first.equals(eu) ? us : eu;
                 List<RunningNode> inCut = round % 2 == 1 ? first : List.of(first.get(random.nextInt(SIZE)));
+                RegionMerges merges = new RegionMerges(first.getFirst(), second.getFirst(), "round" + round + ":");
                 try (Clients clients = new Clients(workloads, random)) {
                     clients.awaitProgress();
+                    merges.prepare();
                     ledger.shareAfter(() -> converge(network));
                     cut(network, first, second);
                     awaitLink(second.getFirst(), false);
                     clients.awaitProgress();
+                    merges.writeInCut();
                     restartInCut(inCut, clients);
                     RunningNode atEnd = second.get(random.nextInt(SIZE));
                     atEnd.kill();
@@ -60,6 +63,7 @@ final class RegionDrillTest {
                 awaitLink(eu.getFirst(), true);
                 workloads.forEach(Workload::check);
                 ledger.checkEqual(eu.getFirst(), us.getFirst());
+                merges.check();
             }
         }
     }
