@@ -4,6 +4,7 @@ import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -142,7 +143,8 @@ public final class RangeDigests {
         Hasher ofRow = HASH.newHasher();
         boolean counts = false;
         for (Leaf leaf : row.leaves()) {
-            if (request.common().contains(leaf.dot())) {
+            // Each replica frees the cancel of a reset at its own time.
+            if (request.common().contains(leaf.dot()) && !CancelLeaves.isReset(leaf)) {
                 counts = true;
                 ofRow.putInt(leaf.dot().actor().node())
                         .putInt(leaf.dot().actor().boot())

@@ -2,13 +2,18 @@ package io.dotkv.storage.replica.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.PlainLeaves;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.Encoding;
+import io.dotkv.kernel.types.Cancels;
 import io.dotkv.storage.api.Digests;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.replica.Peer;
@@ -54,6 +59,21 @@ class RangeDigestsTest {
             assertThat(own.ranges().stream().mapToInt(Digests.Range::rows).sum())
                     .isEqualTo(30);
         }
+    }
+
+    @Test
+    void theCancelOfAResetCountsForNothingBecauseReplicasFreeItAtDifferentTimes() {
+        Actor actor = new Actor(3, 1);
+        Leaf earlier = new Leaf(new Dot(actor, 1), PlainLeaves.COUNTER, HybridTime.ZERO, Bytes.wrap(new byte[] {2}));
+        Leaf share = new Leaf(new Dot(actor, 2), PlainLeaves.COUNTER, HybridTime.ZERO, Bytes.wrap(new byte[] {2}));
+        Leaf cancel = Cancels.resetOf(earlier, new Dot(actor, 3), 1);
+        List<Dot> events = List.of(earlier.dot(), share.dot(), cancel.dot());
+
+        ann.apply(new Delta(Key.of("k"), List.of(share, cancel), DotSet.of(events), events));
+        ben.apply(new Delta(Key.of("k"), List.of(share), DotSet.of(events), events));
+
+        assertThat(digest(ann, 1000, Bytes.EMPTY).ranges())
+                .isEqualTo(digest(ben, 1000, Bytes.EMPTY).ranges());
     }
 
     @Test
