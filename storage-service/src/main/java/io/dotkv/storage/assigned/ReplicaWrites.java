@@ -12,16 +12,20 @@ import io.dotkv.storage.api.RowRepair;
 import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.feed.HistoryRecord;
+import io.dotkv.storage.collection.Latches;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.shard.Shard;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +42,9 @@ public final class ReplicaWrites {
     /** A call that ends after fewer parts has spent its time waiting, and not on many rows. */
     private static final int MANY_PARTS = 16;
 
+    /** A change from another region waits so long for a transaction. Its sender gives up a second later. */
+    private static final long HOLD_BACK_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final Quarantine quarantine;
     private final Clock clock;
 
@@ -51,14 +58,60 @@ public final class ReplicaWrites {
         StorageState.Lookup found = state.find(delta.key(), request.placement(), Vote.NONE);
         return found instanceof StorageState.Found && !state.mayConfirm()
                 ? CompletableFuture.completedFuture(Outcome.refused(state.withoutBoot()))
-                : this.<Replica>submit(
+                : this.<Replica>submitBetweenTransactions(
                                 found,
-                                (shard, call) -> shard.submitWrite(call.announcing(delta.key())
-                                        .ofElements(delta.parts().size())),
-                                delta.weightBytes(),
-                                taken -> apply(taken, request))
+                                List.of(delta),
+                                taken -> apply(taken, request),
+                                change -> submit(
+                                        found,
+                                        (shard, call) -> shard.submitWrite(call.announcing(delta.key())
+                                                .ofElements(delta.parts().size())),
+                                        delta.weightBytes(),
+                                        change))
                         .thenApply(outcome ->
                                 outcome.map(replica -> new Confirmation(state.placement(), replica.fence())));
+    }
+
+    /** Submits a change, and again for as long as a transaction uses a key for which it has news of another region. */
+    private <T> CompletionStage<Outcome<T>> submitBetweenTransactions(
+            StorageState.Lookup lookup,
+            List<Delta> deltas,
+            Change<T> change,
+            Function<Change<T>, CompletionStage<Outcome<T>>> submission) {
+        return lookup instanceof StorageState.Found found
+                        && found.replica().maintenance().peers().hasFar()
+                ? submitUntil(clock.monotonicNanos() + HOLD_BACK_NANOS, deltas, change, submission)
+                : submission.apply(change);
+    }
+
+    private <T> CompletionStage<Outcome<T>> submitUntil(
+            long endNanos,
+            List<Delta> deltas,
+            Change<T> change,
+            Function<Change<T>, CompletionStage<Outcome<T>>> submission) {
+        CompletableFuture<Void> woken = new CompletableFuture<>();
+        AtomicBoolean waits = new AtomicBoolean();
+        return submission
+                .apply(found -> {
+                    Latches latches = found.replica().commands().latches();
+                    waits.set(latches.isAnyHeld()
+                            && clock.monotonicNanos() - endNanos < 0
+                            && deltas.stream()
+                                    .filter(delta -> hasFarNews(delta, found.replica()))
+                                    .map(delta ->
+                                            Objects.requireNonNullElse(ElementRows.ownerOf(delta.key()), delta.key()))
+                                    .anyMatch(key -> latches.holdBack(key, () -> woken.complete(null))));
+                    return waits.get() ? Outcome.refused(found.state().expired()) : change.stage(found);
+                })
+                .thenCompose(outcome -> waits.get()
+                        ? woken.thenCompose(_ -> submitUntil(endNanos, deltas, change, submission))
+                        : CompletableFuture.completedFuture(outcome));
+    }
+
+    private static boolean hasFarNews(Delta delta, Replica replica) {
+        return delta.events().stream()
+                .anyMatch(event -> !replica.has(event)
+                        && replica.maintenance().peers().isFar(event.actor().node()));
     }
 
     /** Stages a delta; the replica that has taken it. */
@@ -128,7 +181,9 @@ public final class ReplicaWrites {
                 deltas.forEach(found.shard()::observe);
                 return Outcome.done(found.replica().replicatedWrites().absorb(message, later -> rest = later));
             };
-            var _ = submit(state.find(message.partition()), Shard::submit, size, isCopied, change)
+            StorageState.Lookup lookup = state.find(message.partition());
+            var _ = submitBetweenTransactions(
+                            lookup, deltas, change, each -> submit(lookup, Shard::submit, size, isCopied, each))
                     .thenAccept(this::taken);
         }
 

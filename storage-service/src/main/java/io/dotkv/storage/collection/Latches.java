@@ -10,10 +10,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The keys of a replica that transactions hold, and the commands that wait for them. They are only in memory. A latch
  * ends when its holder releases it, or has not touched it for {@value Requests.Execute#LATCH_MILLIS} ms.
+ *
+ * <p>Writes of other regions wait too, once the holder has used the key. Otherwise a transaction that reads a counter
+ * and then resets it would take away increments that it has not read.
  *
  * <p>Any thread.
  */
@@ -29,14 +33,25 @@ public final class Latches {
 
         final long holder;
         final List<Runnable> waiting = new ArrayList<>(0);
+        final List<Runnable> farWrites = new ArrayList<>(0);
         final long takenNanos;
         long untilNanos;
+        boolean isUsed;
         boolean isWritten;
         Bytes note = Bytes.EMPTY;
 
         Latch(long holder, long takenNanos) {
             this.holder = holder;
             this.takenNanos = takenNanos;
+        }
+
+        List<Runnable> wake() {
+            List<Runnable> woken = farWrites.isEmpty() && waiting.isEmpty()
+                    ? List.of()
+                    : Stream.concat(farWrites.stream(), waiting.stream()).toList();
+            farWrites.clear();
+            waiting.clear();
+            return woken;
         }
     }
 
@@ -82,6 +97,28 @@ public final class Latches {
         }
         latch.untilNanos = nowNanos + LEASE_NANOS;
         return nowNanos - latch.takenNanos;
+    }
+
+    /** The holder of the key has run a command on it. */
+    public synchronized void used(Key key) {
+        Latch latch = held.get(key);
+        if (latch != null) {
+            latch.isUsed = true;
+        }
+    }
+
+    /** Whether any key is held. */
+    public boolean isAnyHeld() {
+        return isAnyHeld;
+    }
+
+    /**
+     * Lets a write of another region wait, if the holder of its key has used that. The write is woken before all
+     * commands, and at the next {@link #endDue} at the latest. Returns whether it waits.
+     */
+    public synchronized boolean holdBack(Key key, Runnable farWrite) {
+        Latch latch = held.get(key);
+        return latch != null && latch.isUsed && latch.farWrites.add(farWrite);
     }
 
     /** Renews the holder's latch of a key, and leaves a note on it. If another holder has the key, returns its note. */
@@ -139,7 +176,7 @@ public final class Latches {
             if (latch != null && latch.holder == holder) {
                 held.remove(key);
                 isAnyHeld = !held.isEmpty();
-                woken = latch.waiting;
+                woken = latch.wake();
             }
         }
         woken.forEach(Runnable::run);
@@ -161,8 +198,7 @@ public final class Latches {
         List<Runnable> woken = new ArrayList<>();
         synchronized (this) {
             for (Latch latch : held.sequencedValues()) {
-                woken.addAll(latch.waiting);
-                latch.waiting.clear();
+                woken.addAll(latch.wake());
             }
             held.sequencedValues().removeIf(isOver);
             isAnyHeld = !held.isEmpty();

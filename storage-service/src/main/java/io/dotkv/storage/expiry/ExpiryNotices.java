@@ -6,6 +6,7 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.LiveElements;
 import io.dotkv.storage.api.ExpiryListener;
@@ -108,7 +109,7 @@ public final class ExpiryNotices implements Staging.Preview {
         } else if (isWanted(mark.key())) {
             try {
                 Row row = ports.rows().row(mark.key()).shown();
-                if (hasEndedAt(row, expiryOf(mark)) && tellEnd(mark, row) && isLastField(mark)) {
+                if (hasEndedAt(row, expiryOf(mark)) && tellEnd(mark, row) && isLastField(mark, row)) {
                     listener.expired(owner.bytes(), false, Expiry.EMPTIED_HASH);
                 }
             } catch (DamagedRowException e) {
@@ -237,11 +238,13 @@ public final class ExpiryNotices implements Staging.Preview {
         return true;
     }
 
-    private boolean isLastField(Mark mark) throws DamagedRowException {
+    private boolean isLastField(Mark mark, Row field) throws DamagedRowException {
         ElementRows hash = Objects.requireNonNull(ElementRows.of(mark.key()));
         List<Leaf> ofKey = ports.rows().row(hash.owner()).liveAt(expiryOf(mark)).leaves();
         return !ofKey.isEmpty()
-                && ofKey.stream().allMatch(leaf -> LargeCollections.headOf(leaf) == Kind.HASH)
+                && ofKey.stream()
+                        .allMatch(leaf ->
+                                LargeCollections.headOf(leaf) == Kind.HASH || ElementLeaves.hasLost(leaf, field))
                 && ports.indexes().hasOnlyExpired(hash, expiryOf(mark));
     }
 }

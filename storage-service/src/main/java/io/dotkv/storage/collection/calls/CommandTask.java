@@ -262,6 +262,9 @@ final class CommandTask implements Task {
                             || claims.has(key))) {
                 shard.announce(key);
             }
+            if (request.holder() != 0) {
+                latches.used(key);
+            }
             if (execution.delta() != null && request.mode().isDeferred()) {
                 latches.written(key);
             }
