@@ -146,15 +146,12 @@ public final class ReplacedStrings implements CommandHistory {
                 .filter(attempts -> attempts.size() > 1)
                 .flatMap(List::stream)
                 .anyMatch(attempt -> register.mayEndWith(valueOf(attempt)) && attempt.mayHaveRunAfter(lost.beganNanos));
-        // Of concurrent values, a read shows the one that the clocks have put last.
+        // Of concurrent values, the one that the clocks have put last wins, also if it is deleted.
         boolean isMisordered = all.stream()
                 .filter(own -> valueOf(own).equals(lost.value))
                 .anyMatch(own -> all.stream()
                         .anyMatch(other -> !valueOf(other).equals(lost.value) && other.isTakenForLaterThan(own)));
-        boolean mayBeHidden = !register.found.equals(PipelineAnswer.NIL)
-                || all.stream().anyMatch(attempt -> valueOf(attempt).startsWith(EXPIRING))
-                || commands.size() < all.size();
-        if (hasLateEnd || (isMisordered && mayBeHidden)) {
+        if (hasLateEnd || isMisordered) {
             history.excuses().use(hasLateEnd ? Excuse.LATE_ATTEMPT : Excuse.WRONG_CLOCK, key + " " + lost.value);
             return true;
         }
