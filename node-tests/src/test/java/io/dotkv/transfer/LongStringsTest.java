@@ -155,6 +155,13 @@ final class LongStringsTest extends CommandTest {
     }
 
     @Test
+    void aCopyToAVeryLongKeyIsRefused() {
+        bitmap("large", 16 * MIB);
+
+        assertThat(redis.text("COPY", "large", "k".repeat(3_000))).contains("use a shorter key");
+    }
+
+    @Test
     void aBackupHoldsIt() {
         String small = bitmap("k/small", 100);
         String large = bitmap("k/large", 16 * MIB);

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,7 @@ public final class ReplicaWrites {
                 ? CompletableFuture.completedFuture(Outcome.refused(state.withoutBoot()))
                 : this.<Replica>submitBetweenTransactions(
                                 found,
+                                clock::monotonicNanos,
                                 List.of(delta),
                                 taken -> apply(taken, request),
                                 change -> submit(
@@ -75,12 +77,13 @@ public final class ReplicaWrites {
     /** Submits a change, and again for as long as a transaction uses a key for which it has news of another region. */
     private <T> CompletionStage<Outcome<T>> submitBetweenTransactions(
             StorageState.Lookup lookup,
+            LongSupplier beganNanos,
             List<Delta> deltas,
             Change<T> change,
             Function<Change<T>, CompletionStage<Outcome<T>>> submission) {
         return lookup instanceof StorageState.Found found
                         && found.replica().maintenance().peers().hasFar()
-                ? submitUntil(clock.monotonicNanos() + HOLD_BACK_NANOS, deltas, change, submission)
+                ? submitUntil(beganNanos.getAsLong() + HOLD_BACK_NANOS, deltas, change, submission)
                 : submission.apply(change);
     }
 
@@ -183,7 +186,11 @@ public final class ReplicaWrites {
             };
             StorageState.Lookup lookup = state.find(message.partition());
             var _ = submitBetweenTransactions(
-                            lookup, deltas, change, each -> submit(lookup, Shard::submit, size, isCopied, each))
+                            lookup,
+                            () -> beganNanos,
+                            deltas,
+                            change,
+                            each -> submit(lookup, Shard::submit, size, isCopied, each))
                     .thenAccept(this::taken);
         }
 

@@ -353,7 +353,7 @@ public final class CommandRunner {
 
         private @Nullable Delta planned() {
             StringPlanner strings = new StringPlanner(
-                    state, edit, maxValueBytes, ports.history().keeps(key));
+                    state, edit, maxValueBytes, ports.history().keeps(key), attempt.mode.mayBeRetry());
             strings.preferWholeValue();
             KeyWrite write = new KeyWrite(
                     ports,

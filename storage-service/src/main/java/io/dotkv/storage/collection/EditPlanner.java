@@ -16,6 +16,7 @@ import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Patches;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.kernel.types.PagedString;
 import io.dotkv.kernel.types.RowEdit;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.collection.ElementPlace.RowSize;
@@ -91,6 +92,14 @@ final class EditPlanner {
         } else if (bytes > WRITE_BYTES && edit.elements().size() > 1) {
             throw new CommandException("ERR the elements of a command, each counted with the key, have at most "
                     + (WRITE_BYTES >> 20) + " MiB; split it");
+        }
+    }
+
+    /** Refuses a whole string whose pages no write can take. */
+    static void checkPages(Key key, int length) {
+        if ((long) length + (long) key.bytes().length() * (length / PagedString.PAGE_BYTES) > WRITE_BYTES) {
+            throw new CommandException("ERR a string, with the key counted for each KiB, has at most "
+                    + (WRITE_BYTES >> 20) + " MiB; use a shorter key");
         }
     }
 

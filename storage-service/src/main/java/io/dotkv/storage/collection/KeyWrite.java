@@ -95,6 +95,10 @@ final class KeyWrite {
         this.main = new Part(key, row, new RowEdit());
     }
 
+    Key key() {
+        return main.key;
+    }
+
     /** The changes of the row of the key. */
     RowEdit inline() {
         return main.edit;

@@ -23,8 +23,10 @@ final class StringPlanner {
     private final Edit edit;
     private final int maxValueBytes;
     private final boolean hasHistory;
+    private final boolean mayBeRetry;
 
-    StringPlanner(StoredKey state, Edit edit, int maxValueBytes, boolean hasHistory) {
+    StringPlanner(StoredKey state, Edit edit, int maxValueBytes, boolean hasHistory, boolean mayBeRetry) {
+        this.mayBeRetry = mayBeRetry;
         this.state = state;
         this.edit = edit;
         this.maxValueBytes = maxValueBytes;
@@ -72,6 +74,9 @@ final class StringPlanner {
             change.writeInline(write.inline(), expiresMillis);
             return;
         }
+        if (isWhole) {
+            EditPlanner.checkPages(write.key(), length);
+        }
         if (!hadRows) {
             write.clearSeenByHeads(Kind.STRING);
         }
@@ -82,13 +87,15 @@ final class StringPlanner {
 
     /**
      * The pages of concurrent appends would mix. So only one actor appends in place, and any other writes the whole
-     * string and becomes that actor. Beyond the limit of a value this would cost too much.
+     * string and becomes that actor. So does a retry, or its first attempt would win over all appends that follow.
+     * Beyond the limit of a value this would cost too much.
      */
     private boolean isWholeWrite(Patches patches, Actor own) {
         PagedString paged = state.paged();
         return patches.type() == Patches.Type.WHOLE
                 || (patches.type() == Patches.Type.APPEND
-                        && (paged == null || (!paged.isValueOf(own) && paged.length() <= maxValueBytes)));
+                        && (paged == null
+                                || ((mayBeRetry || !paged.isValueOf(own)) && paged.length() <= maxValueBytes)));
     }
 
     /** Closes the cursors that it opens, because rows are staged next. */

@@ -78,6 +78,32 @@ class BitModelTest {
     }
 
     @ParameterizedTest
+    @EnumSource(names = {"ELSEWHERE", "THIS_ONE"})
+    void aLateAttemptOfAnAppendLeavesAWholeString(Requests.Execute.Retries second) {
+        CommandedReplicas replicas = new CommandedReplicas(new SeededRandom(1));
+        Host owner = replicas.hosts.getFirst();
+        String start = "s".repeat(20_000);
+        replicas.run(owner, "append " + start);
+        replicas.pullAll();
+        replicas.wallMillis += 100;
+        run(replicas, replicas.hosts.getLast(), "append x", 1);
+        replicas.wallMillis += 100;
+        replicas.runUnheard(
+                owner,
+                CommandedReplicas.commandOf("append x"),
+                new CommandId(7, 1),
+                new Requests.Execute.Mode(second, true, false));
+        run(replicas, owner, "append y", 2);
+
+        replicas.pullAll();
+        replicas.hosts.forEach(host -> host.peer.settleDuplicates());
+        replicas.rest();
+
+        assertThat(replicas.agreed("get"))
+                .containsExactly(start + (second == Requests.Execute.Retries.THIS_ONE ? "xy" : "x"));
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {9, 900_000})
     void aLateAttemptDoesNotUndoADelete(int offset) {
         CommandedReplicas replicas = new CommandedReplicas(new SeededRandom(1));

@@ -74,6 +74,10 @@ final class CommandedReplicas {
 
     /** The other replicas get the change only later. */
     Execution runUnheard(Host host, Command command, CommandId id) {
+        return runUnheard(host, command, id, ANYWAY);
+    }
+
+    Execution runUnheard(Host host, Command command, CommandId id, Requests.Execute.Mode mode) {
         Execution execution = host.peer
                 .replica
                 .commands()
@@ -81,7 +85,7 @@ final class CommandedReplicas {
                         command,
                         new CommandRunner.Attempt(
                                 id,
-                                ANYWAY,
+                                mode,
                                 host.peer.actor(),
                                 () -> HybridTime.ofMillis(wallMillis + random.nextInt(50)),
                                 wallMillis,

@@ -86,7 +86,7 @@ public final class BackupRows {
 
     /** The headers and pages that it leaves out become marks, whose dots tell an incremental backup of a change. */
     private Row withWholeStrings(Key key, Row row) throws DamagedRowException {
-        if (row.leaves().stream().noneMatch(PageLeaves::isHeader)) {
+        if (row.leaves().stream().noneMatch(leaf -> PageLeaves.isHeader(leaf) || PageLeaves.isHead(leaf))) {
             return row;
         }
         List<Leaf> live = row.liveAt(wallMillis).leaves();

@@ -79,7 +79,14 @@ public final class DuplicateWriteRules {
         return !Addition.isCounter(leaf.path())
                 && LargeCollections.headOf(leaf) == null
                 && !PageLeaves.mergesWithAnother(leaf, row.leaves())
+                && !mayHaveClearedAnother(leaf, row)
                 && !LargeCollections.clearMarks(row).contains(leaf);
+    }
+
+    /** The write of a header may have cleared the pages of another one, which would then be read as zeros. */
+    private static boolean mayHaveClearedAnother(Leaf header, Row row) {
+        return PageLeaves.needsRows(header)
+                && row.leaves().stream().filter(PageLeaves::needsRows).count() > 1;
     }
 
     /** The additions of each attempt that an attempt with a lower dot has made too. */
