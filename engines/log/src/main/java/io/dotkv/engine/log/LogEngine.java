@@ -136,6 +136,11 @@ public final class LogEngine implements Engine {
     }
 
     @Override
+    public boolean hasFailed() {
+        return writer.hasFailed();
+    }
+
+    @Override
     public boolean isDamaged() {
         return damage.isSet();
     }

@@ -25,6 +25,7 @@ final class LogWriter {
     private final ReentrantLock turn = new ReentrantLock(true);
     private final AtomicBoolean isStepScheduled = new AtomicBoolean();
     private @Nullable String failure;
+    private volatile boolean hasFailed;
     private volatile boolean isClosed;
 
     LogWriter(SegmentLog log, Merger merger, Executor background) {
@@ -124,8 +125,14 @@ final class LogWriter {
             return result;
         } catch (IOException | RuntimeException e) {
             failure = cannot + ": " + e.getMessage();
+            hasFailed = true;
             throw new EngineException(failure, e);
         }
+    }
+
+    /** Any thread; does not wait for a change that is under way. */
+    boolean hasFailed() {
+        return hasFailed;
     }
 
     void checkOpen() {

@@ -125,12 +125,14 @@ class LogEngineTest extends EngineContract {
     @Test
     void afterAFailedWriteItIsReadButNotWritten() {
         Engine engine = filled("a");
+        assertThat(engine.hasFailed()).isFalse();
         rig.disk.failAfter(0);
         for (int attempt = 0; attempt < 2; attempt++) {
             assertThatThrownBy(() -> write(engine, batch -> batch.put(key("b"), value("b"))))
                     .isInstanceOf(EngineException.class)
                     .hasMessage("cannot write in memory:: Input/output error");
         }
+        assertThat(engine.hasFailed()).isTrue();
         assertThat(all(engine)).containsExactly("a=a");
     }
 
