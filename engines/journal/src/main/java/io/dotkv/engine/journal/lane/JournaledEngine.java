@@ -222,6 +222,10 @@ public final class JournaledEngine extends ForwardingEngine {
     @Override
     public void sync() {
         checkpoints.checkSound();
+        if (behind.hasFailed()) {
+            // It refuses the sync with the cause, such as a failed merge.
+            behind.sync();
+        }
         lanes.forEach(Lane::sync);
     }
 
@@ -242,7 +246,7 @@ public final class JournaledEngine extends ForwardingEngine {
 
     @Override
     public boolean hasFailed() {
-        return !checkpoints.isSound();
+        return !checkpoints.isSound() || behind.hasFailed();
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineContract;
 import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.api.engine.ScriptedEngine;
 import io.dotkv.storage.api.engine.View;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,19 @@ class JournaledEngineTest extends EngineContract {
 
     private static void put(Engine engine, int number, int bytes) {
         write(engine, batch -> batch.put(row(0, number), new byte[bytes]));
+    }
+
+    @Test
+    void aFailureOfTheEngineBehindIsToldWithoutACheckpoint() {
+        ScriptedEngine behind = new ScriptedEngine(rig.stored);
+        JournalPorts ports = new JournalPorts(rig.disk, rig.time, rig.time, new SeededRandom(1));
+        try (Engine engine = JournaledEngine.open(behind, ports, 1, 64 << 10)) {
+            behind.failForGood("cannot merge");
+            assertThatThrownBy(() -> behind.write(new Engine.Batch(), false)).hasMessage("cannot merge");
+
+            assertThat(engine.hasFailed()).isTrue();
+            assertThatThrownBy(engine::sync).hasMessage("cannot merge");
+        }
     }
 
     @Test
