@@ -2,8 +2,6 @@ package io.dotkv.replication.coordinate;
 
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
-import io.dotkv.kernel.DotSet;
-import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
@@ -14,7 +12,6 @@ import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
-import io.dotkv.storage.api.StampedWrite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +82,7 @@ final class DeltaSpread {
                 }
             } else if (candidates.fallbacks().containsKey(replica)
                     && delta.parts().isEmpty()) {
-                effects.add(new SpreadEffect.Keep(replica, ownPartOf(request.write())));
+                effects.add(new SpreadEffect.Keep(replica, delta));
             } else {
                 acks.failed(replica);
                 effects.add(new SpreadEffect.Unconfirmed(replica));
@@ -157,28 +154,6 @@ final class DeltaSpread {
                 ? List.of()
                 : unknown(FailureMessages.unknownAtDeadline(
                         request.subject().get(), candidates, acks, request.requestId()));
-    }
-
-    /**
-     * The delta with nothing but what the write has made. That of an earlier try is the whole row of today, and a
-     * replica would refuse it later if actors of the others were retired. Data types and renewals stay whole: their
-     * context also covers what the other leaves replaced.
-     */
-    private static Delta ownPartOf(StampedWrite made) {
-        Delta delta = made.delta();
-        if (!made.repeated()
-                || delta.leaves().stream().anyMatch(leaf -> !leaf.path().isEmpty() || leaf.renewal() != null)) {
-            return delta;
-        }
-        List<Leaf> own = delta.leaves().stream()
-                .filter(leaf -> delta.events().contains(leaf.dot()))
-                .toList();
-        List<Dot> others = delta.leaves().stream()
-                .map(Leaf::dot)
-                .filter(dot -> !delta.events().contains(dot))
-                .toList();
-        return new Delta(delta.key(), own, delta.context().sparing(DotSet.of(others)), delta.events(), delta.history())
-                .withAttempt(delta.attempt());
     }
 
     private List<SpreadEffect> settled(int replica, Outcome<?> outcome) {

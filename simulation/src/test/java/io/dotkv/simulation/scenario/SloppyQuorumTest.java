@@ -1,5 +1,6 @@
 package io.dotkv.simulation.scenario;
 
+import static io.dotkv.replication.api.Consistency.ONE;
 import static io.dotkv.replication.api.Consistency.QUORUM;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -92,6 +93,25 @@ class SloppyQuorumTest {
             c.heal();
             c.settle();
             c.assertEverywhere(KEY, "here", "there");
+        }
+    }
+
+    @Test
+    void aFallbackKeepsARetryWithTheWritesThatHaveReplacedIt() {
+        try (SimulatedCluster c = SimulatedCluster.of(4)) {
+            c.nodes().getFirst().put(KEY, "acknowledged");
+            c.settle();
+            Roles roles = split(c);
+            ScriptedNode home = roles.replicas().getFirst();
+            home.at(ONE).as("retried").put(KEY, "replaced");
+            home.at(ONE).put(KEY, "later");
+            home.at(QUORUM).sloppily().retrying("retried").put(KEY, "replaced");
+
+            home.kill();
+            c.heal();
+            c.pass(20 * SimulatedCluster.SECOND);
+
+            assertThat(roles.replicas().get(1).get(KEY)).containsExactly("later");
         }
     }
 
