@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.CommandException;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
@@ -68,7 +69,11 @@ final class EditPlanner {
         return setter != null
                 && setter.expiresMillis() != expiresMillis
                 && !setter.isExpiredAt(state.nowMillis())
-                && state.kind() != null;
+                && state.kind() != null
+                && state.row().leaves().stream()
+                        .anyMatch(leaf -> leaf.role().isOwn()
+                                && !CancelLeaves.isCancel(leaf)
+                                && !leaf.isExpiredAt(state.nowMillis()));
     }
 
     /** The role of a leaf that sets it. */

@@ -132,6 +132,22 @@ class ResetsAndExpiriesTest {
     }
 
     @Test
+    void anIncrementEndsWithItsKeyAlsoBesideAShareFromAClockThatIsAhead() {
+        regions.run(eu, "incr", "pexpire 100");
+        long euMillis = regions.wallMillis;
+        regions.wallMillis += 500;
+        regions.send(us, "incr");
+        long usMillis = regions.wallMillis;
+        regions.wallMillis = euMillis;
+        regions.run(eu, "incr");
+
+        regions.wallMillis = usMillis;
+        regions.run(us, "pexpire 100");
+
+        regions.assertNothingIsLeft();
+    }
+
+    @Test
     void anExpiryReachesTheShareThatHasReplacedTheOneThatItSaw() {
         regions.send(us, "incr");
         regions.run(eu, "pexpireat 2000000");
