@@ -79,7 +79,7 @@ record LevelPromises(RunProfile shape, Optional<ClusterState> agreed) {
         }
         return shape.losses() == 0
                 || agreed.filter(state -> state.regions()
-                                        .home(state.layout().placementOf(0).readers(), region)
+                                        .serving(state.layout().placementOf(0).readers(), region)
                                         .length
                                 > 1)
                         .isPresent();

@@ -31,6 +31,8 @@ final class LayoutChangeCodec {
             case LayoutChange.Abort abort -> request.setAbortMoves(encode(abort.after(), abort.partitions()));
             case LayoutChange.SetWantedReplicas set ->
                 request.getSetWantedReplicasBuilder().setBefore(set.before()).setReplicas(set.wanted());
+            case LayoutChange.SetHome set ->
+                request.getSetHomeBuilder().setAfter(set.after()).setNumber(set.member());
             case LayoutChange.SetMoves set ->
                 request.getSetMovesBuilder().setBefore(encode(set.before())).setWanted(encode(set.wanted()));
         }
@@ -55,6 +57,10 @@ final class LayoutChangeCodec {
 
     static LayoutChange decode(SetWantedReplicas message) {
         return new LayoutChange.SetWantedReplicas(message.getBefore(), message.getReplicas());
+    }
+
+    static LayoutChange decode(ProposeRequest.SetHome message) {
+        return new LayoutChange.SetHome(message.getAfter(), message.getNumber());
     }
 
     static LayoutChange decode(SetMoves message) {

@@ -180,6 +180,7 @@ final class StateChangeCodec {
             case ADVANCE_MOVES -> LayoutChangeCodec.decode(request.getAdvanceMoves(), LayoutChange.Advance::new);
             case ABORT_MOVES -> LayoutChangeCodec.decode(request.getAbortMoves(), LayoutChange.Abort::new);
             case SET_WANTED_REPLICAS -> LayoutChangeCodec.decode(request.getSetWantedReplicas());
+            case SET_HOME -> LayoutChangeCodec.decode(request.getSetHome());
             case SET_MOVES -> LayoutChangeCodec.decode(request.getSetMoves());
             case SET_FALLBACK -> decode(request.getSetFallback());
             case SET_ACCESS ->

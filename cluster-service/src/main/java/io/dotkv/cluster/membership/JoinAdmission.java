@@ -38,13 +38,18 @@ public final class JoinAdmission {
     }
 
     /**
-     * An older node would shut the databases that are in use. It gets a reason that it knows, and at which it stops.
+     * An older node would shut the databases that are in use, or could not read the layout. It gets a reason that it
+     * knows, and at which it stops.
      */
     private void checkFormat(Member sender) {
-        if (table.hasSettings() && !Feature.REDIS_FAMILIES.isIn(sender.format())) {
+        boolean hasHomes =
+                table.state().filter(state -> !state.layout().homes().isEmpty()).isPresent();
+        Feature needed = hasHomes ? Feature.HOMES : table.hasSettings() ? Feature.REDIS_FAMILIES : Feature.NONE;
+        if (!needed.isIn(sender.format())) {
             throw new PeerRefusedException(
                     Reason.DEPARTED,
-                    "the cluster runs format 5, and node " + sender.node() + " an older one. Upgrade that node");
+                    "the cluster runs format " + needed.firstFormat() + ", and node " + sender.node()
+                            + " an older one. Upgrade that node");
         }
     }
 

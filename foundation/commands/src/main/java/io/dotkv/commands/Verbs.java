@@ -59,12 +59,26 @@ public final class Verbs {
     public static final Verb VERSION =
             Verb.inspector(".version", 2, (_, slot) -> Reply.of(slot.state().version()));
 
+    /**
+     * Tells the home how many commands a member has received lately. The arguments are the member's number and the
+     * count. It replies with the highest count of the other members, and does not use its key.
+     */
+    public static final Verb REPORT_LOAD =
+            Verb.inspector(".reportload", 4, (_, _) -> Reply.NIL).needing(Feature.HOMES);
+
+    /**
+     * Has the storage refuse new commands for a moment, so that the home can move. It replies 1 when all programs there
+     * have ended and their changes are durable, and otherwise 0. It does not use its key.
+     */
+    public static final Verb DRAIN =
+            Verb.inspector(".drain", 2, (_, _) -> Reply.NIL).needing(Feature.HOMES);
+
     private static final LinkedHashMap<String, Verb> BY_NAME = new LinkedHashMap<>();
 
     static {
         Stream.of(
                         List.of(HOLD, HOLD_TAG, HOLD_COMMON, TRY_HOLD, RENEW, RENEW_TAG),
-                        List.of(RELEASE, RELEASE_TAG, RELEASE_COMMON, CONFIRM, VERSION),
+                        List.of(RELEASE, RELEASE_TAG, RELEASE_COMMON, CONFIRM, VERSION, REPORT_LOAD, DRAIN),
                         TransferVerbs.ALL,
                         KeyVerbs.ALL,
                         StringVerbs.ALL,

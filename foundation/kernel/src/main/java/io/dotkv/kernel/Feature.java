@@ -45,7 +45,10 @@ public enum Feature {
     /** Leaves have roles in the expiry of their key, and a removal leaves records of what it has taken away. */
     RESETS(6),
     /** A string that is changed in parts is stored in pages, whose bits merge. */
-    PAGED_STRINGS(6);
+    PAGED_STRINGS(6),
+
+    /** Where the same members hold all partitions, one of them runs all commands, and the layout names it. */
+    HOMES(6);
 
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 6;

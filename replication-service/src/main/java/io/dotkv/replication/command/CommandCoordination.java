@@ -178,6 +178,16 @@ final class CommandCoordination {
         return stop(failure);
     }
 
+    /** Whether the commands of the call that is under way at a silent replica could run at another one. */
+    boolean canDoWithout(NodeId silent) {
+        int from = results.size();
+        return !beginsNoMore
+                && commands.subList(from, from + Math.max(1, sent)).stream().allMatch(command -> {
+                    NodeId next = replicaOf(targets.partitionOf(command.key()), command);
+                    return next != null && !next.equals(silent) && (sent == 0 || mayRepeat(command));
+                });
+    }
+
     /** The memory of the replies so far. */
     long replyBytes() {
         return replyBytes;

@@ -107,7 +107,7 @@ public final class CommandRequests {
                 new TopologyTargets(Objects.requireNonNull(port.topology().get()), operation.level(), lag);
         List<Command> commands = operation.commands();
         CommandSplit split = new CommandSplit(commands.stream()
-                .map(each -> targets.shardOf(targets.partitionOf(each.key()), targets.homeOf(each.key())))
+                .map(each -> targets.shardOf(targets.partitionOf(each.key()), targets.firstOf(each.key())))
                 .toList());
         return runner.runShares(split, number -> {
                     List<Command> share = split.share(number, commands);
@@ -158,13 +158,13 @@ public final class CommandRequests {
         if (targets.isSingleNode()) {
             return runner.run(new CommandSequence(operation, commands.size()));
         }
-        List<NodeId> homes = List.copyOf(Lists.transform(commands, command -> targets.homeOf(command.key())));
+        List<NodeId> firsts = List.copyOf(Lists.transform(commands, command -> targets.firstOf(command.key())));
         if (!commands.getFirst().verb().equals(Verbs.HOLD)) {
-            return runner.runUnordered(operation, homes).thenApply(Result.Done::new);
+            return runner.runUnordered(operation, firsts).thenApply(Result.Done::new);
         }
         List<Command> sorted = IntStream.range(0, commands.size())
                 .boxed()
-                .sorted(Comparator.comparing(homes::get))
+                .sorted(Comparator.comparing(firsts::get))
                 .map(commands::get)
                 .toList();
         // The latches are taken as a whole: each gets the first failure, or else the reply of the last.

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Chooses the replica that runs the next command of an operation. All coordinators choose the same one while they agree
  * on who is reachable, and so commands on one key run one after the other. Nothing else depends on that.
  *
- * <p>It passes a replica over only if that is gone or cannot serve, never because it is slow. One thread at a time.
+ * <p>It passes a replica over only if that is gone, is silent or cannot serve, never because it is slow. One thread at
+ * a time.
  */
 final class CommandRoute {
 

@@ -13,7 +13,10 @@ interface CommandTargets {
 
     PartitionId partitionOf(Key key);
 
-    /** The first reachable replica that passes the test, in the order that all nodes share; null if there is none. */
+    /**
+     * The first reachable replica that passes the test, in the order that all nodes share; null if there is none.
+     * Silent replicas come last.
+     */
     @Nullable
     NodeId preferred(PartitionId partition, Predicate<NodeId> test);
 

@@ -1,16 +1,13 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.StorageClocks;
 import io.dotkv.replication.route.Topology;
-import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
-import io.dotkv.storage.api.Requests;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,10 +90,10 @@ public final class LagCheck {
         CompletionStage<Optional<List<PartitionClock>>> all = CompletableFuture.completedFuture(Optional.of(List.of()));
         for (ReplicaClient other : topology.all()) {
             if (!other.equals(doubted)
-                    && other.isReachable()
+                    && other.responds()
                     && (!check.isLocal || other.region().equals(doubted.region()))) {
                 all = all.thenCombine(
-                        clocksOf(other),
+                        StorageClocks.of(other),
                         (some, more) -> some.flatMap(first -> more.map(second ->
                                 Stream.concat(first.stream(), second.stream()).toList())));
             }
@@ -106,8 +103,8 @@ public final class LagCheck {
     }
 
     private void compare(Check check, ReplicaClient doubted, List<PartitionClock> wanted, long beganNanos, int looks) {
-        var _ = clocksOf(doubted).thenAccept(found -> {
-            if (found.isPresent() && hasAll(found.get(), wanted)) {
+        var _ = StorageClocks.hasAll(doubted, wanted).thenAccept(hasAll -> {
+            if (hasAll) {
                 passedNanos.put(check, beganNanos);
                 end(check);
             } else if (looks > 1 && !port.admission().isClosed()) {
@@ -118,24 +115,7 @@ public final class LagCheck {
         });
     }
 
-    private static boolean hasAll(List<PartitionClock> held, List<PartitionClock> wanted) {
-        Map<PartitionId, DotSet> clocks = new HashMap<>();
-        held.forEach(each -> clocks.put(each.partition(), each.clock()));
-        return wanted.stream()
-                .allMatch(each ->
-                        clocks.getOrDefault(each.partition(), each.clock()).containsAll(each.clock()));
-    }
-
     private void end(Check check) {
         port.timers().run(() -> running.remove(check), AGAIN_NANOS);
-    }
-
-    private static CompletionStage<Optional<List<PartitionClock>>> clocksOf(ReplicaClient replica) {
-        return replica.storage()
-                .call(new Requests.Clocks(Set.of()))
-                .handle((outcome, _) ->
-                        outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)
-                                ? Optional.of(clocks)
-                                : Optional.empty());
     }
 }

@@ -28,12 +28,17 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The shell of one {@link CommandCoordination}. */
 final class PendingCommands extends RunningCoordination<CommandEffect> {
+
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final CommandSequence sequence;
     private final RunCommands operation;
@@ -46,6 +51,11 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     private volatile TopologyTargets targets;
 
     private long countedBytes = CommandCoordination.CALL_BYTES;
+
+    private final AtomicReference<@Nullable Awaited> awaited = new AtomicReference<>();
+
+    /** The call that is under way, and the event that ends it if its replica falls silent. */
+    private record Awaited(ReplicaClient replica, Supplier<List<CommandEffect>> onSilence) {}
 
     private PendingCommands(
             CommandSequence sequence, TopologyTargets targets, long sizeBytes, RequestPorts port, StrayLatches strays) {
@@ -81,7 +91,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         pending.decide(() -> pending.coordination.proceed(targets, nowNanos));
         // A read from memory is answered by now, and needs no alarm.
         if (!pending.result.isDone()) {
-            pending.decide(List::of, operation.deadlineNanos());
+            pending.decide(List::of, pending.nextLookNanos(nowNanos));
         }
         return pending.result;
     }
@@ -105,7 +115,41 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
 
     @Override
     protected void ring() {
-        decide(coordination::expired);
+        long nowNanos = port.clock().monotonicNanos();
+        if (nowNanos - operation.deadlineNanos() >= 0) {
+            decide(coordination::expired);
+            return;
+        }
+        Awaited call = awaited.get();
+        if (call != null && call.replica.isSilent() && giveUp(call)) {
+            ended(call.onSilence);
+        }
+        decide(List::of, nextLookNanos(nowNanos));
+    }
+
+    private long nextLookNanos(long nowNanos) {
+        return nowNanos + Math.min(LOOK_NANOS, operation.deadlineNanos() - nowNanos);
+    }
+
+    private synchronized boolean giveUp(Awaited call) {
+        return coordination.canDoWithout(call.replica.node()) && awaited.compareAndSet(call, null);
+    }
+
+    private Awaited await(ReplicaClient replica, Supplier<List<CommandEffect>> onSilence) {
+        Awaited call = new Awaited(replica, onSilence);
+        awaited.set(call);
+        return call;
+    }
+
+    /** The answer to a call that was given up is dropped, as if it had been lost. */
+    private void answered(Awaited call, Supplier<List<CommandEffect>> event) {
+        if (awaited.compareAndSet(call, null)) {
+            ended(event);
+        }
+    }
+
+    private List<CommandEffect> proceed() {
+        return coordination.proceed(targets, port.clock().monotonicNanos());
     }
 
     private void ended(Supplier<List<CommandEffect>> event) {
@@ -137,25 +181,32 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         if (operation.holder() != 0 && !targets.isSingleNode()) {
             releaseStrays(request, call.node());
         }
+        Awaited answer = await(
+                replica,
+                () -> coordination.executed(
+                        call, Outcome.unknown("it is silent"), port.clock().monotonicNanos()));
         replica.execute(request, outcome -> {
             topology.saw(outcome);
             noteShards(replica, request.commands().getFirst().verb(), outcome);
-            ended(() -> coordination.executed(call, outcome, port.clock().monotonicNanos()));
+            answered(
+                    answer,
+                    () -> coordination.executed(call, outcome, port.clock().monotonicNanos()));
         });
     }
 
     private void releaseStrays(Requests.Execute request, NodeId node) {
-        strays.sent(request.holder(), request.commands(), node, targets::homeOf).forEach((other, releases) -> {
-            Requests.Execute copy = new Requests.Execute(
-                    request.placement(),
-                    releases,
-                    request.id(),
-                    request.holder(),
-                    0,
-                    request.mode(),
-                    request.deadlineNanos());
-            targets.topology().find(other).ifPresent(replica -> replica.execute(copy, _ -> {}));
-        });
+        strays.sent(request.holder(), request.commands(), node, targets::firstOf)
+                .forEach((other, releases) -> {
+                    Requests.Execute copy = new Requests.Execute(
+                            request.placement(),
+                            releases,
+                            request.id(),
+                            request.holder(),
+                            0,
+                            request.mode(),
+                            request.deadlineNanos());
+                    targets.topology().find(other).ifPresent(replica -> replica.execute(copy, _ -> {}));
+                });
     }
 
     /** Required commands go on beyond the usual size of replies, as long as the node has room. */
@@ -184,22 +235,20 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
 
     private void catchUp(CommandEffect.CatchUp call) {
         Topology topology = targets.topology();
-        var _ = KeyCatchUp.of(call.key(), call.requestId(), operation, topology.replica(call.node()), topology, port)
-                .thenAccept(earlier -> ended(() -> coordination.caughtUp(call.node(), earlier)));
+        Awaited answer = await(topology.replica(call.node()), this::proceed);
+        var _ = KeyCatchUp.of(call.key(), call.requestId(), operation, answer.replica, topology, port)
+                .thenAccept(earlier -> answered(answer, () -> coordination.caughtUp(call.node(), earlier)));
     }
 
     private void catchUpExpiry(CommandEffect.CatchUpExpiry call) {
         Topology topology = targets.topology();
+        Awaited answer = await(topology.replica(call.node()), this::proceed);
         var _ = ExpiryCatchUp.of(
-                        call.key(),
-                        operation.level(),
-                        false,
-                        operation.deadlineNanos(),
-                        topology.replica(call.node()),
-                        topology,
-                        port)
-                .thenAccept(mayGoOn -> ended(() -> coordination.expiryCaughtUp(
-                        call.node(), mayGoOn, port.clock().monotonicNanos())));
+                        call.key(), operation.level(), false, operation.deadlineNanos(), answer.replica, topology, port)
+                .thenAccept(mayGoOn -> answered(
+                        answer,
+                        () -> coordination.expiryCaughtUp(
+                                call.node(), mayGoOn, port.clock().monotonicNanos())));
     }
 
     private void pause(long nanos) {
@@ -211,10 +260,8 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     }
 
     private void resume() {
-        TopologyTargets newest =
-                new TopologyTargets(Objects.requireNonNull(port.topology().get()), operation.level(), targets.lag());
-        targets = newest;
-        ended(() -> coordination.proceed(newest, port.clock().monotonicNanos()));
+        targets = new TopologyTargets(Objects.requireNonNull(port.topology().get()), operation.level(), targets.lag());
+        ended(this::proceed);
     }
 
     private void spread(CommandEffect.Spread change) {

@@ -31,7 +31,7 @@ final class StrayLatches {
 
     /** Notes a call of a holder to a node. Returns the releases among its commands that other nodes need too. */
     synchronized SortedMap<NodeId, List<Command>> sent(
-            long holder, List<Command> commands, NodeId node, Function<Key, NodeId> homeOf) {
+            long holder, List<Command> commands, NodeId node, Function<Key, NodeId> firstOf) {
         SortedMap<NodeId, List<Command>> releases = new TreeMap<>();
         for (Command command : commands) {
             if (command.verb().equals(Verbs.RELEASE)) {
@@ -41,7 +41,7 @@ final class StrayLatches {
                     nodes.forEach(other -> releases.computeIfAbsent(other, _ -> new ArrayList<>())
                             .add(command));
                 }
-            } else if (!node.equals(homeOf.apply(command.key()))) {
+            } else if (!node.equals(firstOf.apply(command.key()))) {
                 places.computeIfAbsent(new Held(holder, command.key()), _ -> new TreeSet<>())
                         .add(node);
                 if (places.size() > MAX_LATCHES) {

@@ -27,12 +27,16 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
 
     @Override
     public @Nullable NodeId preferred(PartitionId partition, Predicate<NodeId> test) {
+        NodeId silent = null;
         for (ReplicaClient replica : topology.ranked(partition, level)) {
             if (replica.isReachable() && test.test(replica.node())) {
-                return replica.node();
+                if (!replica.isSilent()) {
+                    return replica.node();
+                }
+                silent = silent == null ? replica.node() : silent;
             }
         }
-        return null;
+        return silent;
     }
 
     @Override
@@ -82,7 +86,7 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
     }
 
     /** The replica that comes first for a key, whether it can be reached or not. So all nodes name the same one. */
-    NodeId homeOf(Key key) {
+    NodeId firstOf(Key key) {
         return topology.ranked(partitionOf(key), level).getFirst().node();
     }
 }

@@ -58,7 +58,7 @@ final class ClockComparison {
         Placement placement = topology.layout().placementOf(new PartitionId(partition));
         return Stream.of(placement.current(), placement.next())
                 .limit(placement.isMoving() ? 2 : 1)
-                .map(set -> topology.layout().named(regions.home(set, region)))
+                .map(set -> topology.layout().named(regions.serving(set, region)))
                 .toList();
     }
 
@@ -69,11 +69,11 @@ final class ClockComparison {
         told.forEach((node, clocks) -> clocks.stream().filter(sample::isKnown).forEach(clock -> {
             int number = clock.partition().number();
             sample.events[number] = sample.events[number].union(clock.clock());
-            voters[number] += clock.voting() && sample.homeOf(number, region).contains(node) ? 1 : 0;
+            voters[number] += clock.voting() && sample.servingOf(number, region).contains(node) ? 1 : 0;
         }));
         return IntStream.range(0, voters.length)
                         .allMatch(number -> 2 * voters[number]
-                                >= sample.homeOf(number, region).size())
+                                >= sample.servingOf(number, region).size())
                 ? Optional.of(sample)
                 : Optional.empty();
     }
@@ -115,9 +115,9 @@ final class ClockComparison {
         return clock.partition().number() < events.length;
     }
 
-    private List<NodeId> homeOf(int partition, String region) {
+    private List<NodeId> servingOf(int partition, String region) {
         int[] readers =
                 topology.layout().placementOf(new PartitionId(partition)).readers();
-        return topology.layout().named(regions.home(readers, region));
+        return topology.layout().named(regions.serving(readers, region));
     }
 }

@@ -44,7 +44,7 @@ final class Holdings {
         SequencedMap<String, int[]> others = regions.groups(placement.holders());
         others.remove(own);
         return new HeldPartition.Regional(
-                donors(regions.home(placement.current(), own), isPeer),
+                donors(regions.serving(placement.current(), own), isPeer),
                 those(regions.within(placement.holders(), own), isPeer),
                 others.values().stream()
                         .map(group -> those(group, isPeer.and(member -> !placement.isJoining(member))))

@@ -43,6 +43,7 @@ import io.dotkv.replication.coordinate.StringRead;
 import io.dotkv.replication.coordinate.Timers;
 import io.dotkv.replication.evict.Evictor;
 import io.dotkv.replication.feed.Feeds;
+import io.dotkv.replication.home.LocalHome;
 import io.dotkv.replication.link.RegionLinks;
 import io.dotkv.replication.move.FallbackProposer;
 import io.dotkv.replication.route.FailureMessages;
@@ -70,7 +71,7 @@ import org.jspecify.annotations.Nullable;
  * own.
  */
 public final class LocalReplication implements Replication, AutoCloseable {
-    private static final long FORMAT_LOOK_NANOS = 250_000_000;
+    private static final long LOOK_NANOS = 250_000_000;
 
     private final RequestCounters counters = new RequestCounters();
     private final ReplicationPorts ports;
@@ -81,6 +82,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     private final LocalReplicationAdmin admin;
     private final RequestIntake intake;
     private final CommandRequests commands;
+    private final LocalHome home;
     private final Evictor evictor;
     private final StrictKeys strict;
     private final Feeds feeds;
@@ -125,24 +127,28 @@ public final class LocalReplication implements Replication, AutoCloseable {
         this.own = own.isEmpty() ? null : new OwnStorage(own.get(), cluster, ports, requests);
         this.admin = new LocalReplicationAdmin(ports, prompt, this.own, links);
         this.commands = new CommandRequests(requests, this.own == null ? (_, _, _, _) -> false : this.own::mayLag);
+        this.home = new LocalHome(cluster, ports, () -> topology);
         this.evictor = new Evictor(cluster, requests, ports, commands);
         this.intake = new RequestIntake(new FallbackProposer(cluster));
         this.strict = new StrictKeys(requests, ports.random().fork());
         this.feeds = new Feeds(requests, ports.watches(), strict, links::unconfirmed);
         own.ifPresent(storage -> new GroupSweeper(storage, strict, requests, ports.scheduler()).start());
         this.watch = cluster.watch(view -> ports.scheduler().execute(() -> viewed(view)));
-        ports.scheduler().schedule(this::lookAtFormats, FORMAT_LOOK_NANOS);
+        ports.scheduler().schedule(this::look, LOOK_NANOS);
     }
 
-    /** A storage shows its format when its stream opens, which changes no view. */
-    private void lookAtFormats() {
+    /** A storage shows its format when its stream opens, and falls silent, without a change of the view. */
+    private void look() {
         if (requests.admission().isClosed()) {
             return;
         }
         if (newestView != null && topologies.hasOtherFormat(newestView)) {
             viewed(newestView);
         }
-        ports.scheduler().schedule(this::lookAtFormats, FORMAT_LOOK_NANOS);
+        if (newestView != null) {
+            home.tick(newestView);
+        }
+        ports.scheduler().schedule(this::look, LOOK_NANOS);
     }
 
     private void unconfirmed(ReplicaClient replica) {
@@ -193,6 +199,11 @@ public final class LocalReplication implements Replication, AutoCloseable {
     /** The linearizable keys. */
     public StrictKeys strict() {
         return strict;
+    }
+
+    /** Where commands run. */
+    public LocalHome home() {
+        return home;
     }
 
     /** Backups and restores. */
@@ -264,6 +275,9 @@ public final class LocalReplication implements Replication, AutoCloseable {
 
     /** Runs commands on ordinary keys. */
     public CompletionStage<Result<List<Result<Executed>>>> run(RunCommands operation) {
+        if (operation.holder() == 0) {
+            home.count(operation.commands().size());
+        }
         return commands.run(operation);
     }
 

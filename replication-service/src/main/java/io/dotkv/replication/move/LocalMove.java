@@ -27,10 +27,12 @@ record LocalMove(List<Integer> from, List<Integer> to, int enough) {
         BitSet members = state.numbers();
         return regions.groups(members.stream().toArray()).sequencedKeySet().stream()
                 .map(region -> {
-                    List<Integer> from = sorted(regions.home(placement.current(), region));
+                    List<Integer> from = sorted(regions.serving(placement.current(), region));
                     int left = (int) from.stream().filter(members::get).count();
                     return new LocalMove(
-                            from, sorted(regions.home(placement.next(), region)), Topology.donors(from.size(), left));
+                            from,
+                            sorted(regions.serving(placement.next(), region)),
+                            Topology.donors(from.size(), left));
                 })
                 .filter(move -> !move.from.equals(move.to))
                 .distinct()

@@ -39,6 +39,9 @@ public final class ReplicaClient {
     /** A replica in another region is preferred to none in the own. */
     private static final int REGION_DISTANCE = 1 << 28;
 
+    /** A silent replica comes after the others of its region. */
+    private static final int SILENT_DISTANCE = REGION_DISTANCE / 2;
+
     /** A message of its own costs both nodes system calls and a wake-up, which count as so many unanswered calls. */
     private static final int MESSAGE_DISTANCE = 32;
 
@@ -113,6 +116,7 @@ public final class ReplicaClient {
     /** The lower, the better is it to ask this one. */
     int distance() {
         return unanswered()
+                + (isSilent() ? SILENT_DISTANCE : 0)
                 + (storage.isBatching() ? 0 : MESSAGE_DISTANCE)
                 + (near ? 0 : far ? REGION_DISTANCE : ZONE_DISTANCE);
     }
@@ -129,6 +133,20 @@ public final class ReplicaClient {
 
     public boolean isReachable() {
         return storage.isReachable() && (believedUp || storage.isAnswering());
+    }
+
+    /** Whether it is in the own region, and has {@linkplain Storage#isSilent fallen silent}. */
+    public boolean isSilent() {
+        return !far && storage.isSilent();
+    }
+
+    /** Whether it is reachable, and not silent. */
+    public boolean responds() {
+        return isReachable() && !isSilent();
+    }
+
+    private boolean isConnected() {
+        return storage.isReachable() && !isSilent();
     }
 
     /** It has not answered a page for long. */
@@ -155,7 +173,7 @@ public final class ReplicaClient {
     }
 
     private int state() {
-        return (believedUp ? 2 : 0) + (storage.isReachable() ? 1 : 0);
+        return (believedUp ? 2 : 0) + (isConnected() ? 1 : 0);
     }
 
     /**
@@ -186,7 +204,7 @@ public final class ReplicaClient {
      * @param placement the version of the partition's placement: others may have coordinated its writes before
      */
     boolean mayBeAhead(long placement) {
-        return state() != lookedState || (believedUp && !(heard && pulledUnder >= placement && storage.isReachable()));
+        return state() != lookedState || (believedUp && !(heard && pulledUnder >= placement && isConnected()));
     }
 
     /** Whether it is as it was when that was last {@linkplain #look noted}. */

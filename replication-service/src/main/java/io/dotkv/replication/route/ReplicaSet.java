@@ -31,7 +31,7 @@ final class ReplicaSet {
     private final List<ReplicaClient> ranked;
     private final @Nullable Local local;
 
-    /** The replicas that serve the requests of this node's region, see {@link Regions#home}. */
+    /** The replicas that serve the requests of this node's region, see {@link Regions#serving}. */
     private record Local(List<NodeId> current, List<NodeId> next, List<ReplicaClient> ranked) {}
 
     /** @param isRotated whether the first in the order of commands changes from partition to partition */
@@ -55,9 +55,9 @@ final class ReplicaSet {
         Regions regions = topology.agreement().state().regions();
         this.local = regions.isOn()
                 ? new Local(
-                        layout.named(regions.home(placement.current(), topology.region())),
-                        layout.named(regions.home(placement.next(), topology.region())),
-                        rank(topology, regions.home(placement.readers(), topology.region()), turn))
+                        layout.named(regions.serving(placement.current(), topology.region())),
+                        layout.named(regions.serving(placement.next(), topology.region())),
+                        rank(topology, regions.serving(placement.readers(), topology.region()), turn))
                 : null;
     }
 

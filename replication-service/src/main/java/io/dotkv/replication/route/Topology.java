@@ -47,6 +47,7 @@ public final class Topology {
     private final @Nullable ReplicaSet[] sets;
 
     private final List<Fallback> fallbacks;
+    private final List<ReplicaClient> homeOrder;
     private volatile boolean outdated;
 
     /**
@@ -77,6 +78,11 @@ public final class Topology {
                         .filter(RegisteredMember::isFallback)
                         .map(member -> new Fallback(replica, member.fallback())))
                 .toList();
+        this.homeOrder = Feature.HOMES.isIn(format)
+                ? agreement.layout().named(HomeOrder.of(agreement.state(), region)).stream()
+                        .map(replicas::get)
+                        .toList()
+                : List.of();
     }
 
     private ReplicaSet setOf(PartitionId partition) {
@@ -138,12 +144,29 @@ public final class Topology {
     }
 
     /**
-     * The replicas that can run commands, in an order that is the same at all nodes. The first one changes from
-     * partition to partition, so that all nodes share the commands. Nodes without that feature put the same member
-     * first for all partitions if every member has them all. At a local level they are those of the own region, and the
-     * order is the same at all its nodes.
+     * The replicas that can run commands, in an order that is the same at all nodes: the {@link #homeOrder} if there is
+     * one, and otherwise the {@link #rotated} order.
      */
     public List<ReplicaClient> ranked(PartitionId partition, Consistency level) {
+        List<ReplicaClient> homeFirst = homeOrder(level);
+        return homeFirst.isEmpty() ? rotated(partition, level) : homeFirst;
+    }
+
+    /**
+     * The replicas of all partitions, with the home first. It is empty if commands at this level have no home, because
+     * the partitions have different replicas or the level is not local.
+     */
+    public List<ReplicaClient> homeOrder(Consistency level) {
+        return hasRegions && !isLocal(level) ? List.of() : homeOrder;
+    }
+
+    /**
+     * The replicas that answer reads, in an order that is the same at all nodes. The first one changes from partition
+     * to partition, so that all nodes share the work. Nodes without that feature put the same member first for all
+     * partitions if every member has them all. At a local level they are those of the own region, and the order is the
+     * same at all its nodes.
+     */
+    public List<ReplicaClient> rotated(PartitionId partition, Consistency level) {
         return setOf(partition).ranked(isLocal(level));
     }
 

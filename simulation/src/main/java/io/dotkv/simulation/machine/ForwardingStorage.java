@@ -49,6 +49,11 @@ public abstract class ForwardingStorage implements Storage {
     }
 
     @Override
+    public boolean isSilent() {
+        return real.isSilent();
+    }
+
+    @Override
     public void close() {
         real.close();
     }

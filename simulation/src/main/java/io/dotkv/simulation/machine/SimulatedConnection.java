@@ -16,6 +16,7 @@ import java.util.function.Consumer;
  */
 final class SimulatedConnection {
     private static final long RETRY_NANOS = 200_000_000;
+    private static final long SILENT_NANOS = 1_300_000_000;
 
     private final NodeNetwork network;
     private final NodeProcess client;
@@ -41,6 +42,14 @@ final class SimulatedConnection {
 
     NodeProcess server() {
         return server;
+    }
+
+    /** Stands for heartbeats: whether a message has long been due at the server, or an answer has long been stuck. */
+    boolean isSilent() {
+        long sinceNanos = network.nowNanos() - SILENT_NANOS;
+        Message oldest = toServer.underWay.peekFirst();
+        return (oldest != null && oldest.dueNanos <= sinceNanos)
+                || (toClient.stalledSinceNanos >= 0 && toClient.stalledSinceNanos <= sinceNanos);
     }
 
     boolean crossesALink() {

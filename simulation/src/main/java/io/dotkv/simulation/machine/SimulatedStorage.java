@@ -226,6 +226,12 @@ final class SimulatedStorage implements Storage {
     }
 
     @Override
+    public boolean isSilent() {
+        SimulatedConnection connection = line.connection();
+        return connection != null && connection.isSilent();
+    }
+
+    @Override
     public void close() {
         line.close();
     }

@@ -52,6 +52,14 @@ public interface Storage extends AutoCloseable {
         return false;
     }
 
+    /**
+     * Whether it counts as reachable, but has not answered heartbeats for more than a second. A storage that is only
+     * slow is not silent.
+     */
+    default boolean isSilent() {
+        return false;
+    }
+
     /** Whether a message to it is about to be sent, which a further call would share. */
     default boolean isBatching() {
         return false;

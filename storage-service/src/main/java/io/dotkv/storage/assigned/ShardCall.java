@@ -24,6 +24,7 @@ public final class ShardCall<T> implements Task {
     private @Nullable Outcome<T> result;
     private boolean needsSync = true;
     private boolean isLong;
+    private boolean mayOvertake = true;
     private @Nullable Key announcedKey;
     private @Nullable CompletableFuture<Outcome<Boolean>> written;
 
@@ -71,6 +72,17 @@ public final class ShardCall<T> implements Task {
     public ShardCall<T> answeringEarly(CompletableFuture<Outcome<Boolean>> written) {
         this.written = written;
         return this;
+    }
+
+    /** The same for a call that is answered only when all earlier tasks of the shard are durable. */
+    public ShardCall<T> overtakingNothing() {
+        mayOvertake = false;
+        return this;
+    }
+
+    @Override
+    public boolean mayOvertake() {
+        return mayOvertake;
     }
 
     /** The same for a write that other replicas may acknowledge first. */

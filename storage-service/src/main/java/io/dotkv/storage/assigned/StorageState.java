@@ -198,6 +198,10 @@ public final class StorageState {
                 "the request was made under layout " + placement + ", this replica is at " + newest);
     }
 
+    public Refusal homeMoves() {
+        return refuse(Refusal.Reason.STALE_PLACEMENT, "the home of commands moves away from node " + assignment.node());
+    }
+
     public Refusal notHeld(PartitionId partition) {
         return refuse(
                 Refusal.Reason.NOT_A_REPLICA,

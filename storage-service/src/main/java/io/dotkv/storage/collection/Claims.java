@@ -43,6 +43,10 @@ public final class Claims {
     private final ConcurrentSkipListMap<Key, OfKey> byKey = new ConcurrentSkipListMap<>();
     private long bytes;
 
+    public boolean isEmpty() {
+        return byKey.isEmpty();
+    }
+
     /** Whether elements of the key are claimed. */
     public boolean has(Key key) {
         return byKey.containsKey(key);

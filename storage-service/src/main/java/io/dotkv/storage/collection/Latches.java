@@ -107,6 +107,16 @@ public final class Latches {
         }
     }
 
+    /** Whether this holder has any key. */
+    public boolean isAnyHeldBy(long holder) {
+        if (!isAnyHeld) {
+            return false;
+        }
+        synchronized (this) {
+            return held.sequencedValues().stream().anyMatch(latch -> latch.holder == holder);
+        }
+    }
+
     /** Whether any key is held. */
     public boolean isAnyHeld() {
         return isAnyHeld;

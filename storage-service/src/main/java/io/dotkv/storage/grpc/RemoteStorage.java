@@ -201,6 +201,11 @@ public final class RemoteStorage implements Storage {
     }
 
     @Override
+    public boolean isSilent() {
+        return links.isSilent();
+    }
+
+    @Override
     public int format() {
         return links.format();
     }

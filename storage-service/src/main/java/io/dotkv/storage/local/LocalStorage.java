@@ -133,7 +133,7 @@ public final class LocalStorage implements Storage {
         this.room = new RoomCheck(engine);
         this.caches =
                 new Caches(engine, environment.clock(), settings.replicas().summaryBytes());
-        this.commands = new CommandCalls(quarantine, room::isLeft, caches);
+        this.commands = new CommandCalls(quarantine, room::isLeft, caches, environment.clock());
         shards.forEach(Shard::start);
         this.periodic = new PeriodicWork(environment, engineHealth, assigned, loss, readers);
         periodic.start(settings, room);

@@ -6,8 +6,11 @@ import com.google.common.primitives.Ints;
 import io.dotkv.kernel.PartitionId;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
@@ -22,6 +25,7 @@ public final class NumberedLayout {
     private final long version;
     private final int replicas;
     private final Placement[] placements;
+    private final SortedSet<Integer> homes;
     private final int highestNumber;
     private final boolean isMoving;
     private final Supplier<ImmutableListMultimap<Integer, PartitionId>> byMember = Suppliers.memoize(this::index);
@@ -32,6 +36,10 @@ public final class NumberedLayout {
      * @param placements for each partition its replicas; not copied, and changed by nobody from now on
      */
     public NumberedLayout(long version, int replicas, Placement[] placements) {
+        this(version, replicas, placements, Collections.emptySortedSet());
+    }
+
+    private NumberedLayout(long version, int replicas, Placement[] placements, SortedSet<Integer> homes) {
         if (version < 1) {
             throw new IllegalArgumentException("the version of a layout is 1 or more, not " + version);
         }
@@ -54,6 +62,7 @@ public final class NumberedLayout {
         this.version = version;
         this.replicas = replicas;
         this.placements = placements;
+        this.homes = Collections.unmodifiableSortedSet(new TreeSet<>(homes));
         this.highestNumber = highest;
         this.isMoving = Arrays.stream(placements).anyMatch(Placement::isMoving);
     }
@@ -130,6 +139,14 @@ public final class NumberedLayout {
                 .toList();
     }
 
+    /**
+     * The members that were chosen to run the commands of their regions. A region without such a member uses its
+     * replica with the lowest number.
+     */
+    public SortedSet<Integer> homes() {
+        return homes;
+    }
+
     /** Whether any partition moves. */
     public boolean isMoving() {
         return isMoving;
@@ -166,7 +183,7 @@ public final class NumberedLayout {
         Placement[] changed = placements.clone();
         targets.forEach((partition, target) -> changed[partition.number()] = placements[partition.number()].moved(
                 version + 1, target.stream().mapToInt(Integer::intValue).toArray()));
-        return new NumberedLayout(version + 1, replicas, changed);
+        return next(changed);
     }
 
     /** The next version, in which the moves of these partitions have come one phase further. */
@@ -174,7 +191,7 @@ public final class NumberedLayout {
         Placement[] changed = placements.clone();
         partitions.forEach(partition ->
                 changed[partition.number()] = placements[partition.number()].advanced(version + 1, bootOf));
-        return new NumberedLayout(version + 1, replicas, changed);
+        return next(changed);
     }
 
     /** The next version, in which the moves of these partitions are given up. */
@@ -182,7 +199,7 @@ public final class NumberedLayout {
         Placement[] changed = placements.clone();
         partitions.forEach(
                 partition -> changed[partition.number()] = placements[partition.number()].aborted(version + 1, bootOf));
-        return new NumberedLayout(version + 1, replicas, changed);
+        return next(changed);
     }
 
     /**
@@ -217,22 +234,28 @@ public final class NumberedLayout {
             }
             isSame &= changed[partition].equals(placements[partition]);
         }
-        return isSame ? this : new NumberedLayout(version + 1, replicas, changed);
+        return isSame ? this : next(changed);
     }
 
     /** The next version after a region was given up; see {@link Placement#toSurvivors}. */
     public NumberedLayout toSurvivors(IntPredicate isMember, IntUnaryOperator bootOf) {
-        return new NumberedLayout(
-                version + 1,
-                replicas,
-                Arrays.stream(placements)
-                        .map(placement -> placement.toSurvivors(version + 1, isMember, bootOf))
-                        .toArray(Placement[]::new));
+        return next(Arrays.stream(placements)
+                .map(placement -> placement.toSurvivors(version + 1, isMember, bootOf))
+                .toArray(Placement[]::new));
+    }
+
+    /** The same placements with other homes, under a version. */
+    public NumberedLayout withHomes(long newVersion, SortedSet<Integer> others) {
+        return new NumberedLayout(newVersion, replicas, placements, others);
+    }
+
+    private NumberedLayout next(Placement[] changed) {
+        return new NumberedLayout(version + 1, replicas, changed, homes);
     }
 
     /** The same with another number of replicas as the aim. */
     public NumberedLayout withReplicas(int wanted) {
-        return new NumberedLayout(version, wanted, placements);
+        return new NumberedLayout(version, wanted, placements, homes);
     }
 
     /** The same without the former holders whose actors are retired. */
@@ -245,7 +268,7 @@ public final class NumberedLayout {
                 changed[partition] = rest;
             }
         }
-        return changed == null ? this : new NumberedLayout(version, replicas, changed);
+        return changed == null ? this : new NumberedLayout(version, replicas, changed, homes);
     }
 
     @Override
@@ -254,6 +277,7 @@ public final class NumberedLayout {
                 || (other instanceof NumberedLayout layout
                         && version == layout.version
                         && replicas == layout.replicas
+                        && homes.equals(layout.homes)
                         && Arrays.equals(placements, layout.placements));
     }
 

@@ -81,7 +81,7 @@ public record Regions(SortedMap<Integer, String> byNode, RegionReplicas replicas
      * Those of these replicas that serve the local requests of a region: its own, or else those in the region of the
      * first one. The counts must have no say in that, because they can change while the placement stays.
      */
-    public int[] home(int[] set, String region) {
+    public int[] serving(int[] set, String region) {
         int[] own = within(set, region);
         return own.length > 0 ? own : within(set, of(set[0]));
     }

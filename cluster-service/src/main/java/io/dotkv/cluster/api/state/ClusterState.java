@@ -217,8 +217,9 @@ public record ClusterState(
 
     /** Whether the members that are left have all local writes of a region. */
     private boolean isWholeIn(String region, Placement placement, IntPredicate isLeft) {
-        return Placement.hasMajority(regions.home(placement.current(), region), isLeft)
-                || (placement.isReadAtNext() && Placement.hasMajority(regions.home(placement.next(), region), isLeft));
+        return Placement.hasMajority(regions.serving(placement.current(), region), isLeft)
+                || (placement.isReadAtNext()
+                        && Placement.hasMajority(regions.serving(placement.next(), region), isLeft));
     }
 
     /** The numbers of the members that do not leave. */

@@ -3,12 +3,15 @@ package io.dotkv.cluster.api.state;
 import io.dotkv.cluster.api.layout.NumberedLayout;
 import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.cluster.api.layout.RegionReplicas;
+import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.kernel.PartitionId;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -142,9 +145,40 @@ public sealed interface LayoutChange extends StateChange {
         }
     }
 
+    /**
+     * A member becomes the home of its region.
+     *
+     * @param after the version of the layout under which the former home has stopped to run commands
+     */
+    record SetHome(long after, int member) implements LayoutChange {
+
+        @Override
+        public Outcome apply(ClusterState state) {
+            NumberedLayout layout = state.layout();
+            if (after != layout.version()) {
+                return layout.homes().contains(member) ? new Outcome.Changed(state, 0) : stale(after, layout);
+            } else if (!state.hasNumber(member)) {
+                return new Outcome.Refused(
+                        Refusal.NOT_A_MEMBER, "no member has the number " + Integer.toUnsignedString(member));
+            }
+            Regions regions = state.regions();
+            SortedSet<Integer> homes = new TreeSet<>(layout.homes());
+            homes.removeIf(home -> !state.hasNumber(home) || regions.of(home).equals(regions.of(member)));
+            homes.add(member);
+            return new Outcome.Changed(state.with(layout.withHomes(after + 1, homes)), 0);
+        }
+    }
+
     /** What becomes of the layout when the change starts from it. */
     interface Change {
         Outcome apply(NumberedLayout layout);
+    }
+
+    private static Outcome stale(long after, NumberedLayout layout) {
+        return new Outcome.Refused(
+                Refusal.STALE,
+                "the change starts from layout " + after + ", and layout " + layout.version()
+                        + " holds now; look at that one first");
     }
 
     private static Outcome applied(
@@ -155,10 +189,7 @@ public sealed interface LayoutChange extends StateChange {
             Change change) {
         NumberedLayout layout = state.layout();
         if (after != layout.version()) {
-            return new Outcome.Refused(
-                    Refusal.STALE,
-                    "the change starts from layout " + after + ", and layout " + layout.version()
-                            + " holds now; look at that one first");
+            return stale(after, layout);
         }
         for (PartitionId partition : partitions) {
             if (partition.number() >= layout.partitions()) {

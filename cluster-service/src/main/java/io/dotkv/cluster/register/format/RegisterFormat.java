@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
@@ -64,7 +65,8 @@ import java.util.function.BiConsumer;
  *           only with regions, per member: varint first reserved boot, acceptors keepers, varint version,
  *           varint revision of the access policy, its bytes,
  *           varint revision of the settings, their bytes as {@link SettingsFormat} says,
- *           the regions as {@link RegionsFormat} says
+ *           the regions as {@link RegionsFormat} says,
+ *           varint homes, per home: varint number
  * acceptors varint count, per acceptor: text name, id instance
  * ballot    varint round, 8 bytes life
  * start     varint number, 8 bytes life
@@ -73,11 +75,14 @@ import java.util.function.BiConsumer;
  * </pre>
  */
 public final class RegisterFormat {
-    private static final int VERSION = 7;
+    private static final int VERSION = 8;
 
     /**
      * Without the last line of the body. States that need no more are still written so, for nodes that know no other.
      */
+    private static final int NO_HOMES = 7;
+
+    /** Also without the line before. */
     private static final int NO_REGIONS = 6;
 
     /** Also without the line before. */
@@ -139,8 +144,11 @@ public final class RegisterFormat {
     }
 
     private static int versionOf(ClusterState state) {
-        if (!state.regions().equals(Regions.NONE)) {
+        if (!state.layout().homes().isEmpty()) {
             return VERSION;
+        }
+        if (!state.regions().equals(Regions.NONE)) {
+            return NO_HOMES;
         }
         if (state.settings().revision() > 0) {
             return NO_REGIONS;
@@ -271,6 +279,9 @@ public final class RegisterFormat {
         if (version > NO_REGIONS) {
             RegionsFormat.write(writer, state.regions());
         }
+        if (version > NO_HOMES) {
+            writeList(writer, state.layout().homes(), RegisterFields::writeNumber);
+        }
     }
 
     /** The roles in the options of members that have another one, by node number. */
@@ -346,23 +357,32 @@ public final class RegisterFormat {
                     .toList();
         }
         members = readConfigured(reader, version, members);
+        members = version > NO_REGIONS ? RegisteredMemberFormat.readReserves(reader, members) : members;
+        AccessRecord access = version > NO_ACCESS_POLICY
+                ? new AccessRecord(reader.readVarint(), reader.readBytes())
+                : AccessRecord.NONE;
+        SettingsRecord settings = version > NO_SETTINGS
+                ? new SettingsRecord(reader.readVarint(), SettingsFormat.decode(reader.readBytes()))
+                : SettingsRecord.NONE;
+        Regions regions = version > NO_REGIONS ? RegionsFormat.read(reader) : Regions.NONE;
+        if (version > NO_HOMES) {
+            layout = layout.withHomes(
+                    layout.version(),
+                    new TreeSet<>(readList(reader, ClusterState.MAX_MEMBERS, RegisterFields::readNumber)));
+        }
         return new ClusterState(
                 stateVersion,
                 clusterId,
                 clusterKey,
                 nextNumber,
-                version > NO_REGIONS ? RegisteredMemberFormat.readReserves(reader, members) : members,
+                members,
                 departures,
                 layout,
                 acceptors,
                 retirements,
                 moves,
-                version > NO_ACCESS_POLICY
-                        ? new AccessRecord(reader.readVarint(), reader.readBytes())
-                        : AccessRecord.NONE,
-                version > NO_SETTINGS
-                        ? new SettingsRecord(reader.readVarint(), SettingsFormat.decode(reader.readBytes()))
-                        : SettingsRecord.NONE,
-                version > NO_REGIONS ? RegionsFormat.read(reader) : Regions.NONE);
+                access,
+                settings,
+                regions);
     }
 }

@@ -15,7 +15,7 @@ class RegionsTest {
     void aRegionWithReplicasUsesItsOwn() {
         Regions regions = MEMBERS.with(RegionReplicas.parse("eu=2,ap=1"));
 
-        assertArrayEquals(new int[] {3}, regions.home(REPLICAS, "ap"));
+        assertArrayEquals(new int[] {3}, regions.serving(REPLICAS, "ap"));
     }
 
     /** Otherwise a local read would ask other replicas than the local write before it, with no move in between. */
@@ -24,6 +24,6 @@ class RegionsTest {
     void aRegionWithoutReplicasUsesTheSameOnesUntilThePlacementChanges(String counts) {
         Regions regions = MEMBERS.with(RegionReplicas.parse(counts));
 
-        assertArrayEquals(new int[] {1, 2}, regions.home(REPLICAS, "us"));
+        assertArrayEquals(new int[] {1, 2}, regions.serving(REPLICAS, "us"));
     }
 }

@@ -50,7 +50,7 @@ public final class ProposerRoute {
         int[] readers = topology.layout().placementOf(partition).readers();
         List<NodeId> nodes = topology.layout().named(readers);
         if (topology.hasRegions() && ballot().node() == 0) {
-            for (ReplicaClient near : topology.ranked(partition, Consistency.LOCAL_QUORUM)) {
+            for (ReplicaClient near : topology.rotated(partition, Consistency.LOCAL_QUORUM)) {
                 if (near.isReachable() && !isAvoided.test(near.node())) {
                     return Optional.of(near.node());
                 }

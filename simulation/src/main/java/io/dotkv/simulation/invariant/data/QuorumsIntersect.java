@@ -154,7 +154,7 @@ public final class QuorumsIntersect implements Invariant {
 
     /** The replicas of a set of which a request needs a majority. */
     private int[] within(String scope, int[] set) {
-        return scope.equals(ALL) || set.length == 0 ? set : regions.home(set, scope);
+        return scope.equals(ALL) || set.length == 0 ? set : regions.serving(set, scope);
     }
 
     private Optional<String> missedBy(

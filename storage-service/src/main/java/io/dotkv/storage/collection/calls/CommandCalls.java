@@ -1,10 +1,13 @@
 package io.dotkv.storage.collection.calls;
 
+import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Outcome;
@@ -35,15 +38,31 @@ public final class CommandCalls {
 
     private final CommandTask.Shared shared;
     private final BooleanSupplier hasRoom;
+    private final Clock clock;
+    private final MemberLoads loads = new MemberLoads();
 
-    public CommandCalls(Quarantine quarantine, BooleanSupplier hasRoom, Caches caches) {
-        this.shared = new CommandTask.Shared(quarantine, new RecentExecutions(), caches);
+    public CommandCalls(Quarantine quarantine, BooleanSupplier hasRoom, Caches caches, Clock clock) {
+        this.shared = new CommandTask.Shared(quarantine, new RecentExecutions(), caches, new HomeDrain(clock));
+        this.clock = clock;
         this.hasRoom = hasRoom;
     }
 
     public CompletionStage<Outcome<List<Execution>>> call(StorageState state, Requests.Execute request) {
-        List<Execution> done = runAtOnce(state, request);
-        if (!done.isEmpty()) {
+        Command first = request.commands().getFirst();
+        if (first.verb().equals(Verbs.REPORT_LOAD)) {
+            return CompletableFuture.completedFuture(replying(reportLoad(first)));
+        } else if (first.verb().equals(Verbs.DRAIN)) {
+            return request.placement() < state.placement()
+                    ? CompletableFuture.completedFuture(Outcome.refused(state.stale(request.placement())))
+                    : shared.drain()
+                            .drain(state, request.placement())
+                            .thenApply(isDrained -> replying(Reply.of(isDrained)));
+        }
+        List<Execution> done = shared.drain().refuses(state, request) ? List.of() : runAtOnce(state, request);
+        // A drain that has begun in between may not have seen the latches that were just taken.
+        if (shared.drain().refuses(state, request)) {
+            return CompletableFuture.completedFuture(Outcome.refused(state.homeMoves()));
+        } else if (!done.isEmpty()) {
             return CompletableFuture.completedFuture(Outcome.done(done));
         }
         return switch (state.find(
@@ -57,6 +76,22 @@ public final class CommandCalls {
                 yield task.answer();
             }
         };
+    }
+
+    private Reply reportLoad(Command report) {
+        try {
+            CommandException.unless(report.verb().takes(report.arguments().size()), "ERR a load has two numbers");
+            return Reply.of(loads.report(
+                    Argument.integer(report.arguments().getFirst()),
+                    Argument.integer(report.arguments().getLast()),
+                    clock.monotonicNanos()));
+        } catch (CommandException e) {
+            return e.reply();
+        }
+    }
+
+    private static Outcome<List<Execution>> replying(Reply reply) {
+        return Outcome.done(List.of(Execution.unchanged(reply)));
     }
 
     private List<Execution> runAtOnce(StorageState state, Requests.Execute request) {

@@ -60,7 +60,7 @@ final class CommandTask implements Task {
     private @Nullable Latches awaited;
 
     /** What all tasks of a storage use. */
-    record Shared(Quarantine quarantine, RecentExecutions recent, Caches caches) {}
+    record Shared(Quarantine quarantine, RecentExecutions recent, Caches caches, HomeDrain drain) {}
 
     CommandTask(StorageState.Found first, Requests.Execute request, Shared shared, boolean mayAdd) {
         this.first = first;
@@ -113,6 +113,10 @@ final class CommandTask implements Task {
         Actor own = state.actor();
         if (own == null || first.shard().isExpired(request.deadlineNanos())) {
             answer.complete(Outcome.refused(own == null ? state.withoutBoot() : state.expired()));
+            return null;
+        }
+        if (shared.drain.refuses(state, request)) {
+            answer.complete(Outcome.refused(state.homeMoves()));
             return null;
         }
         Refusal refusal = null;

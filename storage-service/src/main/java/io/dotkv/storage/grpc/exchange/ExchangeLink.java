@@ -86,6 +86,11 @@ public final class ExchangeLink implements ExchangeSession.Owner {
         return current != null && current.isAnswering() && !closed;
     }
 
+    public boolean isSilent() {
+        ExchangeSession current = session;
+        return current != null && current.verdict() == SilenceDetector.Verdict.SILENT;
+    }
+
     public int format() {
         return format;
     }

@@ -119,6 +119,10 @@ public final class ExchangeLinks {
         return all(ExchangeLink::isAnswering);
     }
 
+    public boolean isSilent() {
+        return !all(link -> !link.isSilent());
+    }
+
     public boolean isBatching() {
         return !all(link -> !link.isBatching());
     }

@@ -19,6 +19,12 @@ public final class SilenceDetector {
     /** After so long the connection is doubted, and a second one is opened beside it. */
     static final long DOUBT_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
 
+    /**
+     * After so long commands pass the peer over. It has then been paused for more than a second, which it notices
+     * itself, or has been cut off.
+     */
+    static final long SILENT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_300);
+
     /** After so long the peer counts as unreachable. */
     static final long LOST_NANOS = TimeUnit.SECONDS.toNanos(4);
 
@@ -41,6 +47,9 @@ public final class SilenceDetector {
         ALIVE,
         /** Its connection may be dead. */
         DOUBTFUL,
+        /** Its peer may hang. */
+        SILENT,
+
         /** Its peer does not answer. */
         LOST
     }
@@ -96,8 +105,10 @@ public final class SilenceDetector {
         long silent = nowNanos - silentSinceNanos;
         if (!echoes || silent < DOUBT_NANOS) {
             verdict = Verdict.ALIVE;
+        } else if (silent < SILENT_NANOS) {
+            verdict = Verdict.DOUBTFUL;
         } else {
-            verdict = silent < LOST_NANOS ? Verdict.DOUBTFUL : Verdict.LOST;
+            verdict = silent < LOST_NANOS ? Verdict.SILENT : Verdict.LOST;
         }
         if (!isIdle && nowNanos - probedNanos >= PROBE_NANOS) {
             probedNanos = nowNanos;

@@ -1,0 +1,165 @@
+package io.dotkv.replication.home;
+
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.replication.api.CommandHome;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.ReplicationPorts;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The home as this node sees it. It counts the commands of the node's clients, reports them to the home, and takes the
+ * home when {@link HomeChoice} says so. A node that runs the commands in place of a failed home becomes the home at
+ * once, so that commands stay with it when the other returns.
+ *
+ * <p>{@link #tick} and {@link #take} on the scheduler of the layer, and all else on any thread.
+ */
+public final class LocalHome implements CommandHome {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LocalHome.class);
+
+    private final Cluster cluster;
+    private final ReplicationPorts ports;
+    private final Supplier<@Nullable Topology> topology;
+    private final LongAdder received = new LongAdder();
+    private final HomeChoice choice;
+    private long windowBeganNanos;
+    private boolean isTaking;
+    private @Nullable NodeId knownHome;
+
+    public LocalHome(Cluster cluster, ReplicationPorts ports, Supplier<@Nullable Topology> topology) {
+        this.cluster = cluster;
+        this.ports = ports;
+        this.topology = topology;
+        this.windowBeganNanos = ports.clock().monotonicNanos();
+        this.choice = new HomeChoice(windowBeganNanos);
+    }
+
+    @Override
+    public Optional<NodeId> current(Consistency level) {
+        Topology current = topology.get();
+        return Optional.ofNullable(current == null ? null : firstThatResponds(current.homeOrder(level)))
+                .map(ReplicaClient::node);
+    }
+
+    private static @Nullable ReplicaClient firstThatResponds(List<ReplicaClient> order) {
+        for (ReplicaClient replica : order) {
+            if (replica.responds()) {
+                return replica;
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public boolean responds(NodeId member) {
+        Topology current = topology.get();
+        return current != null
+                && current.find(member).filter(ReplicaClient::responds).isPresent();
+    }
+
+    @Override
+    public void countProgram() {
+        received.increment();
+    }
+
+    /** Counts commands of this node's clients that belong to no program. */
+    public void count(int commands) {
+        received.add(commands);
+    }
+
+    /** Is called several times a second. */
+    public void tick(ClusterView view) {
+        Standing standing = standing();
+        long nowNanos = ports.clock().monotonicNanos();
+        if (standing != null) {
+            noteHome(standing.home.node(), nowNanos);
+            if (standing.present.isOwn() && received.sum() > 0 && hasFailed(standing.home, view)) {
+                var _ = take();
+            }
+        }
+        if (nowNanos - windowBeganNanos >= HomeChoice.WINDOW_NANOS) {
+            windowBeganNanos = nowNanos;
+            endWindow(standing, received.sumThenReset());
+        }
+    }
+
+    private void noteHome(NodeId home, long nowNanos) {
+        if (knownHome != null && !home.equals(knownHome)) {
+            LOG.info("Node {} is now the home, which runs the commands.", home);
+            choice.moved(nowNanos);
+        }
+        knownHome = home;
+    }
+
+    /** A home that other members still reach has not failed. */
+    private static boolean hasFailed(ReplicaClient home, ClusterView view) {
+        return !home.responds()
+                && view.member(home.node())
+                        .filter(member -> member.health() == Health.ALIVE)
+                        .isEmpty();
+    }
+
+    private void endWindow(@Nullable Standing standing, long load) {
+        if (standing == null || load == 0) {
+            var _ = choice.windowEnded(0, 0, windowBeganNanos);
+            return;
+        }
+        var _ = standing.move
+                .report(standing.present, load)
+                .thenAccept(highest -> ports.scheduler().execute(() -> {
+                    if (!standing.home.isOwn()
+                            && choice.windowEnded(
+                                    load,
+                                    highest.orElse(Long.MAX_VALUE),
+                                    ports.clock().monotonicNanos())) {
+                        choice.moved(ports.clock().monotonicNanos());
+                        var _ = take();
+                    }
+                }));
+    }
+
+    /** Tries once to make this node the home. The answer is whether the cluster has agreed on that. */
+    public CompletionStage<Boolean> take() {
+        Standing standing = standing();
+        if (standing == null || standing.home.isOwn() || isTaking) {
+            return CompletableFuture.completedFuture(false);
+        }
+        isTaking = true;
+        return standing.move
+                .takeFrom(standing.present)
+                .whenComplete((_, _) -> ports.scheduler().execute(() -> isTaking = false));
+    }
+
+    /**
+     * @param home the first replica in the order
+     * @param present the first one that responds
+     */
+    private record Standing(ReplicaClient home, ReplicaClient present, HomeMove move) {}
+
+    /** Null if this node cannot be the home. */
+    private @Nullable Standing standing() {
+        Topology current = topology.get();
+        if (current == null) {
+            return null;
+        }
+        List<ReplicaClient> order = current.homeOrder(Consistency.LOCAL_QUORUM);
+        ReplicaClient own = current.all().getFirst();
+        ReplicaClient present = firstThatResponds(order);
+        return present == null || order.size() == 1 || !own.isOwn() || !order.contains(own)
+                ? null
+                : new Standing(order.getFirst(), present, new HomeMove(cluster, ports, current, own));
+    }
+}

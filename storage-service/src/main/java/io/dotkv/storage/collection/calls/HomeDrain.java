@@ -1,0 +1,117 @@
+package io.dotkv.storage.collection.calls;
+
+import io.dotkv.commands.Claim;
+import io.dotkv.commands.Command;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.assigned.ShardCall;
+import io.dotkv.storage.assigned.StorageState;
+import io.dotkv.storage.replica.Replica;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stops the commands of a storage whose node is about to stop being the home. At first, only the programs that hold
+ * latches and the pops that have claims go on. When those have ended, the storage is drained, and nothing goes on.
+ *
+ * <p>A drain concerns the commands that were sent under its layout or an earlier one. It ends with its lease, unless
+ * the storage has got a newer layout: then the senders of such commands have missed the move.
+ *
+ * <p>Any thread.
+ */
+final class HomeDrain {
+
+    private static final long LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
+
+    private record Drain(long placement, long untilNanos, boolean isDrained) {}
+
+    private final Clock clock;
+    private final AtomicReference<@Nullable Drain> latest = new AtomicReference<>();
+
+    HomeDrain(Clock clock) {
+        this.clock = clock;
+    }
+
+    /** Whether a request is to be refused as stale. */
+    boolean refuses(StorageState state, Requests.Execute request) {
+        Drain drain = latest.get();
+        if (drain == null || request.placement() > drain.placement || onlyKeepsOrReleases(request)) {
+            return false;
+        }
+        return state.placement() > drain.placement
+                || (isLeased(drain) && (drain.isDrained || !goesOnWithWork(state, request)));
+    }
+
+    private boolean isLeased(Drain drain) {
+        return clock.monotonicNanos() - drain.untilNanos < 0;
+    }
+
+    private static boolean onlyKeepsOrReleases(Requests.Execute request) {
+        return request.commands().stream()
+                .allMatch(command ->
+                        command.isLatchOperation() && !command.verb().latching().takes());
+    }
+
+    private static boolean goesOnWithWork(StorageState state, Requests.Execute request) {
+        Command first = request.commands().getFirst();
+        return Claim.isEndedBy(first)
+                || (request.holder() != 0
+                        && state.held().stream()
+                                .anyMatch(
+                                        replica -> replica.commands().latches().isAnyHeldBy(request.holder())));
+    }
+
+    /**
+     * Begins a drain under a layout, or renews its lease. The answer is whether the storage is drained, and its clocks
+     * have the changes of all commands.
+     */
+    CompletionStage<Boolean> drain(StorageState state, long placement) {
+        lease(placement, false);
+        return afterAllShards(state).thenCompose(isFlushed -> {
+            if (!isFlushed || !state.held().stream().allMatch(HomeDrain::isIdle)) {
+                return CompletableFuture.completedFuture(false);
+            }
+            lease(placement, true);
+            // The last program may have written and released since the shards were passed.
+            return afterAllShards(state);
+        });
+    }
+
+    private void lease(long placement, boolean isDrained) {
+        latest.updateAndGet(before -> before != null && before.placement > placement
+                ? before
+                : new Drain(
+                        placement,
+                        clock.monotonicNanos() + LEASE_NANOS,
+                        isDrained
+                                || (before != null
+                                        && before.placement == placement
+                                        && before.isDrained
+                                        && isLeased(before))));
+    }
+
+    private static boolean isIdle(Replica replica) {
+        return !replica.commands().latches().isAnyHeld()
+                && replica.commands().claims().isEmpty();
+    }
+
+    /** Completes with true when all that the shards have staged so far is durable. */
+    private static CompletionStage<Boolean> afterAllShards(StorageState state) {
+        CompletionStage<Boolean> all = CompletableFuture.completedFuture(true);
+        for (List<Replica> ofShard : state.byShard(state.held()).values()) {
+            if (!ofShard.isEmpty()) {
+                StorageState.Found found = state.found(ofShard.getFirst());
+                ShardCall<Boolean> barrier = ShardCall.changing(found, 0, () -> Outcome.done(true), _ -> {})
+                        .overtakingNothing();
+                found.shard().submit(barrier);
+                all = all.thenCombine(barrier.answer(), (others, one) -> others && one instanceof Outcome.Done);
+            }
+        }
+        return all;
+    }
+}
