@@ -25,7 +25,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -45,6 +45,7 @@ class RequestCostTest {
             new RequestContext(Principal.ANONYMOUS, () -> "client", "rpc", "rpc", TraceContext.NONE);
 
     private final CountingNodes nodes = new CountingNodes();
+    private IntUnaryOperator nodeOf = request -> request;
 
     RequestCostTest() {
         // No replica is suspected of lagging any more.
@@ -78,21 +79,26 @@ class RequestCostTest {
     }
 
     @Test
-    void aSetRunsAtOneReplicaAndWritesOneRowAtEachNode() {
-        assertCost("SET", number -> sets(number, 1, 0, null), new Cost(3, 9, 3_600, 2.1, 22_000));
+    void aSetAtTheHomeHasNoNameAndWaitsForOneSync() {
+        nodeOf = _ -> 0;
+        assertCost("SET at the home", number -> sets(number, 1, 0, null), new Cost(0, 6, 3_400, 2.1, 19_500));
+        assertThat(syncsInARow(List.of(sets(0, 1, 0, null)))).isEqualTo(1);
     }
 
     @Test
-    void tenWritesOfAPipelineOrTransactionWaitForAsManySyncsInARowAsOneSet() {
-        long ofOne = syncsInARow(List.of(sets(0, 1, 0, null)));
-
-        assertThat(ofOne).isEqualTo(2);
-        assertThat(syncsInARow(List.of(sets(10, 10, 0, null)))).isEqualTo(ofOne);
-        assertThat(syncsInARow(List.of(sets(20, 10, 7, null)))).isEqualTo(ofOne);
+    void aSetAtAnotherNodeMakesOneCallToTheHome() {
+        nodeOf = request -> 1 + request % 2;
+        assertCost("SET at another node", number -> sets(number, 1, 0, null), new Cost(3, 9, 3_600, 2.1, 22_000));
     }
 
     @Test
-    void theWritesOfAScriptWaitForNoSyncAndItsCommitForAsManyAsOneSet() {
+    void tenWritesOfAPipelineOrTransactionWaitForTwoSyncsInARow() {
+        assertThat(syncsInARow(List.of(sets(10, 10, 0, null)))).isEqualTo(2);
+        assertThat(syncsInARow(List.of(sets(20, 10, 7, null)))).isEqualTo(2);
+    }
+
+    @Test
+    void theWritesOfAScriptWaitForNoSyncAndItsCommitForTwo() {
         StagedWrites staged = new StagedWrites();
 
         assertThat(syncsInARow(IntStream.range(0, 10)
@@ -101,19 +107,18 @@ class RequestCostTest {
                 .isZero();
         assertThat(staged.all()).hasSize(10);
         assertThat(syncsInARow(List.of(new CommitCommands(staged, Consistency.QUORUM, 7, 0, deadline()))))
-                .isEqualTo(syncsInARow(List.of(sets(10, 1, 0, null))));
+                .isEqualTo(2);
     }
 
     @Test
-    void eachNodeRunsAboutAThirdOfTheCommands() {
+    void theHomeRunsAllCommands() {
         StagedWrites staged = new StagedWrites();
         run(List.of(sets(0, KEYS, 7, staged)));
 
-        assertThat(staged.all().stream()
-                        .collect(Collectors.groupingBy(StagedWrites.Write::origin, Collectors.counting()))
-                        .values())
-                .hasSize(3)
-                .allSatisfy(percent -> assertThat(percent).isBetween(25L, 42L));
+        assertThat(staged.all())
+                .hasSize(KEYS)
+                .extracting(write -> write.origin().name())
+                .containsOnly("a");
     }
 
     /** Only syncs take time here. */
@@ -166,8 +171,9 @@ class RequestCostTest {
 
     private void run(List<Operation<?>> requests) {
         for (int index = 0; index < requests.size(); index++) {
-            CompletableFuture<? extends Result<?>> result =
-                    nodes.api(index).execute(CLIENT, requests.get(index)).toCompletableFuture();
+            CompletableFuture<? extends Result<?>> result = nodes.api(nodeOf.applyAsInt(index))
+                    .execute(CLIENT, requests.get(index))
+                    .toCompletableFuture();
             var _ = nodes.time().runUntil(result::isDone, 10 * SECOND);
             if (!(result.getNow(null) instanceof Result.Done)) {
                 throw new AssertionError(result.getNow(null));

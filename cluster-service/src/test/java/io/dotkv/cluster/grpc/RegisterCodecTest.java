@@ -118,6 +118,7 @@ class RegisterCodecTest {
                 new LayoutChange.SetMoves(States.settings(random), States.settings(random)),
                 new MemberChange.SetLeaving(NODE, "d1", random.nextInt(2) == 0),
                 new LayoutChange.SetWantedReplicas(1 + random.nextInt(9), 1 + random.nextInt(9)),
+                new LayoutChange.SetHome(1 + random.nextInt(9), 1 + random.nextInt(9)),
                 new LayoutChange.Move(
                         3,
                         new TreeMap<>(

@@ -143,8 +143,7 @@ final class CommandCoordination {
                 yield CommandRoute.Next.AT_ONCE;
             }
             case Outcome.Refused<List<Execution>>(Refusal refusal) -> refused(call.node(), refusal);
-            case Outcome.Unknown<List<Execution>> _ ->
-                route.lost(call.node(), commands.subList(call.from(), call.from() + call.count()));
+            case Outcome.Unknown<List<Execution>> _ -> lost(call);
         };
         return then == CommandRoute.Next.AFTER_PAUSE && !beginsNoMore ? List.of(pause()) : step(effects, nowNanos);
     }
@@ -312,6 +311,7 @@ final class CommandCoordination {
                 node,
                 results.size(),
                 count,
+                sequence.operation().mayBeRetry() || route.doubtful() > 0 || !targets.runsWithoutNames(node),
                 route.doubtful() > 0,
                 route.acceptsLag(),
                 hasAsked,
@@ -322,6 +322,15 @@ final class CommandCoordination {
         CommandEffect pause = new CommandEffect.Pause(pauseNanos);
         pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
         return pause;
+    }
+
+    private CommandRoute.Next lost(CommandEffect.Execute call) {
+        CommandRoute.Next then = route.lost(call.node(), commands.subList(call.from(), call.from() + call.count()));
+        if (call.isNamed() || route.doubtful() == 0 || beginsNoMore) {
+            return then;
+        }
+        fail(new Failure(Failure.Reason.REFUSED_BY_REPLICAS, subjectOfNext() + " was not done (" + trouble + ")."), 0);
+        return CommandRoute.Next.GIVE_UP;
     }
 
     private CommandRoute.Next refused(NodeId node, Refusal refusal) {

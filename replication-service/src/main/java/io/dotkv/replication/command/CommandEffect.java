@@ -15,6 +15,7 @@ sealed interface CommandEffect {
     /**
      * Have a replica run consecutive commands.
      *
+     * @param isNamed whether their changes are stored with their ids, which a retry needs
      * @param hasAsked whether it is one retry, of which a quorum knows no earlier attempt
      * @param knowsExpiry whether it is one command that follows a {@link CatchUpExpiry}
      */
@@ -22,6 +23,7 @@ sealed interface CommandEffect {
             NodeId node,
             int from,
             int count,
+            boolean isNamed,
             boolean mayHaveRun,
             boolean acceptsLag,
             boolean hasAsked,

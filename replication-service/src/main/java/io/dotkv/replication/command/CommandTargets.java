@@ -30,6 +30,9 @@ interface CommandTargets {
     /** Whether a replica may lack acknowledged writes. */
     boolean mayLag(PartitionId partition, NodeId node);
 
+    /** Whether commands at this replica get no name. Nobody may retry them. */
+    boolean runsWithoutNames(NodeId node);
+
     /** Whether the cluster has one node, so that a change is sent nowhere. */
     boolean isSingleNode();
 }

@@ -50,12 +50,14 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     /** Changes only after a pause, so a delta is sent under the topology of the call that made it. */
     private volatile TopologyTargets targets;
 
+    private volatile @Nullable EarlySpread early;
+
     private long countedBytes = CommandCoordination.CALL_BYTES;
 
     private final AtomicReference<@Nullable Awaited> awaited = new AtomicReference<>();
 
     /** The call that is under way, and the event that ends it if its replica falls silent. */
-    private record Awaited(ReplicaClient replica, Supplier<List<CommandEffect>> onSilence) {}
+    private record Awaited(ReplicaClient replica, long sentNanos, Supplier<List<CommandEffect>> onSilence) {}
 
     private PendingCommands(
             CommandSequence sequence, TopologyTargets targets, long sizeBytes, RequestPorts port, StrayLatches strays) {
@@ -121,7 +123,10 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             return;
         }
         Awaited call = awaited.get();
-        if (call != null && call.replica.isSilent() && giveUp(call)) {
+        if (call != null
+                && nowNanos - call.sentNanos > Requests.Execute.LATE_NANOS + LOOK_NANOS
+                && call.replica.isSilent()
+                && giveUp(call)) {
             ended(call.onSilence);
         }
         decide(List::of, nextLookNanos(nowNanos));
@@ -136,7 +141,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     }
 
     private Awaited await(ReplicaClient replica, Supplier<List<CommandEffect>> onSilence) {
-        Awaited call = new Awaited(replica, onSilence);
+        Awaited call = new Awaited(replica, port.clock().monotonicNanos(), onSilence);
         awaited.set(call);
         return call;
     }
@@ -177,7 +182,8 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                         topology.isLocal(operation.level()),
                         call.hasAsked(),
                         !call.knowsExpiry() && !targets.isSingleNode()),
-                operation.deadlineNanos());
+                operation.deadlineNanos(),
+                spreadsEarly(call) ? staged -> spreadEarly(call, staged) : null);
         if (operation.holder() != 0 && !targets.isSingleNode()) {
             releaseStrays(request, call.node());
         }
@@ -187,11 +193,32 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                         call, Outcome.unknown("it is silent"), port.clock().monotonicNanos()));
         replica.execute(request, outcome -> {
             topology.saw(outcome);
+            EarlySpread sending = early;
+            if (sending != null) {
+                sending.originAnswered(outcome);
+            }
             noteShards(replica, request.commands().getFirst().verb(), outcome);
             answered(
                     answer,
                     () -> coordination.executed(call, outcome, port.clock().monotonicNanos()));
         });
+    }
+
+    /**
+     * The deltas of a pipeline wait for the own disk, so that a crash leaves no later command without an earlier one.
+     */
+    private boolean spreadsEarly(CommandEffect.Execute call) {
+        return !call.isNamed()
+                && operation.commands().size() == 1
+                && operation.holder() == 0
+                && !sequence.isDeferred()
+                && !targets.isSingleNode();
+    }
+
+    private void spreadEarly(CommandEffect.Execute call, Execution staged) {
+        EarlySpread sending = new EarlySpread(call.node(), requestOf(call.from(), staged), targets.topology(), this);
+        early = sending;
+        sending.start();
     }
 
     private void releaseStrays(Requests.Execute request, NodeId node) {
@@ -219,6 +246,8 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     private Requests.Execute.Retries retriesOf(CommandEffect.Execute call, ReplicaClient replica) {
         if (operation.mayBeRetry() || call.mayHaveRun()) {
             return Requests.Execute.Retries.THIS_ONE;
+        } else if (!call.isNamed()) {
+            return Requests.Execute.Retries.NONE;
         } else if (!replica.isOwn()) {
             return Requests.Execute.Retries.ANYWHERE;
         }
@@ -264,17 +293,25 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         ended(this::proceed);
     }
 
-    private void spread(CommandEffect.Spread change) {
-        Execution execution = change.execution();
-        SpreadRequest request = new SpreadRequest(
+    private SpreadRequest requestOf(int index, Execution execution) {
+        return new SpreadRequest(
                 new StampedWrite(Objects.requireNonNull(execution.delta()), 0, false),
                 operation.level(),
                 execution.requestId(),
                 operation.deadlineNanos(),
                 SpreadRequest.OnFailure.RESEND,
-                () -> CommandCoordination.subjectOf(sequence.original(change.index())));
+                () -> CommandCoordination.subjectOf(sequence.original(index)));
+    }
+
+    private void spread(CommandEffect.Spread change) {
         Consumer<Result<Copies>> onEnd = copies -> ended(() ->
                 coordination.spread(change, copies.map(each -> each.replicas().size())));
-        new PendingSpread(request, targets.topology(), this, onEnd).startDurable(change.origin(), execution.fence());
+        EarlySpread sending = early;
+        if (sending != null) {
+            sending.whenEnded(onEnd);
+        } else {
+            new PendingSpread(requestOf(change.index(), change.execution()), targets.topology(), this, onEnd)
+                    .startDurable(change.origin(), change.execution().fence());
+        }
     }
 }

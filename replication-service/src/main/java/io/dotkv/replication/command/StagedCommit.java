@@ -54,6 +54,7 @@ record StagedCommit(CommitCommands commit, SequenceRunner runner) {
             all = result instanceof Result.NotApplied<Executed>(Failure failure)
                             && failure.reason() == Failure.Reason.TOO_FEW_REPLICAS
                             && commit.staged().mayRepeat(write.command())
+                            && !write.execution().requestId().isEmpty()
                     ? all.thenCompose(soFar -> retry(write).thenApply(again -> both(soFar, write, again)))
                     : all.thenApply(soFar -> both(soFar, write, result));
         }

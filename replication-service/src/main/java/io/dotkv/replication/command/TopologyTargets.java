@@ -61,6 +61,15 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
     }
 
     @Override
+    public boolean runsWithoutNames(NodeId node) {
+        ReplicaClient own = topology.all().getFirst();
+        return own.node().equals(node)
+                && own.isOwn()
+                && own.storage().isInProcess()
+                && !topology.homeOrder(level).isEmpty();
+    }
+
+    @Override
     public boolean isSingleNode() {
         return topology.all().size() == 1;
     }

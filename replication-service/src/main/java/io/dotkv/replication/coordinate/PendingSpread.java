@@ -77,6 +77,20 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         decide(() -> spread.start(origin, reachable));
     }
 
+    /** Begins while the origin makes the delta durable. {@link #originAnswered} is due once. */
+    public void startStaged(NodeId origin) {
+        opened();
+        start(indexOf(origin), targets.candidates().reachable());
+    }
+
+    public void originAnswered(NodeId origin, Outcome<Confirmation> outcome) {
+        applied(indexOf(origin), outcome);
+    }
+
+    private int indexOf(NodeId node) {
+        return targets.candidates().nodes().indexOf(node);
+    }
+
     /** See {@link DeltaSpread#startDurable}. */
     public void startDurable(NodeId origin, long fence) {
         decide(() -> spread.startDurable(origin, fence));

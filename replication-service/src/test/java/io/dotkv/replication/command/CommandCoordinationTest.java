@@ -67,6 +67,8 @@ class CommandCoordinationTest {
 
     private final Set<NodeId> down = new HashSet<>();
     private final Set<NodeId> lagging = new HashSet<>();
+    private final Set<NodeId> nameless = new HashSet<>();
+
     private final CommandTargets targets = new CommandTargets() {
         @Override
         public PartitionId partitionOf(Key key) {
@@ -99,6 +101,11 @@ class CommandCoordinationTest {
         }
 
         @Override
+        public boolean runsWithoutNames(NodeId node) {
+            return nameless.contains(node);
+        }
+
+        @Override
         public boolean isSingleNode() {
             return false;
         }
@@ -120,7 +127,8 @@ class CommandCoordinationTest {
         CommandCoordination run = lostAtA("incr a");
 
         assertThat(run.proceed(targets, 0)).containsExactly(new CatchUp(B, Key.of("a"), ID.toString()));
-        assertThat(run.caughtUp(B, NotFound.BY_QUORUM)).containsExactly(new Execute(B, 0, 1, true, false, true, false));
+        assertThat(run.caughtUp(B, NotFound.BY_QUORUM))
+                .containsExactly(new Execute(B, 0, 1, true, true, false, true, false));
     }
 
     @Test
@@ -129,7 +137,7 @@ class CommandCoordinationTest {
         run.proceed(targets, 0);
 
         assertThat(run.caughtUp(B, NotFound.UNANSWERED))
-                .containsExactly(new Execute(B, 0, 1, true, false, false, false));
+                .containsExactly(new Execute(B, 0, 1, true, true, false, false, false));
     }
 
     @Test
@@ -138,7 +146,7 @@ class CommandCoordinationTest {
         run.proceed(targets, 0);
 
         assertThat(run.caughtUp(B, new EarlierAttempt.At(C)))
-                .containsExactly(new Execute(C, 0, 1, true, false, false, false));
+                .containsExactly(new Execute(C, 0, 1, true, true, false, false, false));
     }
 
     @Test
@@ -147,6 +155,16 @@ class CommandCoordinationTest {
 
         assertThat(run.proceed(targets, 0)).singleElement().isInstanceOf(Pause.class);
         assertThat(endings(run.expired())).isEqualTo("Unknown");
+    }
+
+    @Test
+    void aCommandWithoutANameIsNeverRetried() {
+        nameless.add(A);
+        CommandCoordination run = of(1, null, "incr a");
+        Execute call = new Execute(A, 0, 1, false, false, false, false, false);
+
+        assertThat(run.proceed(targets, 0)).containsExactly(call);
+        assertThat(endings(run.executed(call, LOST, 0))).isEqualTo("Unknown");
     }
 
     private CommandCoordination lostAtA(String line) {
@@ -272,7 +290,7 @@ class CommandCoordinationTest {
     }
 
     private static Execute call(NodeId node, int from, int count) {
-        return new Execute(node, from, count, false, false, false, false);
+        return new Execute(node, from, count, true, false, false, false, false);
     }
 
     private static Outcome<List<Execution>> done(Execution... executions) {

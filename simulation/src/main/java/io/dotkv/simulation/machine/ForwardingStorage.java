@@ -49,6 +49,11 @@ public abstract class ForwardingStorage implements Storage {
     }
 
     @Override
+    public boolean isInProcess() {
+        return real.isInProcess();
+    }
+
+    @Override
     public boolean isSilent() {
         return real.isSilent();
     }

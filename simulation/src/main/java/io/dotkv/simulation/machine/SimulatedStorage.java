@@ -4,15 +4,18 @@ import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.Row;
 import io.dotkv.simulation.history.TraceText;
 import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
+import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.PaxosReply;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -51,18 +54,7 @@ final class SimulatedStorage implements Storage {
                         it,
                         there -> new Requests.Apply(it.placement(), it.delta(), it.requestId(), there));
             case Requests.Paxos it -> it.answeredBy(paxos(it.call()));
-            case Requests.Execute it ->
-                send(
-                        "execute " + it.commands().getFirst().verb().name(),
-                        it,
-                        there -> new Requests.Execute(
-                                it.placement(),
-                                it.commands(),
-                                it.id(),
-                                it.holder(),
-                                it.instantMillis(),
-                                it.mode(),
-                                there));
+            case Requests.Execute it -> it.answeredBy(execute(it));
             case Requests.Scan it ->
                 send(
                         "scan",
@@ -117,6 +109,32 @@ final class SimulatedStorage implements Storage {
             case Requests.Usage _ -> send("usage", call);
             case Requests.Describe _ -> send("describe", call);
         };
+    }
+
+    /** As on a real stream, a call that arrives late is refused. */
+    private CompletionStage<Outcome<List<Execution>>> execute(Requests.Execute sent) {
+        String what = "execute " + sent.commands().getFirst().verb().name();
+        long sentNanos = client.clock().monotonicNanos();
+        CompletableFuture<Outcome<List<Execution>>> answer = new CompletableFuture<>();
+        line.<List<Execution>>send(what, sent.deadlineNanos(), answer::complete, call -> {
+            if (client.clock().monotonicNanos() - sentNanos > Requests.Execute.LATE_NANOS) {
+                call.end(
+                        what + " is late", Outcome.refused(new Refusal(Refusal.Reason.UNREACHABLE, 0, "it came late")));
+                return;
+            }
+            Requests.Execute there = new Requests.Execute(
+                    sent.placement(),
+                    sent.commands(),
+                    sent.id(),
+                    sent.holder(),
+                    sent.instantMillis(),
+                    sent.mode(),
+                    call.deadlineNanos());
+            var _ = call.storage()
+                    .call(there)
+                    .whenComplete((outcome, failure) -> call.end(what + " answered", orUnknown(outcome, failure)));
+        });
+        return answer;
     }
 
     /** As on a real stream, the time in transit counts. */

@@ -46,7 +46,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Scripts and pipelines of database 0, whose keys are at several replicas and shards. */
+/** Scripts and pipelines of database 0, in a cluster without a home: their keys are at several replicas and shards. */
 @Tag("simulation")
 class ProgramsTest {
 
@@ -55,7 +55,7 @@ class ProgramsTest {
     private final Map<NodeId, Engine> engines = new TreeMap<>();
     private int format = Feature.CURRENT_FORMAT;
     private final SimulatedCluster c =
-            SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(new FaultHooks() {
+            SimulatedCluster.of(SimulatedCluster.Setup.of(4).with(new FaultHooks() {
                 @Override
                 public Engine engine(NodeId node, Engine simulated) {
                     engines.put(node, simulated);
@@ -118,8 +118,8 @@ class ProgramsTest {
 
     @Test
     void theStagedWritesOfAReplicaThatDiesAreMadeAgainAtAnother() {
-        assertThat(incrementAllAnd(Bytes.EMPTY, () -> c.node("n2").kill())).isEqualTo(Reply.of(1));
-        c.node("n2").start();
+        assertThat(incrementAllAnd(Bytes.EMPTY, () -> c.node("n3").kill())).isEqualTo(Reply.of(1));
+        c.node("n3").start();
         c.pass(40 * SECOND);
 
         assertThat(c.await(first.pipeline("get", KEYS))).containsOnly(Reply.text("1"));
@@ -129,9 +129,9 @@ class ProgramsTest {
     void noCounterOfAScriptGoesDownWhenItsReplicaReturns() {
         Reply reply = incrementAllAnd(() -> {
             c.pass(SECOND);
-            c.node("n2").kill();
+            c.node("n3").kill();
         });
-        c.node("n2").start();
+        c.node("n3").start();
         for (int look = 0; look < 100; look++) {
             c.pass(20 * MILLI);
             assertThat(c.await(first.pipeline("get", KEYS))).doesNotContain(Reply.text("2"));
@@ -143,12 +143,12 @@ class ProgramsTest {
     @Test
     void aScriptWhoseReplicaHasRestartedIsNotAcknowledged() {
         Reply reply = incrementAllAnd(() -> {
-            c.node("n2").kill();
-            c.node("n2").start();
+            c.node("n3").kill();
+            c.node("n3").start();
             c.pass(20 * SECOND);
         });
 
-        assertThat(reply).asString().contains("UNKNOWN", "n2 has restarted");
+        assertThat(reply).asString().contains("UNKNOWN", "n3 has restarted");
     }
 
     @Test
@@ -206,7 +206,7 @@ class ProgramsTest {
         for (int round = 0; !hasEnded; round++) {
             List<String> keys = List.of("from" + round, "to" + round);
             c.await(first.pipeline("rpush", keys.subList(0, 1), "job"));
-            CompletableFuture<Reply> script = new Client(c.node("n2"))
+            CompletableFuture<Reply> script = new Client(c.node("n3"))
                     .script(
                             keys,
                             keyspace -> each(keyspace, "lpop", keys.subList(0, 1))
@@ -215,8 +215,8 @@ class ProgramsTest {
                     .toCompletableFuture();
             c.pass(round * MILLI);
             hasEnded = script.isDone();
-            c.node("n2").kill();
-            c.node("n2").start();
+            c.node("n3").kill();
+            c.node("n3").start();
             c.pass(6 * SECOND);
 
             List<Reply> lengths = c.await(first.pipeline("llen", keys));
@@ -289,7 +289,7 @@ class ProgramsTest {
 
     @Test
     void latchesThatWereTakenInPlaceOfAnAbsentReplicaAreReleasedAfterItsReturn() {
-        c.node("n2").kill();
+        c.node("n3").kill();
         c.pass(5 * SECOND);
         CompletableFuture<Reply> slow = new CompletableFuture<>();
         var _ = first.script(KEYS, _ -> slow);
@@ -297,7 +297,7 @@ class ProgramsTest {
         List<CompletableFuture<List<Reply>>> waiting = KEYS.stream()
                 .map(key -> first.pipeline("get", List.of(key)).toCompletableFuture())
                 .toList();
-        c.node("n2").start();
+        c.node("n3").start();
         c.pass(1_500 * MILLI);
         assertThat(waiting).noneMatch(CompletableFuture::isDone);
         slow.complete(Reply.OK);

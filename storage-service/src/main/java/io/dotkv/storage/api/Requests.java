@@ -19,6 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The requests of the storage layer. Each of the data path carries the placement number, the version of the layout that
@@ -105,7 +108,8 @@ public final class Requests {
     /**
      * Applies a delta of another replica.
      *
-     * @param requestId the id of the mutation that made the delta; empty for a repair
+     * @param requestId the id of the mutation that made the delta; empty for a repair, which has no events, and for a
+     *     command that nobody retries
      */
     public record Apply(long placement, Delta delta, String requestId, long deadlineNanos)
             implements StorageCall.Timed<Confirmation> {}
@@ -282,6 +286,8 @@ public final class Requests {
      * @param id of the first command
      * @param holder the transaction that takes the latches of their keys; 0 for none
      * @param instantMillis the wall time at which they take place; 0 for the replica's present time
+     * @param onStaged for a single command at a storage {@linkplain Storage#isInProcess in this process}: is told of
+     *     its change before the answer, if other replicas may have that change before it is durable here
      */
     public record Execute(
             long placement,
@@ -290,18 +296,37 @@ public final class Requests {
             long holder,
             long instantMillis,
             Mode mode,
-            long deadlineNanos)
+            long deadlineNanos,
+            @Nullable Consumer<Execution> onStaged)
             implements StorageCall.Timed<List<Execution>> {
+
+        /** Commands whose changes are told only by the answer. */
+        public Execute(
+                long placement,
+                List<Command> commands,
+                CommandId id,
+                long holder,
+                long instantMillis,
+                Mode mode,
+                long deadlineNanos) {
+            this(placement, commands, id, holder, instantMillis, mode, deadlineNanos, null);
+        }
 
         /** A latch ends so long after its holder has last touched it. */
         public static final long LATCH_MILLIS = 2_000;
+
+        /**
+         * A call that has been under way for longer is refused. So its sender can give it up at a silent replica, and
+         * the commands do not run there after later ones have run elsewhere.
+         */
+        public static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
         /** No further command is begun after so many arguments and changed element rows, so that others get a turn. */
         public static final int STEPS = 2_000;
 
         /** Which retries the replica has to reckon with. Each case includes those before it. */
         public enum Retries {
-            /** There is no other node, and the client cannot retry. */
+            /** Nobody retries: the client cannot, and the coordinator fails together with the replica. */
             NONE,
             /** Another replica may get a retry, so the changes are stored with their ids. */
             ELSEWHERE,

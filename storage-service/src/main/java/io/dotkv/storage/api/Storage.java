@@ -60,6 +60,11 @@ public interface Storage extends AutoCloseable {
         return false;
     }
 
+    /** Whether it is in the process of its caller, so that no answer is lost unless both fail. */
+    default boolean isInProcess() {
+        return false;
+    }
+
     /** Whether a message to it is about to be sent, which a further call would share. */
     default boolean isBatching() {
         return false;

@@ -374,6 +374,11 @@ public final class LocalStorage implements Storage {
     }
 
     @Override
+    public boolean isInProcess() {
+        return true;
+    }
+
+    @Override
     public boolean isReachable() {
         return !closed.get();
     }

@@ -69,6 +69,9 @@ public final class ReplicatedWrites {
 
     /** Stages the write of another replica's client, with its parts. Returns as {@link #apply(Delta)}. */
     public int applyWhole(Delta write, String requestId) throws DamagedRowException {
+        if (requestId.isEmpty() && !write.events().isEmpty() && ElementRows.mayOwn(write.key())) {
+            return applyWithoutName(write);
+        }
         for (Delta part : write.parts()) {
             if (applyByJoin(part, WriteId.ofPart(requestId, part)) < 0) {
                 return -1;
@@ -77,22 +80,45 @@ public final class ReplicatedWrites {
         return apply(write, WriteId.of(requestId, write.key()));
     }
 
-    /** The same for any delta. */
+    /** Nothing tells whether such a write of a retired actor was applied or discarded, so it is not confirmed. */
+    private int applyWithoutName(Delta write) throws DamagedRowException {
+        if (retirement.areRetired(write.events())) {
+            return -1;
+        }
+        for (Delta part : write.parts()) {
+            if (joinWithoutName(part) < 0) {
+                return -1;
+            }
+        }
+        return rows.plainPuts().apply(write, null) ? 1 : joinWithoutName(write);
+    }
+
+    private int joinWithoutName(Delta write) throws DamagedRowException {
+        return join(write, true, () -> rows.writeIds().beginWithoutName(write));
+    }
+
+    /** Stages any delta, as {@link #apply(Delta, WriteId)} does. */
     int applyByJoin(Delta delta, @Nullable WriteId name) throws DamagedRowException {
         if (name != null && retirement.areRetired(delta.events())) {
             return rows.writes().find(name).hasAll(delta.events()) ? 0 : -1;
         }
+        return join(delta, name != null, () -> {
+            if (name != null || !delta.key().isInternal() || ElementRows.of(delta.key()) != null) {
+                rows.writeIds().begin(delta, name);
+            }
+        });
+    }
+
+    private int join(Delta delta, boolean isWrite, Runnable tellNames) throws DamagedRowException {
         if (retirement.showsRetired(delta)) {
-            return name != null && hasApplied(delta) ? 0 : -1;
+            return isWrite && hasApplied(delta) ? 0 : -1;
         }
         if (delta.history().isPresent() && rows.apply(delta.history().get()) < 0) {
             return -1;
         }
-        if (name != null || !delta.key().isInternal() || ElementRows.of(delta.key()) != null) {
-            rows.writeIds().begin(delta, name);
-        }
+        tellNames.run();
         try {
-            return rows.apply(delta, name != null);
+            return rows.apply(delta, isWrite);
         } finally {
             rows.writeIds().end();
         }

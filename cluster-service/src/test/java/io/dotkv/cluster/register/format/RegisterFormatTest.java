@@ -108,6 +108,16 @@ class RegisterFormatTest {
     }
 
     @Test
+    void onlyAStateWithAHomeHasAVersionThatFormatFiveCannotRead() throws MalformedException {
+        ClusterState before = States.formedBy("a", "b", "c");
+        ClusterState moved = States.after(before, new LayoutChange.SetHome(1, 2), new LayoutChange.SetHome(2, 3));
+
+        assertThat(RegisterFormat.encode(before)[0]).isLessThanOrEqualTo((byte) 7);
+        assertThat(RegisterFormat.decodeState(RegisterFormat.encode(moved))).isEqualTo(moved);
+        assertThat(moved.layout().homes()).containsExactly(3);
+    }
+
+    @Test
     void aClusterThatChoseOneReplicaKeepsIt() throws MalformedException {
         ClusterState state = States.after(States.formedBy("a"), new LayoutChange.SetWantedReplicas(3, 1));
         assertThat(RegisterFormat.decodeState(RegisterFormat.encode(state))

@@ -10,7 +10,9 @@ import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.types.Cancels;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
@@ -30,6 +32,7 @@ import io.dotkv.storage.shard.Shard;
 import io.dotkv.storage.shard.Task;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -262,6 +265,7 @@ final class CommandTask implements Task {
             if (execution.delta() != null
                     && (request.holder() != 0
                             || request.mode().isNamed()
+                            || request.onStaged() != null
                             || request.commands().size() > 1
                             || claims.has(key))) {
                 shard.announce(key);
@@ -345,6 +349,33 @@ final class CommandTask implements Task {
                 throw e;
             }
             return Execution.unchanged(shared.caches.refuse(command.key(), e, mayAdd));
+        }
+    }
+
+    /**
+     * A change that carries other leaves or a share leaves only when it is durable. Those may hold additions whose
+     * names a crash would lose, so that their retries would count twice.
+     */
+    @Override
+    public boolean tellsWhenStaged() {
+        Delta delta = request.onStaged() == null || done.size() != 1
+                ? null
+                : done.getFirst().delta();
+        if (delta == null || !delta.parts().isEmpty()) {
+            return false;
+        }
+        for (Leaf leaf : delta.leaves()) {
+            if (Cancels.isShare(leaf) || !delta.events().contains(leaf.dot())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public void staged() {
+        if (tellsWhenStaged()) {
+            Objects.requireNonNull(request.onStaged()).accept(done.getFirst());
         }
     }
 

@@ -86,7 +86,7 @@ final class CallDispatcher {
                                     limits.deadline(call.getPaxos().getTimeoutMicros(), now))))
                             .whenComplete(answer::ofPaxos);
                 case EXECUTE -> {
-                    if (lateNanos > LATE_NANOS) {
+                    if (lateNanos > Requests.Execute.LATE_NANOS) {
                         answer.late(lateNanos);
                     } else {
                         Requests.Execute execute = CommandCodec.decode(

@@ -82,6 +82,15 @@ public final class WriteIds {
         noteFacts(delta);
     }
 
+    /** What comes now is a write that has no name, so nobody is asked for one. */
+    public void beginWithoutName(Delta write) {
+        for (Leaf leaf : write.leaves()) {
+            if (!write.events().contains(leaf.dot())) {
+                unnamed.add(leaf.dot());
+            }
+        }
+    }
+
     /** What comes now is the write of an own client. */
     public void beginOwn(Delta delta, WriteId name) {
         delta.events().forEach(dot -> names.put(dot, name));

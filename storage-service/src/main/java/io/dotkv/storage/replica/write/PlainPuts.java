@@ -72,7 +72,7 @@ public final class PlainPuts {
     }
 
     /** Stages the write of another replica's client, if it is a new plain put that replaces the whole row. */
-    public boolean apply(Delta write, WriteId name) {
+    public boolean apply(Delta write, @Nullable WriteId name) {
         Key key = write.key();
         if (!isNewPut(write) || !isSettled(key) || !rows.admits(write)) {
             return false;

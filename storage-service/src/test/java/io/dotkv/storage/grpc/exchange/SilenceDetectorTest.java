@@ -25,6 +25,8 @@ class SilenceDetectorTest {
         silence.heard(true, now);
         assertThat(lookFor(550, false)).isEqualTo(Verdict.ALIVE);
         assertThat(lookFor(100, false)).isEqualTo(Verdict.DOUBTFUL);
+        assertThat(lookFor(600, false)).isEqualTo(Verdict.DOUBTFUL);
+        assertThat(lookFor(100, false)).isEqualTo(Verdict.SILENT);
         assertThat(lookFor(4_000, false)).isEqualTo(Verdict.LOST);
         assertThat(silence.heard(false, now)).isTrue();
         assertThat(silence.verdict()).isEqualTo(Verdict.ALIVE);
