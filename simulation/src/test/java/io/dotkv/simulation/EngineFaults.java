@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 /** What can be planted in an engine. */
 final class EngineFaults {
     private static final byte KIND_OF_NAMES = 10;
-    private static final int MOST_LANES = 3;
 
     private EngineFaults() {}
 
@@ -82,7 +81,7 @@ final class EngineFaults {
 
                     @Override
                     public void write(Batch batch, boolean sync) {
-                        // The first batches of a node begin its journals.
+                        // The first batches of a node begin its journal.
                         super.write(batch, count++ < 3);
                     }
                 };
@@ -129,17 +128,15 @@ final class EngineFaults {
     }
 
     /** Nothing but its segments says how far a journal was synced. */
-    static FaultHooks forgetsHowLongItsJournalsWere() {
+    static FaultHooks forgetsHowLongItsJournalWas() {
         return new FaultHooks() {
             @Override
             public void beforeStart(NodeId node, Disk files) {
                 try {
-                    for (int number = 0; number < MOST_LANES; number++) {
-                        Disk lane = files.folder("journal").folder(Integer.toString(number));
-                        for (String name : lane.list()) {
-                            if (!name.endsWith(".journal")) {
-                                lane.delete(name);
-                            }
+                    Disk journal = files.folder("journal").folder("0");
+                    for (String name : journal.list()) {
+                        if (!name.endsWith(".journal")) {
+                            journal.delete(name);
                         }
                     }
                 } catch (IOException e) {
@@ -149,7 +146,7 @@ final class EngineFaults {
         };
     }
 
-    /** A frame with this text that one start has replayed passes for the newest of the first lane at the next. */
+    /** A frame with this text that one start has replayed passes for the newest at the next. */
     static FaultHooks acceptsAnOldFrame(String text) {
         Map<NodeId, String> oldFrames = new HashMap<>();
         return new FaultHooks() {
@@ -172,14 +169,14 @@ final class EngineFaults {
     }
 
     private static Journal replayNewestSegment(Disk files, Consumer<String> frames) throws IOException {
-        Disk lane = files.folder("journal").folder("0");
-        long base = lane.list().stream()
+        Disk folder = files.folder("journal").folder("0");
+        long base = folder.list().stream()
                 .filter(name -> name.endsWith(".journal"))
                 .mapToLong(name -> HexFormat.fromHexDigitsToLong(name, 0, 16))
                 .max()
                 .orElse(0);
         return FileJournal.open(
-                lane,
+                folder,
                 Disk.BLOCK_BYTES,
                 new SeededRandom(base),
                 base,

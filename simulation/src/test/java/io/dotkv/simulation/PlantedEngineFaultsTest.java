@@ -42,7 +42,7 @@ class PlantedEngineFaultsTest {
 
     @Test
     void aLostTailThatPassesForATornEndIsFound() {
-        assertThatThrownBy(() -> loseTails(EngineFaults.forgetsHowLongItsJournalsWere()))
+        assertThatThrownBy(() -> loseTails(EngineFaults.forgetsHowLongItsJournalWas()))
                 .hasMessageContaining(QuorumsIntersect.class.getSimpleName());
     }
 

@@ -24,7 +24,7 @@ final class KillDrillTest {
                 System.getProperty("dotkv.drill.engines", "rocksdb,log").split(",", -1));
     }
 
-    /** Two of the nodes have two loops, shards and journals, whatever the machine has. */
+    /** Two of the nodes have two loops and two shards, whatever the machine has. */
     private static void start(RunningNode node) {
         int processors = node.name().equals("n1") ? 2 : Integer.getInteger("dotkv.cores", 4);
         node.through("env", "DOTKV_JAVA_OPTS=-XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=" + processors)

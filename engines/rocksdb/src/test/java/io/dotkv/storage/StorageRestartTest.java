@@ -306,8 +306,8 @@ class StorageRestartTest {
     @Test
     void replicasWhoseJournalIsMissingDoNotVoteOrSaySoWhenTheyHaveNoOthers() throws IOException {
         started(rig("ann", 1)).close();
-        delete(folder.resolve("ann/engine/journal/1"));
-        assertThat(rig("ann", 1).start().notVoting()).containsExactly(new PartitionId(1), new PartitionId(3));
+        delete(folder.resolve("ann/engine/journal/0"));
+        assertThat(rig("ann", 1).start().notVoting()).hasSize(StorageRig.PARTITIONS);
 
         StorageRig alone = filledAlone("alone");
         delete(folder.resolve("alone/engine/journal"));
@@ -581,7 +581,7 @@ class StorageRestartTest {
         return rig(name, node).with(StorageRig.settings(StorageSettings.Durability.PERIODIC));
     }
 
-    /** Drops the end of each journal, as a machine does that had not yet written it to the disk. */
+    /** Drops the end of the journal, as a machine does that had not yet written it to the disk. */
     private static void cutLog(Path engine) throws IOException {
         for (Path journal : MoreFiles.listFiles(engine.resolve("journal"))) {
             Path segment = Collections.max(

@@ -146,7 +146,7 @@ public final class FileData implements EngineData {
 
     @Override
     public void loseJournalTail() {
-        JournalTails.lose(toDamage(), random.nextInt(setup.shards), random);
+        JournalTails.lose(toDamage(), random);
     }
 
     @Override

@@ -9,14 +9,14 @@ import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 
-/** Takes the end of a journal away, although it was synced, as a faulty disk or the check of a file system does. */
+/** Takes the end of the journal away, although it was synced, as a faulty disk or the check of a file system does. */
 final class JournalTails {
     private JournalTails() {}
 
-    /** From a random byte on, the newest segment of a lane is cut off or has zeros. All other files stay whole. */
-    static void lose(Disk files, int lane, RandomSource random) {
+    /** From a random byte on, the newest segment is cut off or has zeros. All other files stay whole. */
+    static void lose(Disk files, RandomSource random) {
         try {
-            Disk folder = files.folder(JournaledEngine.FOLDER).folder(Integer.toString(lane));
+            Disk folder = files.folder(JournaledEngine.FOLDER).folder("0");
             for (String name : folder.list()) {
                 try (DiskFile file = folder.open(name)) {
                     file.sync();

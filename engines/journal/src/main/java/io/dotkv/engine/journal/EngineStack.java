@@ -114,8 +114,8 @@ public final class EngineStack {
     }
 
     /**
-     * Copies journals and event files, durably, from the place of an engine to that of its copy. Nothing is written to
-     * them meanwhile, as during {@link Engine#keepCopy} of the engine behind.
+     * Copies the journal and the event files, durably, from the place of an engine to that of its copy. Nothing is
+     * written to them meanwhile, as during {@link Engine#keepCopy} of the engine behind.
      */
     public static void copyFiles(Path place, Path copy) throws IOException {
         try {

@@ -1,5 +1,5 @@
 /**
- * The journals, their memtables and the event files, which {@link io.dotkv.engine.journal.EngineStack} puts in front of
+ * The journal, the memtables and the event files, which {@link io.dotkv.engine.journal.EngineStack} puts in front of
  * every engine.
  */
 @NullMarked

@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Provides the {@link LogEngine}, behind a row cache, event files and journals. */
+/** Provides the {@link LogEngine}, behind a row cache, event files and a journal. */
 public final class LogProvider implements EngineProvider {
     private static final Logger LOG = LoggerFactory.getLogger(LogProvider.class);
 

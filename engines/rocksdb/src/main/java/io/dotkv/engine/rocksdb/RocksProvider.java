@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
 
-/** Provides the {@link RocksEngine}, behind a row cache, event files and journals. */
+/** Provides the {@link RocksEngine}, behind a row cache, event files and a journal. */
 public final class RocksProvider implements EngineProvider {
     /** A row takes less memory here than with its block in the cache of RocksDB, and is found sooner. */
     private static final int ROW_CACHE_PERCENT = 60;

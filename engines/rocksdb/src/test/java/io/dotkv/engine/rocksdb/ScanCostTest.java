@@ -135,7 +135,7 @@ class ScanCostTest {
             }
             engine.write(batch, false);
         }
-        // A batch of several lanes follows a checkpoint of them.
+        // The deletion of a range of several partitions follows a checkpoint.
         Engine.Batch ofAll = new Engine.Batch();
         ofAll.deleteRange(new byte[] {100}, new byte[] {101});
         engine.write(ofAll, false);

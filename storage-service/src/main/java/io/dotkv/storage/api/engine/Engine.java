@@ -37,9 +37,10 @@ public interface Engine extends View, AutoCloseable {
     }
 
     /**
-     * Carries out a batch, all of it or nothing, also across a crash; a reader sees all of it or nothing.
+     * Carries out a batch, all of it or nothing, also across a crash; a reader sees all of it or nothing. A crash
+     * leaves a prefix of the batches of all threads: none survives without those that were written before its call.
      *
-     * @param sync whether it must survive the loss of power before this returns
+     * @param sync whether it, and so all before it, must survive the loss of power before this returns
      * @throws EngineException when it failed; what is on the disk is then unknown until the engine is opened again
      */
     void write(Batch batch, boolean sync);

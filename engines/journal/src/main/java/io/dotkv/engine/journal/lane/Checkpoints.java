@@ -20,10 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The single writer of the engine behind, which all lanes share. After a failure of any write, here or in a journal,
+ * The single writer of the engine behind, which all lanes share. After a failure of any write, here or in the journal,
  * nothing is written any more: what the disk has is known only to the next start.
  *
- * <p>Any thread. The lock of a lane is taken before this one.
+ * <p>Any thread.
  */
 final class Checkpoints {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
@@ -34,28 +34,19 @@ final class Checkpoints {
     private final Engine behind;
     private final Scheduler background;
     private final Clock clock;
+    private final int lanes;
     private final Lock lock = new ReentrantLock(true);
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final AtomicInteger waitingWriters = new AtomicInteger();
     private final AtomicLong waitedNanos = new AtomicLong();
     private final AtomicLong count = new AtomicLong();
-    private volatile List<Lane> group = List.of();
+    private volatile boolean isClosed;
 
-    Checkpoints(Engine behind, JournalPorts ports) {
+    Checkpoints(Engine behind, JournalPorts ports, int lanes) {
+        this.lanes = lanes;
         this.behind = behind;
         this.background = ports.background();
         this.clock = ports.clock();
-    }
-
-    /** From now on these lanes share their checkpoints. A lane whose journal is still replayed has its own. */
-    void share(List<Lane> lanes) {
-        group = lanes;
-    }
-
-    /** The lanes that take part in the checkpoints of this one, in the order of their numbers. */
-    List<Lane> groupOf(Lane lane) {
-        List<Lane> all = group;
-        return all.isEmpty() ? List.of(lane) : all;
     }
 
     /** Runs work that writes the engine behind, while no other does. */
@@ -63,11 +54,18 @@ final class Checkpoints {
         lock.lock();
         try {
             checkSound();
+            orFail(work);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Runs work whose failure ends all writing. */
+    void orFail(Runnable work) {
+        try {
             work.run();
         } catch (RuntimeException | Error e) {
             throw failed(e);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -79,9 +77,9 @@ final class Checkpoints {
             records.accept(changes);
         });
         tables.forEach(table -> batch.frees(table.freedBytes()));
-        batch.splitAt(merged.splits(EngineSettings.checkpointParts(group.size()), MIN_PART_BYTES));
+        batch.splitAt(merged.splits(EngineSettings.checkpointParts(lanes), MIN_PART_BYTES));
         behind.write(batch, true);
-        count.addAndGet(tables.size());
+        count.addAndGet(tables.stream().filter(table -> !table.isEmpty()).count());
     }
 
     void reclaim(byte[] from, byte[] to) {
@@ -96,7 +94,9 @@ final class Checkpoints {
                         try {
                             work.run();
                         } catch (EngineException e) {
-                            LOG.error("A checkpoint failed; the journal keeps its writes: {}", e.getMessage());
+                            if (!isClosed) {
+                                LOG.error("A checkpoint failed; the journal keeps its writes: {}", e.getMessage());
+                            }
                         }
                     }
                 },
@@ -155,6 +155,7 @@ final class Checkpoints {
     void close() {
         lock.lock();
         try {
+            isClosed = true;
             failure.compareAndSet(null, closed());
         } finally {
             lock.unlock();

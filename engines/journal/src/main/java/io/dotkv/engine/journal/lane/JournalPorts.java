@@ -8,7 +8,7 @@ import io.dotkv.kernel.ports.Scheduler;
 /**
  * What a journaled engine needs from outside.
  *
- * @param disk the engine's place; the journals are in its folder {@code journal}
+ * @param disk the engine's place; the journal is in its folder {@code journal}
  * @param background runs checkpoints. A writer that finds no room runs the one that is due itself
  * @param clock only for statistics
  * @param random which no client can guess

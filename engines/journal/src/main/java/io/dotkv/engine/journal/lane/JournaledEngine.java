@@ -12,27 +12,27 @@ import io.dotkv.storage.api.engine.ForwardingEngine;
 import io.dotkv.storage.api.engine.RebuildKeys;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.Comparator;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A journal and memtables for each shard, in front of another engine. That one gets few, large, sorted batches from one
- * thread at a time, and always has a prefix of what was written to each lane.
+ * One journal, and memtables for each shard, in front of another engine. That one gets few, large, sorted batches from
+ * one thread at a time, and always has a prefix of what was written.
  *
- * <p>A batch of one lane costs an append to its journal and inserts into a hash table. Other batches are rare, and
- * slow: they wait for a checkpoint of their lanes. If the engine behind is not durable, there are no journals.
+ * <p>A batch costs an append to the journal and inserts into hash tables, whatever lanes its keys have. Batches that
+ * are written at the same time share an append and its sync. A crash leaves a prefix of the batches, in the order of
+ * the calls, with all up to the last synced one. A batch that is {@linkplain Routing#isDirect direct} is rare, and
+ * slow: it waits for a checkpoint. If the engine behind is not durable, there is no journal.
  *
  * <p>Any thread.
  */
 public final class JournaledEngine extends ForwardingEngine {
-    /** Where in its disk the journals are, each in a folder with the number of its lane. */
+    /** Where in its disk the journal is, in a folder with its {@linkplain JournalPosition number}. */
     public static final String FOLDER = "journal";
 
     private static final Logger LOG = LoggerFactory.getLogger(JournaledEngine.class);
@@ -43,43 +43,43 @@ public final class JournaledEngine extends ForwardingEngine {
     private final Engine behind;
     private final MemtableBudget budget;
     private final Checkpoints checkpoints;
-    private final List<Lane> lanes;
+    private final Lanes lanes;
+    private final Memtables tables;
     private final Object largeWrites = new Object();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private JournaledEngine(Engine behind, MemtableBudget budget, Checkpoints checkpoints, List<Lane> lanes) {
+    private JournaledEngine(Engine behind, MemtableBudget budget, Checkpoints checkpoints, Lanes lanes) {
         super(behind);
         this.behind = behind;
         this.budget = budget;
         this.checkpoints = checkpoints;
         this.lanes = lanes;
+        this.tables = lanes.tables();
     }
 
     /**
-     * Replays the journals. If that succeeds, the engine behind is closed with this one.
+     * Replays the journal. If that succeeds, the engine behind is closed with this one.
      *
      * @param shards how many threads write, each to the partitions whose number leaves the same remainder
      * @param memtableBytes for all lanes together
      */
     public static JournaledEngine open(Engine behind, JournalPorts ports, int shards, long memtableBytes) {
-        // With a divisor, all partitions of a shard are still in one lane.
-        int count = IntStream.rangeClosed(1, LanePosition.MAX_LANES)
-                .filter(divisor -> shards % divisor == 0)
-                .max()
-                .orElseThrow();
         MemtableBudget budget = new MemtableBudget(
-                memtableBytes, count, new KeyHash(ports.random().nextLong()));
-        Checkpoints checkpoints = new Checkpoints(behind, ports);
+                memtableBytes, shards, new KeyHash(ports.random().nextLong()));
+        Checkpoints checkpoints = new Checkpoints(behind, ports, shards);
+        Lanes lanes = new Lanes(shards, budget, checkpoints);
         try {
-            List<Lane> lanes = new LaneRecovery(behind, ports, budget, checkpoints).open(count);
-            checkpoints.share(lanes);
+            if (behind.isDurable()) {
+                new LaneRecovery(behind, ports, budget, checkpoints, lanes).open();
+            }
             return new JournaledEngine(behind, budget, checkpoints, lanes);
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
+            checkpoints.close();
+            lanes.close();
             budget.close();
-            throw new EngineException("cannot open the journals in " + ports.disk() + ": " + e.getMessage(), e);
-        } catch (RuntimeException e) {
-            budget.close();
-            throw e;
+            throw e instanceof RuntimeException unchecked
+                    ? unchecked
+                    : new EngineException("cannot open the journal in " + ports.disk() + ": " + e.getMessage(), e);
         }
     }
 
@@ -96,18 +96,19 @@ public final class JournaledEngine extends ForwardingEngine {
     }
 
     private byte @Nullable [] inTables(byte[] key) {
-        LaneTables tables = lanes.get(Routing.laneOf(key, lanes.size())).pin();
+        LaneTables pinned = tables.pin(Routing.laneOf(key, tables.count()));
         try {
-            return tables.get(key, budget.hash().of(key), tables.open().limit());
+            return pinned.get(key, budget.hash().of(key));
         } finally {
-            tables.unpin();
+            pinned.unpin();
         }
     }
 
     @Override
     public Cursor scan(byte[] from, byte[] to) {
         byte[] end = visible(to);
-        PinnedView<Cursor> view = PinnedView.of(lanesOf(from, end), () -> behind.scan(from, end), Cursor::close);
+        int lane = Routing.laneOf(from, end, tables.count());
+        PinnedView<Cursor> view = PinnedView.of(tables, lane, () -> behind.scan(from, end), Cursor::close);
         try {
             return view.scan(Routing.SEVERAL, from, end, older -> older);
         } finally {
@@ -119,14 +120,9 @@ public final class JournaledEngine extends ForwardingEngine {
         return Arrays.compareUnsigned(to, HIDDEN) > 0 ? HIDDEN : to;
     }
 
-    private List<Lane> lanesOf(byte[] from, byte[] to) {
-        int lane = Routing.laneOf(from, to, lanes.size());
-        return lane == Routing.SEVERAL ? lanes : List.of(lanes.get(lane));
-    }
-
     @Override
     public Snapshot snapshot() {
-        return new JournaledSnapshot(PinnedView.of(lanes, behind::snapshot, Snapshot::close));
+        return new JournaledSnapshot(PinnedView.of(tables, Routing.SEVERAL, behind::snapshot, Snapshot::close));
     }
 
     private final class JournaledSnapshot implements Snapshot {
@@ -139,14 +135,14 @@ public final class JournaledEngine extends ForwardingEngine {
 
         @Override
         public byte @Nullable [] get(byte[] key) {
-            byte[] value = view.get(Routing.laneOf(key, lanes.size()), key, budget.hash());
+            byte[] value = view.get(Routing.laneOf(key, tables.count()), key, budget.hash());
             return Memtable.isUnknown(value) ? view.behind().get(key) : value;
         }
 
         @Override
         public Cursor scan(byte[] from, byte[] to) {
             byte[] end = visible(to);
-            return view.scan(Routing.laneOf(from, end, lanes.size()), from, end, older -> older.scan(from, end));
+            return view.scan(Routing.laneOf(from, end, tables.count()), from, end, older -> older.scan(from, end));
         }
 
         @Override
@@ -160,63 +156,46 @@ public final class JournaledEngine extends ForwardingEngine {
 
     @Override
     public void write(Batch batch, boolean sync) {
-        Routing routing = Routing.of(batch, lanes.size());
+        Routing routing = Routing.of(batch, tables.count());
         if (routing.isDirect()) {
-            writeDirectly(batch, routing.lanes().stream().mapToObj(lanes::get).toList());
+            writeDirectly(batch);
         } else if (!routing.lanes().isEmpty()) {
-            writeTo(lanes.get(routing.lanes().nextSetBit(0)), batch, sync);
+            writeTo(routing.lanes(), batch, sync);
         } else if (sync) {
             sync();
         }
     }
 
     /**
-     * A table that is not full takes a batch of any size. So large batches enter one at a time, and only while all
+     * Tables that are not full take a batch of any size. So large batches enter one at a time, and only while all
      * tables together are within the budget. They would wait for the single writer of checkpoints anyway.
      */
-    private void writeTo(Lane lane, Batch batch, boolean sync) {
-        if (batch.sizeBytes() <= budget.usualTableBytes() / 2) {
-            lane.write(batch, sync);
+    private void writeTo(BitSet changed, Batch batch, boolean sync) {
+        if (batch.sizeBytes() <= budget.usualOpenBytes() / tables.count() / 2) {
+            lanes.write(batch, changed, sync);
             return;
         }
         synchronized (largeWrites) {
-            for (int tries = lanes.size(); tries > 0 && isOverBudget(); tries--) {
-                checkpoints.stalling(Collections.max(lanes, Comparator.comparingLong(Lane::tableBytes))::flush);
+            if (tables.sizeBytes() > budget.limitBytes()) {
+                checkpoints.stalling(lanes::flush);
             }
-            lane.write(batch, sync);
+            lanes.write(batch, changed, sync);
         }
     }
 
-    private boolean isOverBudget() {
-        return lanes.stream().mapToLong(Lane::tableBytes).sum() > budget.limitBytes();
-    }
-
-    private void writeDirectly(Batch batch, List<Lane> changed) {
+    private void writeDirectly(Batch batch) {
         checkpoints.checkSound();
         EncodedBatch encoded = new EncodedBatch();
         encoded.encode(batch);
-        withEmptyTables(changed, () -> {
+        lanes.withEmptyTables(() -> {
             Memtable sorter = budget.newTable(0);
             try {
-                sorter.add(encoded);
+                Memtable.add(encoded, _ -> sorter);
                 checkpoints.write(List.of(sorter), _ -> {});
             } finally {
                 sorter.unpin();
             }
         });
-    }
-
-    /** Works on the engine behind while that has all of these lanes, which are in the order of their numbers. */
-    private void withEmptyTables(List<Lane> some, Runnable work) {
-        // Most of it is done before the shards have to wait.
-        some.forEach(Lane::flush);
-        some.forEach(lane -> lane.lock().lock());
-        try {
-            some.forEach(Lane::flush);
-            checkpoints.inTurn(work);
-        } finally {
-            some.forEach(lane -> lane.lock().unlock());
-        }
     }
 
     @Override
@@ -226,7 +205,7 @@ public final class JournaledEngine extends ForwardingEngine {
             // It refuses the sync with the cause, such as a failed merge.
             behind.sync();
         }
-        lanes.forEach(Lane::sync);
+        lanes.sync();
     }
 
     @Override
@@ -239,7 +218,7 @@ public final class JournaledEngine extends ForwardingEngine {
     public @Nullable String whyFull() {
         String why = behind.whyFull();
         if (why != null) {
-            lanes.forEach(Lane::checkpointSoon);
+            lanes.checkpointSoon();
         }
         return why;
     }
@@ -251,18 +230,21 @@ public final class JournaledEngine extends ForwardingEngine {
 
     @Override
     public long diskBytes() {
-        return behind.diskBytes() + lanes.stream().mapToLong(Lane::diskBytes).sum();
+        return behind.diskBytes() + lanes.diskBytes();
     }
 
     @Override
     public long bytesWithin(byte[] from, byte[] to) {
         long bytes = behind.bytesWithin(from, to);
-        for (Lane lane : lanesOf(from, to)) {
-            LaneTables tables = lane.pin();
-            try {
-                bytes += tables.bytesWithin(from, to);
-            } finally {
-                tables.unpin();
+        int only = Routing.laneOf(from, to, tables.count());
+        for (int lane = 0; lane < tables.count(); lane++) {
+            if (only == lane || only == Routing.SEVERAL) {
+                LaneTables pinned = tables.pin(lane);
+                try {
+                    bytes += pinned.bytesWithin(from, to);
+                } finally {
+                    pinned.unpin();
+                }
             }
         }
         return bytes;
@@ -270,13 +252,13 @@ public final class JournaledEngine extends ForwardingEngine {
 
     @Override
     public void reclaim(byte[] from, byte[] to) {
-        lanesOf(from, to).forEach(lane -> lane.reclaim(from, to));
+        lanes.reclaim(from, to);
     }
 
     @Override
     public String keepCopy(CopyReason reason) {
         AtomicReference<String> where = new AtomicReference<>("");
-        withEmptyTables(lanes, () -> where.set(behind.keepCopy(reason)));
+        lanes.withEmptyTables(() -> where.set(behind.keepCopy(reason)));
         return String.valueOf(where.get());
     }
 
@@ -288,7 +270,7 @@ public final class JournaledEngine extends ForwardingEngine {
     /**
      * Writes a last checkpoint, unless a write has failed, so that the next start has nothing to replay.
      *
-     * @throws EngineException when there are no journals and the engine behind lacks writes. All is closed even so
+     * @throws EngineException when there is no journal and the engine behind lacks writes. All is closed even so
      */
     @Override
     public void close() {
@@ -298,7 +280,7 @@ public final class JournaledEngine extends ForwardingEngine {
         try {
             if (checkpoints.isSound() || !behind.isDurable()) {
                 checkpoints.checkSound();
-                withEmptyTables(lanes, checkpoints::close);
+                lanes.withEmptyTables(checkpoints::close);
             }
         } catch (EngineException e) {
             if (!behind.isDurable()) {
@@ -307,7 +289,7 @@ public final class JournaledEngine extends ForwardingEngine {
             LOG.warn("The last checkpoint failed; the next start replays the journal: {}", e.getMessage());
         } finally {
             checkpoints.close();
-            lanes.forEach(Lane::close);
+            lanes.close();
             budget.close();
             behind.close();
         }

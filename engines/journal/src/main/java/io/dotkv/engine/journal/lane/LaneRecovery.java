@@ -16,16 +16,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the lanes, and replays their journals from the positions in the engine behind.
+ * Replays the journal into the lanes, from the position in the engine behind.
  *
- * <p>Without positions, journals mean nothing: they are deleted, and new ones are made before their positions are
- * stored. So a change of the number of lanes, or damage, ends in one atomic step: when all that can be replayed is in
- * the engine behind, the positions are deleted. A start that is killed at any point is repeated or finished.
+ * <p>Without a position, journals mean nothing: they are deleted, and a new one is made before its position is stored.
+ * So a damaged journal, or the {@linkplain JournalPosition several} of an older folder, are replaced in one atomic
+ * step: when all that can be replayed is in the engine behind, the position is deleted. A start that is killed at any
+ * point is repeated or finished.
  */
 final class LaneRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(LaneRecovery.class);
@@ -34,66 +36,51 @@ final class LaneRecovery {
     private final JournalPorts ports;
     private final MemtableBudget budget;
     private final Checkpoints checkpoints;
-    private final List<Lane> lanes = new ArrayList<>();
+    private final Lanes lanes;
     private final EncodedBatch batch = new EncodedBatch();
     private final Map<Integer, Boolean> leftOut = new HashMap<>();
 
-    LaneRecovery(Engine behind, JournalPorts ports, MemtableBudget budget, Checkpoints checkpoints) {
+    LaneRecovery(Engine behind, JournalPorts ports, MemtableBudget budget, Checkpoints checkpoints, Lanes lanes) {
         this.behind = behind;
         this.ports = ports;
         this.budget = budget;
         this.checkpoints = checkpoints;
+        this.lanes = lanes;
     }
 
-    /** So many lanes, with all that was written. */
-    List<Lane> open(int count) throws IOException {
-        try {
-            if (!behind.isDurable()) {
-                addLanes(count);
-            } else if (!recover(count)) {
-                begin(count);
-            }
-            return List.copyOf(lanes);
-        } catch (IOException | RuntimeException e) {
-            checkpoints.close();
-            lanes.forEach(Lane::close);
-            throw e;
-        }
-    }
-
-    private void addLanes(int count) {
-        for (int number = 0; number < count; number++) {
-            lanes.add(new Lane(number, count, budget, checkpoints));
-        }
-    }
-
-    /** Returns whether the lanes go on; if not, there are no lanes and no positions. */
-    private boolean recover(int wanted) throws IOException {
-        int count = LanePosition.find(behind, 0).map(LanePosition::lanes).orElse(0);
-        addLanes(count);
+    /** Leaves the lanes with all that was written, and with a journal to go on in. */
+    void open() throws IOException {
+        int count =
+                JournalPosition.find(behind, 0).map(JournalPosition::journals).orElse(0);
         BitSet damaged = new BitSet();
         for (int number = 0; number < count; number++) {
-            Optional<String> damage = replay(number);
+            FileJournal journal = replay(number);
+            Optional<String> damage = journal.damage();
+            if (count == 1 && damage.isEmpty()) {
+                lanes.continueIn(journal);
+                return;
+            }
+            journal.close();
             if (damage.isPresent()) {
                 damaged.set(number);
                 LOG.error(
-                        "Acknowledged writes may be missing: {}. The partitions whose number is {} modulo {} start "
-                                + "without a vote, and catch up from other nodes.",
+                        "Acknowledged writes may be missing: {}. {} start without a vote, and catch up from other nodes.",
                         damage.get(),
-                        number,
-                        count);
+                        count == 1
+                                ? "All partitions"
+                                : "The partitions whose number is " + number + " modulo " + count);
             }
-        }
-        if (count == wanted && damaged.isEmpty()) {
-            return true;
+            if (number + 1 < count) {
+                lanes.flush();
+            }
         }
         if (!damaged.isEmpty()) {
             LOG.warn("A damaged journal is replaced; {}.", keepCopy(count));
         }
         if (count > 0) {
-            end(damaged);
+            end(count, damaged);
         }
-        return false;
+        begin();
     }
 
     /**
@@ -110,30 +97,22 @@ final class LaneRecovery {
                 }
             }
         }
-        return ports.disk().freeBytes() < 2 * journalBytes + budget.usualTableBytes()
+        return ports.disk().freeBytes() < 2 * journalBytes + budget.usualOpenBytes()
                 ? "no copy is kept, because the disk has too little room"
                 : behind.keepCopy(CopyReason.DAMAGED);
     }
 
-    /** Returns what is wrong with the journal. */
-    private Optional<String> replay(int number) throws IOException {
-        Lane lane = lanes.get(number);
-        long stored = LanePosition.find(behind, number)
-                .orElseThrow(() -> LanePosition.unusable(number))
-                .position();
-        lane.startAt(stored);
-        FileJournal journal = FileJournal.open(
-                folderOf(number), segmentBytes(), ports.random().fork(), stored, (payload, end) -> {
+    private FileJournal replay(int number) throws IOException {
+        JournalPosition stored =
+                JournalPosition.find(behind, number).orElseThrow(() -> JournalPosition.unusable(number));
+        lanes.startAt(stored);
+        return FileJournal.open(
+                folderOf(number), segmentBytes(), ports.random().fork(), stored.position(), (payload, end) -> {
                     batch.load(payload);
                     batch.dropPartitions(partition -> leftOut.computeIfAbsent(partition, this::isLeftOut));
-                    lane.replay(batch, end);
+                    lanes.replay(batch, end);
+                    batch.clear();
                 });
-        if (journal.damage().isPresent()) {
-            journal.close();
-        } else {
-            lane.continueIn(journal);
-        }
-        return journal.damage();
     }
 
     /**
@@ -146,30 +125,22 @@ final class LaneRecovery {
                 && Arrays.equals(behind.get(keys.catchingUp()), RebuildKeys.leftOut());
     }
 
-    private void end(BitSet damaged) throws IOException {
-        lanes.forEach(Lane::flush);
-        int count = lanes.size();
-        List<byte[]> marks = damaged.isEmpty() ? List.of() : missingMarks(damaged);
-        checkpoints.inTurn(() -> behind.write(
-                Engine.Batch.sorted(changes -> {
-                    marks.forEach(key -> changes.put(key, RebuildKeys.lostJournal()));
-                    for (int number = 0; number < count; number++) {
-                        changes.delete(LanePosition.keyOf(number));
-                    }
-                }),
-                true));
-        lanes.forEach(Lane::close);
-        lanes.clear();
-        deleteJournals(count);
+    private void end(int count, BitSet damaged) {
+        lanes.flush();
+        List<byte[]> marks = damaged.isEmpty() ? List.of() : missingMarks(count, damaged);
+        writeBehind(changes -> {
+            marks.forEach(key -> changes.put(key, RebuildKeys.lostJournal()));
+            changes.delete(JournalPosition.keyOf(0));
+        });
     }
 
     /**
-     * In order, the keys of the marks for the replicas of these lanes that are not known to lack writes yet. It asks
+     * In order, the keys of the marks for the replicas of these journals that are not known to lack writes yet. It asks
      * for each possible partition, because a scan would also read rows and events, which may be damaged too.
      */
-    private List<byte[]> missingMarks(BitSet damaged) {
+    private List<byte[]> missingMarks(int count, BitSet damaged) {
         return IntStream.range(0, PartitionId.MAX_PARTITIONS)
-                .filter(partition -> damaged.get(partition % lanes.size()))
+                .filter(partition -> damaged.get(partition % count))
                 .mapToObj(partition -> new RebuildKeys(new PartitionId(partition)))
                 .filter(keys -> behind.get(keys.replica()) != null && !isKnownToLackWrites(keys))
                 .map(RebuildKeys::catchingUp)
@@ -181,40 +152,47 @@ final class LaneRecovery {
         return mark != null && !Arrays.equals(mark, RebuildKeys.lostPower());
     }
 
-    private void begin(int count) throws IOException {
-        deleteJournals(count);
-        addLanes(count);
-        // An empty batch, so that no position is 0 and a journal that is missing can be told from a new one.
+    /** The positions of the further journals stay until here, so that a start that is repeated finds their files. */
+    private void begin() throws IOException {
+        deleteFilesOf(0);
+        List<byte[]> further = new ArrayList<>();
+        for (int number = 1;
+                number < JournalPosition.MAX_JOURNALS && behind.get(JournalPosition.keyOf(number)) != null;
+                number++) {
+            deleteFilesOf(number);
+            further.add(JournalPosition.keyOf(number));
+        }
+        FileJournal journal =
+                FileJournal.open(folderOf(0), segmentBytes(), ports.random().fork(), 0, (_, _) -> {});
+        // An empty batch, so that the position is not 0 and a journal that is missing can be told from a new one.
         batch.encode(new Engine.Batch());
-        List<LanePosition> positions = new ArrayList<>();
-        for (int number = 0; number < count; number++) {
-            FileJournal journal = FileJournal.open(
-                    folderOf(number), segmentBytes(), ports.random().fork(), 0, (_, _) -> {});
-            lanes.get(number).continueIn(journal);
-            long position = journal.append(batch.content(), true);
-            lanes.get(number).startAt(position);
-            positions.add(new LanePosition(number, count, position));
-        }
-        checkpoints.inTurn(() ->
-                behind.write(Engine.Batch.sorted(changes -> positions.forEach(each -> each.addTo(changes))), true));
+        JournalPosition first = new JournalPosition(0, 1, journal.append(batch.content(), true));
+        lanes.startAt(first);
+        lanes.continueIn(journal);
+        writeBehind(changes -> {
+            first.addTo(changes);
+            further.forEach(changes::delete);
+        });
     }
 
-    private void deleteJournals(int count) throws IOException {
-        for (int number = 0; number < count; number++) {
-            Disk folder = folderOf(number);
-            for (String name : folder.list()) {
-                folder.delete(name);
-            }
-            folder.sync();
-        }
+    private void writeBehind(Consumer<Engine.Changes> sorted) {
+        checkpoints.inTurn(() -> behind.write(Engine.Batch.sorted(sorted), true));
     }
 
-    private Disk folderOf(int lane) throws IOException {
-        return ports.disk().folder(JournaledEngine.FOLDER).folder(Integer.toString(lane));
+    private void deleteFilesOf(int journal) throws IOException {
+        Disk folder = folderOf(journal);
+        for (String name : folder.list()) {
+            folder.delete(name);
+        }
+        folder.sync();
+    }
+
+    private Disk folderOf(int journal) throws IOException {
+        return ports.disk().folder(JournaledEngine.FOLDER).folder(Integer.toString(journal));
     }
 
     /** A checkpoint frees a few, and the journal keeps that many for reuse. */
     private long segmentBytes() {
-        return Math.max(Disk.BLOCK_BYTES, budget.usualTableBytes() / 2);
+        return Math.max(Disk.BLOCK_BYTES, budget.usualOpenBytes() / 2);
     }
 }

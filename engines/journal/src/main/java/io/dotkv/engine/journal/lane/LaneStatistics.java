@@ -12,9 +12,8 @@ final class LaneStatistics {
     private LaneStatistics() {}
 
     static List<EngineStatistic> of(
-            List<EngineStatistic> behind, List<Lane> lanes, MemtableBudget budget, Checkpoints checkpoints) {
-        long tableBytes = budget.retainedBytes()
-                + lanes.stream().mapToLong(Lane::tableBytes).sum();
+            List<EngineStatistic> behind, Lanes lanes, MemtableBudget budget, Checkpoints checkpoints) {
+        long tableBytes = budget.retainedBytes() + lanes.tables().sizeBytes();
         List<EngineStatistic> all = new ArrayList<>();
         behind.forEach(each -> all.add(each.plus(EngineStatistic.CACHE_SIZE, budget.takenBytes())
                 .plus(EngineStatistic.CACHE_LIMIT, budget.limitBytes())
@@ -28,8 +27,8 @@ final class LaneStatistics {
                 "Time for which writes were delayed or stopped.",
                 (double) checkpoints.stalledNanos() / 1e9));
 
-        all.add(gauge("dotkv.engine.journal.size", "By", "What a start would replay of the journals.", (double)
-                lanes.stream().mapToLong(Lane::journalBytes).sum()));
+        all.add(gauge("dotkv.engine.journal.size", "By", "What a start would replay of the journal.", (double)
+                lanes.journalBytes()));
         all.add(counter("dotkv.engine.checkpoints", "", "Memtables that were written to the engine's data.", (double)
                 checkpoints.count()));
         return all;

@@ -6,24 +6,24 @@ import io.dotkv.engine.journal.table.PagePool;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The memory of all memtables. Each lane has room for two. A table that a checkpoint has written stays as long as a
- * snapshot or cursor reads it; new tables are smaller by that much, down to an eighth. Any thread.
+ * The memory of all memtables. Half of it is for the open tables, and half for the sealed ones. A table that a
+ * checkpoint has written stays as long as a snapshot or cursor reads it; new tables are smaller by that much, down to
+ * an eighth. Any thread.
  */
 final class MemtableBudget implements AutoCloseable {
     private static final int SMALLEST_SHARE = 8;
 
     /** Addresses in a table are positive ints, and a batch may come on top. */
-    private static final long MAX_TABLE_BYTES = 1L << 30;
+    static final long MAX_TABLE_BYTES = 1L << 30;
 
     private final PagePool pool;
     private final AtomicLong retainedBytes = new AtomicLong();
     private final KeyHash hash;
     private final long bytes;
-    private final int tables;
 
     MemtableBudget(long bytes, int lanes, KeyHash hash) {
         this.hash = hash;
-        this.tables = 2 * lanes;
+        int tables = 2 * lanes;
         this.bytes = Math.clamp(bytes, (long) SMALLEST_SHARE * tables, MAX_TABLE_BYTES * tables);
         this.pool = new PagePool(this.bytes, tables);
     }
@@ -43,14 +43,14 @@ final class MemtableBudget implements AutoCloseable {
         table.retire(() -> retainedBytes.addAndGet(-size));
     }
 
-    /** At which size a table is sealed while no reader holds an old one. */
-    long usualTableBytes() {
-        return bytes / tables;
+    /** At which size, all together, the open tables are sealed while no reader holds an old one. */
+    long usualOpenBytes() {
+        return bytes / 2;
     }
 
-    /** At which size a table is sealed now. */
-    long tableBytes() {
-        return Math.max(bytes - retainedBytes.get(), bytes / SMALLEST_SHARE) / tables;
+    /** At which size, all together, the open tables are sealed now. */
+    long openBytes() {
+        return Math.max(bytes - retainedBytes.get(), bytes / SMALLEST_SHARE) / 2;
     }
 
     long limitBytes() {

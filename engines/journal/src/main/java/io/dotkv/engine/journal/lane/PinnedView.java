@@ -18,30 +18,35 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread.
  */
 final class PinnedView<T> {
-    private final LaneTables[] tables;
-    private final int[] states;
+    private final List<LaneTables> tables;
     private final T behind;
     private final AtomicInteger users = new AtomicInteger(1);
 
-    private PinnedView(LaneTables[] tables, int[] states, T behind) {
+    private PinnedView(List<LaneTables> tables, T behind) {
         this.tables = tables;
-        this.states = states;
         this.behind = behind;
     }
 
-    /** With one user. */
-    static <T> PinnedView<T> of(List<Lane> lanes, Supplier<T> opening, Consumer<T> closing) {
+    /**
+     * With one user.
+     *
+     * @param lane the only one that it is to show, or {@link Routing#SEVERAL} for all
+     */
+    static <T> PinnedView<T> of(Memtables memtables, int lane, Supplier<T> opening, Consumer<T> closing) {
         while (true) {
-            LaneTables[] tables = new LaneTables[lanes.size()];
+            List<LaneTables> tables = presentIn(memtables, lane);
             PinnedView<T> view = null;
+            int pinned = 0;
             try {
-                for (int index = 0; index < tables.length; index++) {
-                    tables[index] = lanes.get(index).pin();
+                while (pinned < tables.size() && tables.get(pinned).pin()) {
+                    pinned++;
                 }
-                int[] states = statesOf(tables);
+                if (pinned < tables.size()) {
+                    continue;
+                }
                 T behind = opening.get();
                 try {
-                    view = arePresent(tables, lanes) ? new PinnedView<>(tables, states, behind) : null;
+                    view = areSame(tables, presentIn(memtables, lane)) ? new PinnedView<>(tables, behind) : null;
                 } finally {
                     if (view == null) {
                         closing.accept(behind);
@@ -49,7 +54,7 @@ final class PinnedView<T> {
                 }
             } finally {
                 if (view == null) {
-                    unpin(tables);
+                    tables.subList(0, pinned).forEach(LaneTables::unpin);
                 }
             }
             if (view != null) {
@@ -58,27 +63,18 @@ final class PinnedView<T> {
         }
     }
 
-    /** Reads until two passes agree, so that all are of one moment. */
-    private static int[] statesOf(LaneTables[] tables) {
-        int[] states = new int[tables.length];
-        for (boolean isChanged = true; isChanged; ) {
-            isChanged = false;
-            for (int index = 0; index < tables.length; index++) {
-                int state = tables[index].open().limit();
-                isChanged |= state != states[index];
-                states[index] = state;
-            }
-        }
-        return states;
+    private static List<LaneTables> presentIn(Memtables memtables, int lane) {
+        List<LaneTables> all = memtables.all();
+        return lane == Routing.SEVERAL ? all : List.of(all.get(lane));
     }
 
     /**
      * While a lane keeps its tables, the engine behind gets nothing newer than they are. An empty open table can stay
      * while the sealed one goes, and a direct write follows.
      */
-    private static boolean arePresent(LaneTables[] tables, List<Lane> lanes) {
-        for (int index = 0; index < tables.length; index++) {
-            if (!lanes.get(index).tables().equals(tables[index])) {
+    private static boolean areSame(List<LaneTables> tables, List<LaneTables> present) {
+        for (int index = 0; index < tables.size(); index++) {
+            if (!present.get(index).hasTablesOf(tables.get(index))) {
                 return false;
             }
         }
@@ -93,7 +89,7 @@ final class PinnedView<T> {
     byte @Nullable [] get(int index, byte[] key, KeyHash hash) {
         enter();
         try {
-            return tables[index].get(key, hash.of(key), states[index]);
+            return tables.get(index).get(key, hash.of(key));
         } finally {
             leave();
         }
@@ -108,9 +104,9 @@ final class PinnedView<T> {
         enter();
         try {
             Cursor cursor = older.apply(behind);
-            for (int each = 0; each < tables.length; each++) {
+            for (int each = 0; each < tables.size(); each++) {
                 if (index == each || index == Routing.SEVERAL) {
-                    cursor = tables[each].over(cursor, from, to, states[each]);
+                    cursor = tables.get(each).over(cursor, from, to);
                 }
             }
             return new PinningCursor(cursor, this::leave);
@@ -129,15 +125,7 @@ final class PinnedView<T> {
     /** After the last user the memory of the tables may be used again. */
     void leave() {
         if (users.decrementAndGet() == 0) {
-            unpin(tables);
-        }
-    }
-
-    private static void unpin(@Nullable LaneTables[] tables) {
-        for (LaneTables each : tables) {
-            if (each != null) {
-                each.unpin();
-            }
+            tables.forEach(LaneTables::unpin);
         }
     }
 }

@@ -25,7 +25,12 @@ final class Routing implements Engine.Changes {
     }
 
     static int laneOf(byte[] key, int count) {
-        return count == 1 ? 0 : Math.max(0, partitionOf(key)) % count;
+        return laneOfPrefix(RebuildKeys.prefixOf(key), count);
+    }
+
+    /** The lane of the keys with this {@linkplain RebuildKeys#prefixOf prefix}. */
+    static int laneOfPrefix(int prefix, int count) {
+        return count > 1 && RebuildKeys.isOfPartition(prefix) ? (prefix >>> Byte.SIZE) % count : 0;
     }
 
     /** The lane of all keys in a range, or {@link #SEVERAL}. */
@@ -44,11 +49,12 @@ final class Routing implements Engine.Changes {
     }
 
     /**
-     * Whether it goes past the journals, to the engine behind. No journal can make a batch of several lanes atomic. And
-     * recovery learns there, without a journal, which replicas exist, so a new replica goes there too.
+     * Whether it goes past the journal, to the engine behind. Recovery learns there, without the journal, which
+     * replicas exist, so a new replica goes there. So does a range of several partitions, which no single memtable can
+     * hold.
      */
     boolean isDirect() {
-        return isDirect || lanes.cardinality() > 1;
+        return isDirect;
     }
 
     @Override
@@ -70,7 +76,6 @@ final class Routing implements Engine.Changes {
     public void deleteRange(byte[] from, byte[] to) {
         if (laneOf(from, to, count) == SEVERAL) {
             isDirect = true;
-            lanes.set(0, count);
         } else {
             delete(from);
         }

@@ -1,10 +1,11 @@
 /**
- * An engine whose only synced write is that of a journal.
+ * An engine whose only synced write is that of its journal.
  *
- * <p>{@link io.dotkv.engine.journal.lane.JournaledEngine} gives each batch to the {@code Lane} of its partitions, which
- * appends it to its journal and adds it to its open memtable. A full memtable is sealed, and {@code Checkpoints} hands
- * it to the engine behind as one sorted batch, with the position in the journal. Readers lay the memtables over the
- * engine behind; a {@code PinnedView} holds one state of both. {@code LaneRecovery} replays the journals at the start.
+ * <p>{@link io.dotkv.engine.journal.lane.JournaledEngine} gives each batch to {@code Lanes}, which appends it to the
+ * journal in a {@code GroupCommit}, and adds it to the open {@code Memtables} of the lanes of its partitions. Full
+ * memtables are sealed, and {@code Checkpoints} hands them to the engine behind as one sorted batch, with the position
+ * in the journal. Readers lay the memtables over the engine behind; a {@code PinnedView} holds one state of both.
+ * {@code LaneRecovery} replays the journal at the start.
  */
 @NullMarked
 package io.dotkv.engine.journal.lane;

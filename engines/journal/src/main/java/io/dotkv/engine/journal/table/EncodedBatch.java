@@ -9,6 +9,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.IntPredicate;
 
 /**
@@ -48,6 +49,20 @@ public final class EncodedBatch {
         // At once: growing behind a large row would copy that.
         makeRoom(batch.sizeBytes());
         batch.applyTo(encoder);
+    }
+
+    /** Replaces its content by one batch with the changes of these, in their order. */
+    public void join(List<EncodedBatch> batches) {
+        long freedBytes = 0;
+        length = FIRST_ENTRY;
+        for (EncodedBatch batch : batches) {
+            int entryBytes = batch.length - FIRST_ENTRY;
+            makeRoom(entryBytes);
+            System.arraycopy(batch.bytes, FIRST_ENTRY, bytes, length, entryBytes);
+            length += entryBytes;
+            freedBytes += batch.freedBytes();
+        }
+        LONGS.set(bytes, 0, freedBytes);
     }
 
     /** Replaces its content by what {@link #content} once was. */
@@ -91,7 +106,8 @@ public final class EncodedBatch {
         return bytes;
     }
 
-    int length() {
+    /** The size of its {@link #content}, in bytes. */
+    public int length() {
         return length;
     }
 

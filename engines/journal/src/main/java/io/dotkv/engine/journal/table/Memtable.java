@@ -7,14 +7,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of some batches, with all versions of their keys, to be laid over older data.
  *
  * <p>Entries are only appended, and each points to the one before it of its key. So a state of the table is one
- * number, its {@link #limit}: a reader ignores the entries from there on. The writer raises the limit once for each
- * batch, which makes the batch visible as a whole.
+ * number, its {@link #limit}: a reader ignores the entries from there on. The writer hands the limit to readers after
+ * each batch, which makes the batch visible as a whole.
  *
  * <p>One thread at a time adds. Any thread reads, without a lock, while it has {@linkplain #pin pinned} the table.
  */
@@ -74,13 +75,30 @@ public final class Memtable {
         unpin();
     }
 
-    /** Adds a batch and makes it visible. */
-    public void add(EncodedBatch batch) {
+    /**
+     * Adds each entry of a batch to the table for the {@linkplain RebuildKeys#prefixOf prefix} of its key. The {@link
+     * #limit} of each table covers the batch when this returns. The last of them counts the bytes that the batch frees.
+     */
+    public static void add(EncodedBatch batch, IntFunction<Memtable> tableOfPrefix) {
         byte[] bytes = batch.bytes();
+        Memtable last = null;
         for (int at = EncodedBatch.FIRST_ENTRY; at < batch.length(); ) {
-            at += add(bytes, at);
+            int keyLength = EncodedBatch.keyLengthOf(EncodedBatch.longAt(bytes, at));
+            Memtable table =
+                    tableOfPrefix.apply(RebuildKeys.prefixOf(bytes, at + EncodedBatch.HEADER_BYTES, keyLength));
+            if (last != null && !last.equals(table)) {
+                last.raiseLimit();
+            }
+            last = table;
+            at += table.add(bytes, at);
         }
-        freedBytes += batch.freedBytes();
+        if (last != null) {
+            last.freedBytes += batch.freedBytes();
+            last.raiseLimit();
+        }
+    }
+
+    private void raiseLimit() {
         sizeBytes = entries.end() + (long) keys * KEY_OVERHEAD_BYTES + (long) ranges * RANGE_OVERHEAD_BYTES;
         limit = entries.end();
     }
@@ -113,7 +131,9 @@ public final class Memtable {
         return EncodedBatch.HEADER_BYTES + length;
     }
 
-    /** The present state, for {@link #get} and {@link #over}. */
+    /**
+     * The present state, for {@link #get} and {@link #over}. While a batch is being added, it may cover a part of that.
+     */
     public int limit() {
         return limit;
     }

@@ -90,14 +90,17 @@ class JournaledEngineTest extends EngineContract {
     }
 
     @Test
-    void aCheckpointTakesTheLanesAlongThatAreHalfFull() {
+    void theLanesShareTheirRoomAndOneCheckpointTakesThemAll() {
         Engine engine = rig.open(4, 80_000);
         AtomicInteger batches = new AtomicInteger();
         rig.beforeCheckpoint = batches::incrementAndGet;
-        write(engine, true, batch -> List.of(row(0, 1), row(4, 1)).forEach(key -> batch.put(key, new byte[3_000])));
+        write(engine, true, batch -> batch.put(row(0, 1), new byte[30_000]));
         write(engine, true, batch -> batch.put(row(1, 1), new byte[100]));
-        write(engine, true, batch -> batch.put(row(2, 1), new byte[10_000]));
+        rig.time.runFor(1);
+        assertThat(batches).hasValue(0);
 
+        write(engine, true, batch -> batch.put(row(2, 1), new byte[10_000]));
+        write(engine, true, batch -> batch.put(row(1, 2), new byte[100]));
         rig.time.runFor(1);
 
         assertThat(batches).hasValue(1);
@@ -135,12 +138,12 @@ class JournaledEngineTest extends EngineContract {
     }
 
     @Test
-    void aSnapshotDoesNotLayASealedTableOverALaterBatchOfSeveralLanes() {
+    void aSnapshotDoesNotLayASealedTableOverALaterBatchThatGoesPastTheJournal() {
         Engine engine = rig.open(2, 16 << 10);
-        put(engine, 1, 5_000);
+        put(engine, 1, 10_000);
         rig.beforeSnapshot = () -> {
             rig.beforeSnapshot = () -> {};
-            write(engine, batch -> List.of(row(0, 1), row(1, 1)).forEach(key -> batch.put(key, new byte[1])));
+            write(engine, batch -> List.of(row(0, 1), LaneRig.key(1, 7)).forEach(key -> batch.put(key, new byte[1])));
         };
 
         try (Engine.Snapshot snapshot = engine.snapshot()) {
@@ -239,26 +242,30 @@ class JournaledEngineTest extends EngineContract {
                 .forEach(call -> assertThatThrownBy(call::run).isInstanceOf(EngineException.class));
     }
 
-    /** The writer counts up in two rows of one lane, and then in a row of the other. */
+    /** The writer counts up in one batch of both lanes, and then in a row of the second lane. */
     @Test
     void readersSeeOneMomentWhileTablesAreSealedAndTheirMemoryIsReused() {
         Engine engine = open();
         Runnable count = () -> {
             for (int round = 0; round < Soak.size(4_000, 2_000_000); round++) {
                 byte[] value = Ints.toByteArray(round);
-                write(engine, batch -> List.of(row(0, 1), row(0, 2)).forEach(key -> batch.put(key, value)));
+                write(engine, batch -> List.of(row(0, 1), row(0, 2), row(1, 2)).forEach(key -> batch.put(key, value)));
                 write(engine, batch -> batch.put(row(1, 1), value));
             }
         };
-        write(engine, batch -> List.of(row(0, 1), row(0, 2), row(1, 1)).forEach(key -> batch.put(key, new byte[4])));
+        write(
+                engine,
+                batch -> List.of(row(0, 1), row(0, 2), row(1, 1), row(1, 2))
+                        .forEach(key -> batch.put(key, new byte[4])));
         CompletableFuture<Void> writer = CompletableFuture.runAsync(count, THREAD);
         for (int seen = 0; !writer.isDone(); ) {
             int first = numberIn(engine, row(0, 1));
-            assertThat(first).isBetween(seen, numberIn(engine, row(0, 2)));
+            assertThat(first).isBetween(seen, numberIn(engine, row(1, 2)));
             try (Engine.Snapshot snapshot = engine.snapshot();
                     Cursor cursor = engine.scan(row(0, 0), row(0, 3))) {
                 seen = numberIn(snapshot, row(0, 1));
                 assertThat(seen).isGreaterThanOrEqualTo(first).isEqualTo(numberIn(snapshot, row(0, 2)));
+                assertThat(numberIn(snapshot, row(1, 2))).isEqualTo(seen);
                 assertThat(numberIn(snapshot, row(1, 1))).isBetween(seen - 1, seen);
                 assertThat(cursor.next()).isTrue();
                 byte[] value = cursor.value();

@@ -33,7 +33,7 @@ class LaneModelTest {
                 Engine model = new HeapEngine();
                 List<Pair> snapshots = new ArrayList<>(List.of(new Pair(engine.snapshot(), model.snapshot())));
                 for (int step = 0; step < 150; step++) {
-                    Engine.Batch batch = draw(random, random.nextInt(PARTITIONS), random.nextInt(20) == 0);
+                    Engine.Batch batch = draw(random, random.nextInt(PARTITIONS), random.nextInt(5) == 0);
                     engine.write(batch, false);
                     model.write(batch, false);
                     if (random.nextInt(8) == 0) {
@@ -85,17 +85,16 @@ class LaneModelTest {
 
     /** A crash may come in a start too, and each start has its own number of lanes. */
     @Test
-    void aCrashLeavesOfEachPartitionAPrefixOfItsBatchesWithAllThatWereSynced() {
+    void aCrashLeavesAPrefixOfTheBatchesOfAllLanesWithAllUpToTheLastSyncedOne() {
         Seeds.run(Soak.size(25, 5_000), random -> {
             try (LaneRig rig = new LaneRig(random)) {
                 List<Engine.Snapshot> possible = new ArrayList<>(List.of(new HeapEngine().snapshot()));
-                int[] synced = new int[PARTITIONS];
                 for (int life = 0; life < 6; life++) {
                     rig.disk.crashAfter(random.nextInt(random.nextInt(2) == 0 ? 40 : 200));
                     try {
                         Engine engine = rig.open(1 + random.nextInt(5) / 2, 16 << 10);
-                        checkPrefixes(engine, possible, synced);
-                        writeUntilCrash(random, rig, engine, possible, synced);
+                        checkPrefix(engine, possible);
+                        writeUntilCrash(random, rig, engine, possible);
                     } catch (EngineException e) {
                         assertThat(rig.disk.isCrashed())
                                 .as("crashed before %s", e)
@@ -106,24 +105,18 @@ class LaneModelTest {
                         rig.disk.powerLoss();
                     }
                 }
-                checkPrefixes(rig.open(2, 16 << 10), possible, synced);
+                checkPrefix(rig.open(2, 16 << 10), possible);
             }
         });
     }
 
-    /** @param synced for each partition, the index of the oldest state that is possible */
-    private static void checkPrefixes(Engine engine, List<Engine.Snapshot> possible, int[] synced) {
-        for (int partition = 0; partition < PARTITIONS; partition++) {
-            byte[] from = key(partition, 0);
-            byte[] to = key(partition, 0xf0);
-            assertThat(possible.stream().skip(synced[partition]).map(state -> walk(state, from, to)))
-                    .contains(walk(engine, from, to));
-            assertThat(engine.get(key(partition, 6))).as("the mark of damage").isNull();
-        }
+    private static void checkPrefix(Engine engine, List<Engine.Snapshot> possible) {
+        assertThat(possible.stream().map(LaneRig::all)).contains(all(engine));
     }
 
+    /** Leaves in the list the states that a crash may leave. */
     private static void writeUntilCrash(
-            RandomSource random, LaneRig rig, Engine engine, List<Engine.Snapshot> possible, int[] synced) {
+            RandomSource random, LaneRig rig, Engine engine, List<Engine.Snapshot> possible) {
         Engine model = new HeapEngine();
         LaneRig.write(model, false, found -> {
             try (Cursor cursor = engine.scan(key(0, 0), key(PARTITIONS, 0))) {
@@ -134,19 +127,20 @@ class LaneModelTest {
         });
         possible.clear();
         possible.add(model.snapshot());
-        Arrays.fill(synced, 0);
         for (int step = 0; step < 100; step++) {
             int partition = random.nextInt(PARTITIONS);
-            Engine.Batch batch = draw(random, partition, random.nextInt(20) == 0);
+            Engine.Batch batch = draw(random, partition, random.nextInt(5) == 0);
             batch.put(key(partition, 7 + Math.min(1, random.nextInt(30))), new byte[1]);
             model.write(batch, false);
             possible.add(model.snapshot());
             boolean sync = random.nextInt(3) == 0;
             engine.write(batch, sync);
-            synced[partition] = sync ? possible.size() - 1 : synced[partition];
-            if (random.nextInt(20) == 0) {
+            if (!sync && random.nextInt(20) == 0) {
                 engine.sync();
-                Arrays.fill(synced, possible.size() - 1);
+                sync = true;
+            }
+            if (sync) {
+                possible.subList(0, possible.size() - 1).clear();
             }
             rig.time.runFor(random.nextInt(4) == 0 ? 1 : 0);
         }
@@ -156,7 +150,7 @@ class LaneModelTest {
         Engine.Batch batch = new Engine.Batch();
         for (int change = random.nextInt(8); change >= 0; change--) {
             byte[] key = keyIn(random, spansPartitions ? random.nextInt(PARTITIONS) : partition);
-            byte[] end = keyIn(random, spansPartitions ? random.nextInt(PARTITIONS) : partition);
+            byte[] end = keyIn(random, spansPartitions && random.nextInt(4) == 0 ? random.nextInt(PARTITIONS) : key[1]);
             int choice = random.nextInt(12);
             if (choice < 3) {
                 batch.delete(key);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 
-/** Four replicas in two lanes, with ten rows each that only the journals have, when the process is killed. */
+/** Four replicas in two lanes, with ten rows each that only the journal has, when the process is killed. */
 class LaneRecoveryTest {
     private static final long MEMORY = 8 << 20;
     private static final int LOG_RECORDS = 2;
@@ -65,25 +65,28 @@ class LaneRecoveryTest {
                 .toList();
     }
 
-    /** In the ninth batch of lane 1: the first block has the empty one with which a journal begins. */
+    /** In the 18th batch: the first block has the empty one with which a journal begins. */
     private static void damage(LaneRig rig) {
         String segment = rig.disk.paths().stream()
-                .filter(path -> path.startsWith("journal/1/") && rig.disk.sizeOf(path) > 20 * Disk.BLOCK_BYTES)
+                .filter(path -> path.startsWith("journal/0/") && rig.disk.sizeOf(path) > 20 * Disk.BLOCK_BYTES)
                 .findFirst()
                 .orElseThrow();
-        rig.disk.flip(segment, 9 * Disk.BLOCK_BYTES + 60);
+        rig.disk.flip(segment, 18 * Disk.BLOCK_BYTES + 60);
     }
 
     @Test
-    void theJournalsAreReplayed() {
+    void theJournalIsReplayedWithAnyNumberOfLanes() {
         assertThat(rows(rig.stored)).containsOnly(0);
-        Engine engine = rig.open(2, MEMORY);
-        assertThat(rows(engine)).containsOnly(10);
-        assertThat(withoutVote(engine)).isEmpty();
+        for (int lanes : List.of(2, 3, 1)) {
+            Engine engine = rig.open(lanes, MEMORY);
+            assertThat(rows(engine)).containsOnly(10);
+            assertThat(withoutVote(engine)).isEmpty();
+            rig.kill();
+        }
     }
 
     @Test
-    void damageInAJournalTakesTheVotesOfItsLaneAlsoWhenAStartIsKilled() {
+    void damageInTheJournalLeavesAPrefixAndTakesAllVotesAlsoWhenAStartIsKilled() {
         boolean isKilled = true;
         for (int operations = 0; isKilled; operations++) {
             try (LaneRig damaged = killed()) {
@@ -99,8 +102,8 @@ class LaneRecoveryTest {
                 damaged.disk.powerLoss();
 
                 Engine engine = damaged.open(2, MEMORY);
-                assertThat(rows(engine)).containsExactly(10, 4, 10, 4);
-                assertThat(withoutVote(engine)).containsExactly(1, 3);
+                assertThat(rows(engine)).containsExactly(5, 4, 4, 4);
+                assertThat(withoutVote(engine)).containsExactly(0, 1, 2, 3);
             }
         }
     }
@@ -108,7 +111,7 @@ class LaneRecoveryTest {
     @Test
     void aDamagedJournalIsCopiedBeforeItIsReplacedAndASoundOneIsNot() {
         damage(rig);
-        List<String> segments = segmentsOf(1);
+        List<String> segments = segments();
 
         rig.open(2, MEMORY);
         rig.kill();
@@ -126,18 +129,18 @@ class LaneRecoveryTest {
         Engine engine = rig.open(2, MEMORY);
 
         assertThat(rig.copies).isEmpty();
-        assertThat(rows(engine)).containsExactly(10, 4, 10, 4);
-        assertThat(withoutVote(engine)).containsExactly(1, 3);
+        assertThat(rows(engine)).containsExactly(5, 4, 4, 4);
+        assertThat(withoutVote(engine)).containsExactly(0, 1, 2, 3);
     }
 
-    private List<String> segmentsOf(int lane) {
+    private List<String> segments() {
         return rig.disk.paths().stream()
-                .filter(path -> path.matches("journal/" + lane + "/.*journal"))
+                .filter(path -> path.matches("journal/0/.*journal"))
                 .toList();
     }
 
     @RepeatedTest(5)
-    void aTailThatIsLostWithThePowerASecondLaterTakesTheVotesOfItsLane(RepetitionInfo repetition) throws IOException {
+    void aTailThatIsLostWithThePowerASecondLaterTakesAllVotes(RepetitionInfo repetition) throws IOException {
         Engine engine = rig.open(2, MEMORY);
         for (int number = 0; number <= repetition.getCurrentRepetition(); number++) {
             write(engine, true, batch -> batch.put(key(1, 1, 99), new byte[1]));
@@ -145,12 +148,12 @@ class LaneRecoveryTest {
         rig.time.runFor(LaneRig.SECOND);
         rig.kill();
         rig.disk.powerLoss();
-        String newest = segmentsOf(1).getLast().substring("journal/1/".length());
-        try (DiskFile segment = rig.disk.folder("journal").folder("1").open(newest)) {
+        String newest = segments().getLast().substring("journal/0/".length());
+        try (DiskFile segment = rig.disk.folder("journal").folder("0").open(newest)) {
             segment.truncate((long) repetition.getCurrentRepetition() * Disk.BLOCK_BYTES);
         }
 
-        assertThat(withoutVote(rig.open(2, MEMORY))).containsExactly(1, 3);
+        assertThat(withoutVote(rig.open(2, MEMORY))).containsExactly(0, 1, 2, 3);
     }
 
     @Test
@@ -170,30 +173,30 @@ class LaneRecoveryTest {
                     .toList();
             assertThat(events).isNotEmpty();
             events.forEach(path -> stack.disk.flip(path, 3));
-            deleteJournal(stack, 0);
+            deleteJournal(stack);
 
-            assertThat(withoutVote(stack.openStack())).contains(0, 2);
+            assertThat(withoutVote(stack.openStack())).containsExactly(0, 1, 2, 3);
         }
     }
 
-    private static void deleteJournal(LaneRig rig, int lane) throws IOException {
-        Disk folder = rig.disk.folder("journal").folder(Integer.toString(lane));
+    private static void deleteJournal(LaneRig rig) throws IOException {
+        Disk folder = rig.disk.folder("journal").folder("0");
         for (String name : folder.list()) {
             folder.delete(name);
         }
     }
 
     @Test
-    void aMissingJournalTakesTheVotesOfItsLaneOnce() throws IOException {
-        deleteJournal(rig, 0);
+    void aMissingJournalTakesAllVotesOnce() throws IOException {
+        deleteJournal(rig);
 
         Engine engine = rig.open(2, MEMORY);
-        assertThat(rows(engine)).containsExactly(0, 10, 0, 10);
-        assertThat(withoutVote(engine)).containsExactly(0, 2);
+        assertThat(rows(engine)).containsOnly(0);
+        assertThat(withoutVote(engine)).containsExactly(0, 1, 2, 3);
 
         write(engine, true, batch -> batch.delete(keys(0).catchingUp()));
         rig.kill();
-        assertThat(withoutVote(rig.open(2, MEMORY))).containsExactly(2);
+        assertThat(withoutVote(rig.open(2, MEMORY))).containsExactly(1, 2, 3);
     }
 
     @Test
@@ -237,7 +240,7 @@ class LaneRecoveryTest {
     }
 
     @Test
-    void journalsAreNotReplayedOverDataThatIsGone() {
+    void theJournalIsNotReplayedOverDataThatIsGone() {
         write(rig.stored, true, batch -> batch.deleteRange(new byte[0], RebuildKeys.endOfStorage()));
         assertThat(all(rig.open(2, MEMORY))).isEmpty();
     }
