@@ -63,12 +63,12 @@ final class AvailableDatabase implements Database {
             Requester caller, Scope scope, SortedMap<Bytes, Bytes> groups, KeyProgram program, int runsLeft) {
         LatchedRun run = new LatchedRun(databases, number, caller, scope, entangled);
         return run.carryOut(groups, program).thenCompose(reply -> {
-            if (!run.latches().hasGivenWay() || runsLeft == 1) {
+            if (!run.hasGivenWay() || runsLeft == 1) {
                 return CompletableFuture.completedFuture(reply);
             }
             entangled.gaveWay(databases.clock().monotonicNanos());
             SortedMap<Bytes, Bytes> more = new TreeMap<>(groups);
-            run.latches().keys().forEach(key -> more.putIfAbsent(KeySpace.groupOf(key.bytes()), key.bytes()));
+            run.keys().forEach(key -> more.putIfAbsent(KeySpace.groupOf(key.bytes()), key.bytes()));
             return runLatched(caller, scope, more.size() > MAX_LATCHED_GROUPS ? groups : more, program, runsLeft - 1);
         });
     }

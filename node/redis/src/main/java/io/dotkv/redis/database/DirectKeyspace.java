@@ -47,6 +47,23 @@ class DirectKeyspace implements Keyspace {
         return Placeholders.run(databases, commands, this::runOnKeys);
     }
 
+    @Override
+    public CompletionStage<Reply> call(Command command) {
+        return KeyNames.isPlaceholder(command.key())
+                ? run(command)
+                : start(List.of(command), origin).thenApply(some -> Replies.bounded(replyOf(some.getFirst())));
+    }
+
+    /** Runs the first of some commands. The stage may complete on any thread. */
+    CompletionStage<List<Executed>> start(List<Command> commands, @Nullable String ofCommand) {
+        return sender.send(commands, ofCommand);
+    }
+
+    private Reply replyOf(Executed executed) {
+        mayHaveChanged |= executed.effect() != Executed.Effect.NONE || Errors.hasCode(executed.reply(), Errors.UNKNOWN);
+        return executed.reply();
+    }
+
     private CompletionStage<List<Reply>> runOnKeys(List<Command> commands) {
         Replies replies = new Replies();
         return Requester.repeat(() -> {
@@ -60,11 +77,7 @@ class DirectKeyspace implements Keyspace {
                         bytes += commands.get(to++).sizeBytes();
                     }
                     return sender.send(commands.subList(from, to), origin).thenApply(some -> {
-                        for (Executed each : some) {
-                            mayHaveChanged |= each.effect() != Executed.Effect.NONE
-                                    || Errors.hasCode(each.reply(), Errors.UNKNOWN);
-                            replies.add(each.reply());
-                        }
+                        some.forEach(each -> replies.add(replyOf(each)));
                         return true;
                     });
                 })

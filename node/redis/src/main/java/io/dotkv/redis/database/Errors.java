@@ -6,6 +6,7 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.redis.ErrorCodes;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import org.jspecify.annotations.Nullable;
@@ -16,16 +17,14 @@ import org.slf4j.LoggerFactory;
 public final class Errors {
 
     /** The code of a command that has changed nothing, and can be sent again. */
-    public static final String NOT_APPLIED = "TRYAGAIN";
+    public static final String NOT_APPLIED = ErrorCodes.NOT_APPLIED;
 
     /** The code of a write that may have taken effect, or may take effect later. */
-    public static final String UNKNOWN = "UNKNOWN";
+    public static final String UNKNOWN = ErrorCodes.UNKNOWN;
 
     public static final Reply CROSSSLOT = new Reply.Failed(
             "CROSSSLOT Keys in request don't hash to the same slot. This is the strict database: select another one, or move it with "
                     + "the option --redis-strict-database of the nodes");
-
-    static final String ENDED = "ERR the script or transaction has ended";
 
     private static final Logger LOG = LoggerFactory.getLogger(Errors.class);
 

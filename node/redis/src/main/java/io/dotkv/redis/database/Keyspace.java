@@ -29,7 +29,12 @@ public interface Keyspace {
         return run(List.of(command)).thenApply(List::getFirst);
     }
 
-    /** The same, but an error reply fails the stage with a {@link CommandException}. */
+    /** Runs a command for a caller that can go on on any thread, and spares it the way through the scheduler. */
+    default CompletionStage<Reply> call(Command command) {
+        return run(command);
+    }
+
+    /** Runs commands in order. An error reply fails the stage with a {@link CommandException}. */
     default CompletionStage<List<Reply>> require(List<Command> commands) {
         return run(commands).thenApply(replies -> {
             replies.forEach(Errors::orThrow);

@@ -3,276 +3,295 @@ package io.dotkv.redis.database;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
-import io.dotkv.commands.Removal;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.redis.program.Announcement;
+import io.dotkv.redis.program.ProgramEffect;
+import io.dotkv.redis.program.ProgramRun;
+import io.dotkv.redis.program.ProgramStep;
+import io.dotkv.redis.program.RunFacts;
+import io.dotkv.redis.program.RunTerms;
 import io.dotkv.replication.api.Access;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a program in an available database, under its {@link HeldLatches}. The commands of a script only stage
- * their changes. The run waits for disks and other replicas once, at its end, and keeps its latches until then. The
- * {@linkplain PostponedRemovals removals} of a script come after that, with a wait of their own.
- *
- * <p>The steps follow each other, on any thread.
+ * The shell of one {@link ProgramRun}. Events come on any thread, and the run goes on there, so that it holds its
+ * latches for no switch of threads. Only the decision is made under the lock, and effects are carried out outside of
+ * it. The alarm rings on the caller's scheduler.
  */
 final class LatchedRun {
 
-    /** The time of a script. A command that lists keys would take much longer by itself. */
-    private static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-    private static final String LISTS_TOO_LONG =
-            "ERR a script or transaction that lists keys has at most 30 s: use SCAN";
-
     private final CommandSender sender;
-    private final Scope scope;
-    private final HeldLatches latches;
+    private final Requester caller;
     private final Clock clock;
     private final long beganNanos;
-    private final boolean takesTurns;
-    private final PostponedRemovals removals = new PostponedRemovals();
-    private UnsettledChanges unsettled;
-    private @Nullable CommonTurn turn;
-    private long instantMillis;
+    private final Bytes script;
+    private final EntangledScripts entangled;
+    private final ProgramRun run;
 
-    /** The last step. A script that is ended by its time limit may have one under way. */
-    private CompletionStage<?> last = CompletableFuture.completedFuture(null);
+    /** The steps that have not ended. The run has only the first. */
+    private final ArrayDeque<Asked> steps = new ArrayDeque<>(2);
 
-    /** Fails if a commit has, whether or not the script catches that error. */
-    private CompletionStage<Void> settled = CompletableFuture.completedFuture(null);
-
-    private boolean hasMetFault;
+    private Scheduler.Cancellable alarm = () -> {};
+    private long alarmNanos = ProgramRun.NEVER;
     private boolean isOver;
 
+    private record Asked(ProgramStep step, CompletableFuture<List<Executed>> results) {}
+
     LatchedRun(Databases databases, int database, Requester caller, Scope scope, EntangledScripts entangled) {
-        Bytes script = Objects.requireNonNullElse(scope.script(), Bytes.EMPTY);
         this.sender =
                 new CommandSender(databases, database, caller, caller.newId().high() | 1);
-        this.scope = scope;
+        this.caller = caller;
         this.clock = databases.clock();
         this.beganNanos = clock.monotonicNanos();
-        this.latches = new HeldLatches(
-                sender, entangled.hasRecentDeadlock(beganNanos), () -> entangled.add(script, beganNanos));
-        this.takesTurns = scope.script() != null
+        this.script = Objects.requireNonNullElse(scope.script(), Bytes.EMPTY);
+        this.entangled = entangled;
+        boolean takesTurns = scope.script() != null
                 && scope.writes()
                 && (scope.keys().isEmpty() || (!script.isEmpty() && entangled.contains(script, beganNanos)));
-        this.unsettled = new UnsettledChanges(sender, scope.isOfScript());
-        this.instantMillis = scope.instantMillis();
-    }
-
-    HeldLatches latches() {
-        return latches;
+        this.run = new ProgramRun(
+                new RunTerms(scope.mode(), takesTurns, entangled.hasRecentDeadlock(beganNanos), scope.instantMillis()),
+                new Facts());
     }
 
     /** The stage completes on the caller's scheduler, and never fails. */
     CompletionStage<Reply> carryOut(SortedMap<Bytes, Bytes> groups, KeyProgram program) {
         return new Keys()
                 .carryOut(
-                        sender.caller(),
-                        keyspace -> takeLatches(groups)
+                        caller,
+                        keyspace -> caller.onScheduler(ask(new ProgramStep.Begin(groups)))
                                 .thenCompose(_ -> program.run(keyspace))
                                 .exceptionally(Errors::of)
-                                .thenCompose(reply -> finish(reply).thenApply(_ -> reply)))
-                .whenComplete((_, _) -> latches.release(Errors.ENDED));
+                                .thenCompose(reply ->
+                                        ask(new ProgramStep.Finish(reply)).thenApply(_ -> reply)));
     }
 
-    private CompletionStage<Void> takeLatches(SortedMap<Bytes, Bytes> groups) {
-        return groups.isEmpty()
-                ? latches.take(groups)
-                : awaitTurn(KeyNames.checked(groups.firstEntry().getValue())).thenCompose(_ -> latches.take(groups));
+    synchronized boolean hasGivenWay() {
+        return run.hasGivenWay();
     }
 
-    /** A user who may not write gets no means to hold up the scripts of others. */
-    private CompletionStage<Void> awaitTurn(Key key) {
-        if (!takesTurns || turn != null || !sender.caller().mayWriteAny(sender.database(), List.of(key.bytes()))) {
-            return CompletableFuture.completedFuture(null);
-        }
-        turn = new CommonTurn(sender, key);
-        return turn.begun();
+    synchronized List<Key> keys() {
+        return run.keys();
     }
 
-    /** Runs a step when the one before it has ended. */
-    private <T> CompletionStage<T> inOrder(boolean isLast, Supplier<CompletionStage<T>> step) {
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        CompletionStage<?> before;
+    /** Runs a step when those before it have ended. The future completes on any thread. */
+    private CompletableFuture<List<Executed>> ask(ProgramStep step) {
+        Asked asked = new Asked(step, new CompletableFuture<>());
+        boolean isFirst;
         synchronized (this) {
-            CommandException.unless(!isOver, Errors.ENDED);
-            isOver = isLast;
-            before = last;
-            last = ended;
+            CommandException.unless(!isOver, ProgramRun.ENDED);
+            isOver = step instanceof ProgramStep.Finish;
+            isFirst = steps.isEmpty();
+            steps.add(asked);
         }
-        return before.thenCompose(_ -> step.get()).whenComplete((_, _) -> ended.complete(null));
-    }
-
-    private CompletionStage<List<Executed>> send(List<Command> commands, @Nullable String origin) {
-        return inOrder(
-                false,
-                () -> makeRoom()
-                        .thenCompose(_ -> awaitTurn(commands.getFirst().key()))
-                        .thenCompose(_ -> remove(removals.takeBefore(commands)))
-                        .thenCompose(_ -> latches.step(
-                                commands,
-                                () -> commands.size() == 1 && postpones(commands.getFirst())
-                                        ? plan(commands.getFirst(), origin)
-                                        : sendLatched(commands, origin)))
-                        .whenComplete((all, thrown) ->
-                                hasMetFault |= thrown != null || all.stream().anyMatch(each -> isFault(each.reply()))));
-    }
-
-    private static boolean isFault(Reply reply) {
-        return Errors.hasCode(reply, Errors.UNKNOWN) || Errors.hasCode(reply, Errors.NOT_APPLIED);
-    }
-
-    private CompletionStage<Void> makeRoom() {
-        if (!unsettled.hasRoomForEffects()) {
-            return settleMidway();
+        if (isFirst) {
+            decide(nowNanos -> run.start(step, nowNanos));
         }
-        return unsettled.staged().isFull() ? commit() : settled;
+        return asked.results;
     }
 
-    private CompletionStage<List<Executed>> sendLatched(List<Command> commands, @Nullable String origin) {
-        return stage(commands).thenApply(all -> {
-            List<Executed> seen = new ArrayList<>(all.size());
-            for (int at = 0; at < all.size(); at++) {
-                seen.add(removals.corrected(commands.get(at).key(), all.get(at)));
-                unsettled.executed(commands.get(at), seen.getLast(), origin);
+    /** Begins the next step if one waits, and gives the future of the step that has ended. */
+    private CompletableFuture<List<Executed>> endStep() {
+        Asked ended;
+        Asked next;
+        synchronized (this) {
+            ended = steps.remove();
+            next = steps.peek();
+        }
+        if (next != null) {
+            decide(nowNanos -> run.start(next.step, nowNanos));
+        }
+        return ended.results;
+    }
+
+    /** Tells the run of an event of the present step. A defect fails that step, so that the latches are released. */
+    private void decide(LongFunction<List<ProgramEffect>> event) {
+        decideAt(clock.monotonicNanos() - beganNanos, nowNanos -> {
+            try {
+                return event.apply(nowNanos);
+            } catch (RuntimeException e) {
+                return run.failed(textOf(e));
             }
-            return seen;
         });
     }
 
-    private CompletionStage<List<Executed>> stage(List<Command> commands) {
-        return sender.send(commands, instant(), scope.script() == null ? null : unsettled.staged());
+    private void decideAt(long nowNanos, LongFunction<List<ProgramEffect>> event) {
+        List<ProgramEffect> effects;
+        synchronized (this) {
+            effects = event.apply(nowNanos);
+            setAlarm(nowNanos);
+        }
+        for (int at = 0; at < effects.size(); at++) {
+            carryOut(effects.get(at));
+        }
     }
 
-    /** A plan reads the key, and promises a write. So it needs both roles. */
-    private boolean postpones(Command command) {
-        return Removal.canPlan(command)
-                && scope.isOfScript()
-                && removals.hasRoom()
-                && !sender.databases().lacks(Feature.REDIS_FAMILIES)
-                && sender.caller()
-                        .has(
-                                Access.Role.READ_WRITE,
-                                sender.database(),
-                                command.key().bytes());
-    }
-
-    private CompletionStage<List<Executed>> plan(Command command, @Nullable String origin) {
-        return stage(List.of(Removal.planOf(command))).thenCompose(planned -> {
-            Reply reply = planned.getFirst().reply();
-            Removal removal = Removal.of(command, reply);
-            if (removal == null) {
-                return reply instanceof Reply.Failed
-                        ? CompletableFuture.completedFuture(planned)
-                        : sendLatched(List.of(command), origin);
-            } else if (!removal.names().isEmpty()) {
-                removals.add(command.key(), removal);
-                unsettled.planned(command, removal.executed(), origin, () -> removals.has(command.key(), removal));
+    private void setAlarm(long nowNanos) {
+        long dueNanos = run.alarmNanos();
+        if (dueNanos != alarmNanos) {
+            alarm.cancel();
+            alarmNanos = dueNanos;
+            if (dueNanos != ProgramRun.NEVER) {
+                alarm = caller.scheduler().schedule(() -> ring(dueNanos), Math.max(0, dueNanos - nowNanos));
             }
-            return CompletableFuture.completedFuture(List.of(removal.executed()));
+        }
+    }
+
+    private void ring(long dueNanos) {
+        decideAt(Math.max(dueNanos, clock.monotonicNanos() - beganNanos), nowNanos -> {
+            alarmNanos = ProgramRun.NEVER;
+            return run.rang(nowNanos);
         });
     }
 
-    /** Stages postponed removals, once they cannot survive a fault without the other changes. */
-    private CompletionStage<Void> remove(List<Command> due) {
-        if (!due.isEmpty()) {
-            Keyspace latched = new DirectKeyspace(
-                    sender.databases(), sender.database(), (some, _) -> latches.step(some, () -> stage(some)));
-            boolean waits = due.stream().map(Command::key).anyMatch(unsettled::canBeOvertakenAt);
-            settled = (waits ? commit() : settled)
-                    .thenCompose(_ -> latched.run(due))
-                    .thenAccept(replies -> PostponedRemovals.requireDone(due, replies));
-        }
-        return settled;
-    }
-
-    private CompletionStage<Void> commit() {
-        settled = settled.thenCompose(_ -> unsettled.commit(instantMillis));
-        return settled;
-    }
-
-    /** All commands of a program take place at one instant. The replica's clock is that of single commands too. */
-    private long instant() {
-        if (instantMillis == 0) {
-            instantMillis = latches.takenAtMillis() != 0 ? latches.takenAtMillis() : clock.wallMillis();
-        }
-        return instantMillis;
-    }
-
-    private CompletionStage<Void> settleMidway() {
-        latches.written();
-        return remove(removals.takeAll()).thenCompose(_ -> settleAll());
-    }
-
-    private CompletionStage<Void> settleAll() {
-        UnsettledChanges changes = unsettled;
-        unsettled = new UnsettledChanges(sender, scope.isOfScript());
-        settled = settled.thenCompose(_ -> changes.settle(instantMillis));
-        return settled;
-    }
-
-    /** A script that a fault has ended may not have put its elements elsewhere, so they stay where they are. */
-    private CompletionStage<Void> finish(Reply reply) {
-        return inOrder(true, () -> {
-            if (turn != null) {
-                turn.end();
+    private void carryOut(ProgramEffect effect) {
+        switch (effect) {
+            case ProgramEffect.Send send ->
+                sender.start(
+                        send.commands(),
+                        send.instantMillis(),
+                        send.staged(),
+                        some -> decide(nowNanos -> run.executed(some, nowNanos)));
+            case ProgramEffect.Commit commit ->
+                sender.commit(
+                        commit.staged(),
+                        commit.instantMillis(),
+                        copies -> decide(nowNanos -> run.committed(Errors.orThrow(copies), nowNanos)));
+            case ProgramEffect.Announce announce -> announce(announce);
+            case ProgramEffect.TakeTurn(Command hold) ->
+                sender.start(List.of(hold), 0, null, _ -> decide(run::turnTaken));
+            case ProgramEffect.Maintain(List<Command> commands) -> {
+                var _ = sender.sendAll(commands)
+                        .thenAccept(replies -> decideAt(
+                                clock.monotonicNanos() - beganNanos, nowNanos -> run.maintained(replies, nowNanos)));
             }
-            if (latches.hasGivenWay()) {
-                return settled;
-            } else if (latches.isReleased() && !removals.isEmpty()) {
-                return settleAll().thenRun(latches::requireHeld);
+            case ProgramEffect.Release(List<Command> commands) -> {
+                var _ = sender.sendAll(commands);
             }
-            return remove(hasMetFault && isFault(reply) ? List.of() : removals.takeAll())
-                    .thenCompose(_ -> settleAll());
-        });
+            case ProgramEffect.Entangled _ -> entangled.add(script, beganNanos);
+            case ProgramEffect.Answer(List<Executed> results) -> endStep().complete(results);
+            case ProgramEffect.Fail(String error) -> endStep().completeExceptionally(new CommandException(error));
+        }
+    }
+
+    private void announce(ProgramEffect.Announce announce) {
+        Iterator<Announcement> rest = announce.announcements().iterator();
+        var _ = Requester.repeat(() -> {
+                    while (rest.hasNext()) {
+                        CompletionStage<?> sending = giveOut(rest.next(), announce.copies());
+                        if (sending != null) {
+                            return sending.handle((_, _) -> true);
+                        }
+                    }
+                    return CompletableFuture.completedFuture(false);
+                })
+                .thenRun(() -> decide(run::announced));
+    }
+
+    /** Gives what the next announcement has to wait for, if anything. The changes are durable even if this fails. */
+    private @Nullable CompletionStage<?> giveOut(Announcement announcement, int copies) {
+        try {
+            return switch (announcement) {
+                case Announcement.Message(Supplier<CompletionStage<?>> send) -> send.get();
+                case Announcement.Change(Command command, Executed executed, String origin) -> {
+                    Executed confirmed = new Executed(executed.reply(), executed.effect(), copies);
+                    sender.databases().executed(caller, sender.database(), command, confirmed, origin);
+                    yield null;
+                }
+            };
+        } catch (RuntimeException e) {
+            Errors.defect(e);
+            return null;
+        }
+    }
+
+    private static String textOf(RuntimeException thrown) {
+        return ((Reply.Failed) Errors.of(thrown)).text();
+    }
+
+    private final class Facts implements RunFacts {
+
+        @Override
+        public boolean mayWrite(Key key) {
+            return caller.has(Access.Role.WRITE, sender.database(), key.bytes());
+        }
+
+        @Override
+        public boolean mayPlanRemoval(Key key) {
+            return !sender.databases().lacks(Feature.REDIS_FAMILIES)
+                    && caller.has(Access.Role.READ_WRITE, sender.database(), key.bytes());
+        }
+
+        @Override
+        public long wallMillis() {
+            return clock.wallMillis();
+        }
+
+        @Override
+        public long nextRandom() {
+            return caller.newId().high();
+        }
     }
 
     private final class Keys extends DirectKeyspace {
 
         Keys() {
-            super(sender.databases(), sender.database(), LatchedRun.this::send);
+            super(
+                    sender.databases(),
+                    sender.database(),
+                    (commands, origin) -> caller.onScheduler(ask(new ProgramStep.Run(commands, origin))));
+        }
+
+        @Override
+        CompletionStage<List<Executed>> start(List<Command> commands, @Nullable String origin) {
+            return ask(new ProgramStep.Run(commands, origin));
         }
 
         @Override
         public void requireTimeToList() {
-            latches.endAfter(Math.max(0, beganNanos + LISTING_NANOS - clock.monotonicNanos()), LISTS_TOO_LONG);
+            synchronized (LatchedRun.this) {
+                run.lists();
+                setAlarm(clock.monotonicNanos() - beganNanos);
+            }
         }
 
         @Override
         public CompletionStage<Void> settle() {
-            return inOrder(false, LatchedRun.this::settleMidway);
+            return caller.onScheduler(ask(new ProgramStep.Settle())).thenRun(() -> {});
         }
 
         @Override
         public CompletionStage<Void> barrier() {
-            return inOrder(false, () -> unsettled.staged().isOrdered() ? settled : commit());
+            return caller.onScheduler(ask(new ProgramStep.Barrier())).thenRun(() -> {});
         }
 
         @Override
         public CompletionStage<Void> barrierBefore(Command removal) {
-            return postpones(removal) ? CompletableFuture.completedFuture(null) : barrier();
+            synchronized (LatchedRun.this) {
+                if (run.postpones(removal)) {
+                    return CompletableFuture.completedFuture(null);
+                }
+            }
+            return barrier();
         }
 
         @Override
         public boolean holdBack(Supplier<CompletionStage<?>> effect, long sizeBytes) {
             synchronized (LatchedRun.this) {
-                boolean hasRoom = !isOver && unsettled.hasRoomForEffects();
-                if (hasRoom) {
-                    unsettled.holdBack(effect, sizeBytes);
-                }
-                return hasRoom;
+                return !isOver && run.holdBack(new Announcement.Message(effect), sizeBytes);
             }
         }
     }

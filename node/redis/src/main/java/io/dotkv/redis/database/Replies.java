@@ -15,6 +15,11 @@ public final class Replies {
     private final List<Reply> replies = new ArrayList<>();
     private long heldBytes;
 
+    /** A reply that stands alone. */
+    static Reply bounded(Reply reply) {
+        return Reply.weightBytes(reply) <= MAX_BYTES ? reply : TOO_LARGE;
+    }
+
     public void add(Reply reply) {
         long bytes = Reply.weightBytes(reply);
         boolean fits = bytes <= SMALL_BYTES || heldBytes + bytes <= MAX_BYTES;

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -119,6 +120,43 @@ public final class Requester {
 
     /** Calls the client API. The stage never fails. */
     public <R> CompletionStage<Result<R>> execute(Operation<R> operation) {
+        CompletableFuture<Result<R>> running = begin(operation);
+        if (WorkerThread.isCurrent() && running.state() == Future.State.SUCCESS) {
+            return running;
+        }
+        CompletableFuture<Result<R>> ended = new CompletableFuture<>();
+        var _ = running.whenComplete((result, thrown) -> {
+            Result<R> told = resultOf(result, thrown);
+            scheduler.execute(() -> ended.complete(told));
+        });
+        return ended;
+    }
+
+    /** Calls the client API, and tells the result on the thread that has it first, which may be this one. */
+    public <R> void start(Operation<R> operation, Consumer<Result<R>> onEnd) {
+        CompletableFuture<Result<R>> running;
+        try {
+            running = begin(operation);
+        } catch (RuntimeException e) {
+            running = CompletableFuture.failedFuture(e);
+        }
+        if (running.state() == Future.State.SUCCESS) {
+            onEnd.accept(running.resultNow());
+        } else {
+            var _ = running.whenComplete((result, thrown) -> onEnd.accept(resultOf(result, thrown)));
+        }
+    }
+
+    private static <R> Result<R> resultOf(@Nullable Result<R> result, @Nullable Throwable thrown) {
+        return result != null ? result : new Result.Unknown<>(Errors.defect(thrown));
+    }
+
+    /** A stage that is complete already, or that completes on the scheduler. */
+    public <T> CompletionStage<T> onScheduler(CompletableFuture<T> running) {
+        return running.isDone() ? running : running.whenCompleteAsync((_, _) -> {}, scheduler::execute);
+    }
+
+    private <R> CompletableFuture<Result<R>> begin(Operation<R> operation) {
         CompletableFuture<Result<R>> running =
                 api.execute(Objects.requireNonNull(context), operation).toCompletableFuture();
         BiConsumer<Operation<?>, Object> listener = onDone;
@@ -137,15 +175,7 @@ public final class Requester {
                 }
             });
         }
-        if (WorkerThread.isCurrent() && running.state() == Future.State.SUCCESS) {
-            return running;
-        }
-        CompletableFuture<Result<R>> ended = new CompletableFuture<>();
-        var _ = running.whenComplete((result, thrown) -> {
-            Result<R> told = result != null ? result : new Result.Unknown<>(Errors.defect(thrown));
-            scheduler.execute(() -> ended.complete(told));
-        });
-        return ended;
+        return running;
     }
 
     /**
@@ -184,7 +214,7 @@ public final class Requester {
         } catch (RuntimeException e) {
             return CompletableFuture.completedFuture(Errors.of(e));
         }
-        return started.isDone() ? started : started.thenApplyAsync(reply -> reply, scheduler::execute);
+        return onScheduler(started);
     }
 
     /** Runs a step until it gives false. The stack does not grow with the steps. */

@@ -1,6 +1,7 @@
 package io.dotkv.redis.database;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.program.RunTerms;
 import io.dotkv.storage.api.strict.KeySpace;
 import java.util.List;
 import java.util.SortedMap;
@@ -48,9 +49,11 @@ public record Scope(
         return new Scope(keys, isSeparable, writes, instantMillis, name);
     }
 
-    /** Whether the program is a script or a function, and no transaction. */
-    boolean isOfScript() {
-        return script != null && !script.isEmpty();
+    RunTerms.CommitMode mode() {
+        if (script == null) {
+            return RunTerms.CommitMode.EACH_STEP;
+        }
+        return script.isEmpty() ? RunTerms.CommitMode.TRANSACTION : RunTerms.CommitMode.SCRIPT;
     }
 
     /** One key of each group, by the group's name. */

@@ -7,6 +7,7 @@ import io.dotkv.commands.MemoryValue;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.program.ProgramRun;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.StrictOperation;
@@ -123,7 +124,7 @@ final class StrictRun implements Keyspace {
 
     @Override
     public CompletionStage<List<Reply>> run(List<Command> commands) {
-        CommandException.unless(!isOver, Errors.ENDED);
+        CommandException.unless(!isOver, ProgramRun.ENDED);
         return Placeholders.run(databases, commands, this::runOnKeys);
     }
 

@@ -13,6 +13,7 @@ import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.Session;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Result;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -62,8 +63,9 @@ final class ScriptRunner {
     }
 
     static CompletionStage<Void> require(Session session, Access.Role role) {
-        return session.execute(new Operation.Authorize(List.of(role.anywhere())))
-                .thenAccept(Errors::orThrow);
+        CompletableFuture<Result<Boolean>> allowed = new CompletableFuture<>();
+        session.caller().start(new Operation.Authorize(List.of(role.anywhere())), allowed::complete);
+        return session.caller().onScheduler(allowed).thenAccept(Errors::orThrow);
     }
 
     static Access.Role roleOf(Session session) {

@@ -5,8 +5,8 @@ import io.dotkv.redis.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees the commands of all sessions of a node. It is called on the scheduler of a session, or on the thread of its
- * script, and must be short.
+ * Sees the commands of all sessions of a node. It is called on the scheduler of a session, or on any thread for the
+ * calls of its script, and must be short.
  */
 public interface CommandObserver {
 

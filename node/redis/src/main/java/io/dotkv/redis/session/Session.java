@@ -6,6 +6,7 @@ import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.system.WorkerThread;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Requester;
 import io.dotkv.replication.api.Operation;
@@ -315,7 +316,8 @@ public final class Session {
 
     /**
      * Runs a request of a script. Any thread. A {@link WorkerThread} runs a command of an available database itself,
-     * and often gets a stage that is complete. Otherwise the stage completes on the scheduler. It never fails.
+     * and its stage is often complete, and else completes on any thread. Otherwise the stage completes on the
+     * scheduler. It never fails.
      */
     public CompletionStage<Reply> call(Keyspace keyspace, Request request) {
         CommandSpec command = commands().find(request.words().getFirst());
@@ -328,10 +330,11 @@ public final class Session {
         long beganNanos = nowNanos();
         CompletionStage<Reply> running =
                 WorkerThread.isCurrent() && !keyspace.isTentative() && !(known.handler() instanceof Handler.Local)
-                        ? runInside(keyspace, known, request)
+                        ? startInside(keyspace, known, request)
                         : CompletableFuture.completedFuture(request)
                                 .thenComposeAsync(_ -> runInside(keyspace, known, request), scheduler()::execute);
-        return running.thenApply(reply -> {
+        return running.handle((given, thrown) -> {
+            Reply reply = thrown == null ? given : Errors.of(thrown);
             ended(CommandObserver.Source.SCRIPT, known, request, reply, nowNanos() - beganNanos);
             return reply;
         });
@@ -339,18 +342,28 @@ public final class Session {
 
     /** Runs a request as a step of a program. An effect of a tentative run replies 0. */
     public CompletionStage<Reply> runInside(Keyspace keyspace, CommandSpec command, Request request) {
+        return caller.guard(() -> startInside(keyspace, command, request));
+    }
+
+    /** The same with a stage that may fail, and may complete on any thread. */
+    private CompletionStage<Reply> startInside(Keyspace keyspace, CommandSpec command, Request request) {
         keyspace.stepsOf(command.name());
-        return caller.guard(() -> switch (command.handler()) {
-            case Handler.OnKey(Verb verb) -> keyspace.run(CommandSpec.commandOf(verb, request));
-            case Handler.OnKeys program -> program.run(this, request, keyspace);
-            case Handler.TwoWays both
-            when keyspace.isTentative() && command.has(CommandSpec.Flag.EFFECT) -> {
-                keyspace.afterCommit(() -> caller.guard(() -> both.alone().run(this, request)), request.sizeBytes());
-                yield CompletableFuture.completedFuture(Reply.of(0));
-            }
-            case Handler.TwoWays both -> both.nested().run(this, request, keyspace);
-            case Handler.Local local -> local.run(this, request);
-        });
+        try {
+            return switch (command.handler()) {
+                case Handler.OnKey(Verb verb) -> keyspace.call(CommandSpec.commandOf(verb, request));
+                case Handler.OnKeys program -> program.run(this, request, keyspace);
+                case Handler.TwoWays both
+                when keyspace.isTentative() && command.has(CommandSpec.Flag.EFFECT) -> {
+                    keyspace.afterCommit(
+                            () -> caller.guard(() -> both.alone().run(this, request)), request.sizeBytes());
+                    yield CompletableFuture.completedFuture(Reply.of(0));
+                }
+                case Handler.TwoWays both -> both.nested().run(this, request, keyspace);
+                case Handler.Local local -> local.run(this, request);
+            };
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     /** Runs a request by itself, outside of any program. */
@@ -361,7 +374,7 @@ public final class Session {
             case Handler.OnKey _, Handler.OnKeys _ ->
                 databases()
                         .get(database())
-                        .run(caller, command.scopeOf(request), keyspace -> runInside(keyspace, command, request));
+                        .run(caller, command.scopeOf(request), keyspace -> startInside(keyspace, command, request));
         };
     }
 }

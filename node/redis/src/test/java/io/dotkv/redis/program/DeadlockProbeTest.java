@@ -1,4 +1,4 @@
-package io.dotkv.redis.database;
+package io.dotkv.redis.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,11 @@
-package io.dotkv.redis.database;
+package io.dotkv.redis.program;
 
 import com.google.common.primitives.Longs;
+import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -16,8 +18,6 @@ import java.util.TreeSet;
  *
  * <p>Source: Chang and Roberts, <i>An Improved Algorithm for Decentralized Extrema-Finding in Circular Configurations
  * of Processes</i>, CACM 1979.
- *
- * <p>One thread at a time.
  */
 final class DeadlockProbe {
 
@@ -29,6 +29,17 @@ final class DeadlockProbe {
     DeadlockProbe(long random, boolean hasWritten) {
         this.rank = random >>> 2 | (hasWritten ? 0 : HAS_NOT_WRITTEN);
         ranks.add(rank);
+    }
+
+    /** The notes in the replies to a probe. */
+    static List<Bytes> notesIn(List<Reply> replies) {
+        List<Bytes> notes = new ArrayList<>();
+        for (Reply reply : replies) {
+            if (reply instanceof Reply.Bulk(Bytes note) && !note.isEmpty()) {
+                notes.add(note);
+            }
+        }
+        return notes;
     }
 
     /** Whether the program that has left a note has written. Its own rank is the first. */

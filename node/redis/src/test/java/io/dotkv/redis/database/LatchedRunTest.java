@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How long a program that computes holds its keys. */
-class HeldLatchesTest {
+class LatchedRunTest {
 
     private static final Key KEY = new Key(Bytes.utf8("k"));
     private static final Bytes OWN = Bytes.utf8("own");

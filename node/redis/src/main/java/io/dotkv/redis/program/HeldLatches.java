@@ -1,0 +1,318 @@
+package io.dotkv.redis.program;
+
+import static io.dotkv.redis.program.ProgramRun.NEVER;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verb;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.redis.ErrorCodes;
+import io.dotkv.replication.api.RunCommands;
+import io.dotkv.storage.api.strict.KeySpace;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latches of one program, by two-phase locking. It takes those of its groups first, in their order, so programs
+ * cannot deadlock over the keys that they name. Each key is then latched by the first command on it, which keeps single
+ * commands out. All are renewed until the program ends. While a step waits, the renewals also {@linkplain DeadlockProbe
+ * look for a deadlock}.
+ */
+final class HeldLatches {
+
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** Most waits for named keys are only a queue, which the probes of all its members would slow down. */
+    private static final long PATIENT_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+
+    private static final long RENEW_NANOS = TimeUnit.MILLISECONDS.toNanos(RunCommands.LATCH_MILLIS) / 4;
+
+    /** A wait is probed at each of so many ticks, and then only once in so many. */
+    private static final int TICKS_OF_PROBE = 5;
+
+    /** Well below the deadline of the writers that wait. */
+    private static final long READER_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long MAX_BYTES = 16 << 20;
+    private static final long KEY_OVERHEAD_BYTES = 96;
+    private static final String GAVE_WAY =
+            ErrorCodes.NOT_APPLIED + " The script has met a deadlock over keys that it does not name in KEYS.";
+    private static final String DEADLOCK = ErrorCodes.UNKNOWN
+            + " The script was ended part way by a deadlock with another script. Name all keys in KEYS.";
+
+    private final RunFacts facts;
+    private final boolean expectsDeadlock;
+
+    /** One key of each group, by the name of the group. */
+    private final LinkedHashMap<Bytes, Key> groups = new LinkedHashMap<>();
+
+    /** Without those that are the name of one of these groups. */
+    private final LinkedHashSet<Key> keys = new LinkedHashSet<>();
+
+    /** The commands for the latches that the present step has yet to take. */
+    private List<Command> untaken = List.of();
+
+    /** How many of the last groups it is still asking for. */
+    private int untakenGroups;
+
+    private long takenAtMillis;
+    private long heldBytes;
+    private boolean hasWritten;
+    private boolean hasGivenWay;
+    private @Nullable String whyReleased;
+
+    private long tickNanos = NEVER;
+    private long renewedNanos;
+    private long limitNanos = NEVER;
+    private String limitError = "";
+
+    /** Whether a call of the present step is under way, which may wait for a latch. */
+    private boolean isWaiting;
+
+    private int waitedTicks;
+
+    /** That of the present wait, once the wait has been probed. */
+    private @Nullable DeadlockProbe probe;
+
+    private Maintenance underWay = Maintenance.NONE;
+    private boolean isProbeDue;
+    private boolean isReleaseDue;
+
+    /** The call beside the steps. There is one at a time. */
+    private enum Maintenance {
+        NONE,
+        /** A renewal, or a repeated release. */
+        PLAIN,
+        PROBE,
+        /** The probe of a wait that has ended meanwhile. */
+        LATE_PROBE
+    }
+
+    HeldLatches(RunFacts facts, boolean expectsDeadlock) {
+        this.facts = facts;
+        this.expectsDeadlock = expectsDeadlock;
+    }
+
+    /** Adds the groups of the program, which are then {@link #untaken}. */
+    void addGroups(SortedMap<Bytes, Bytes> keyByGroup, long nowNanos) {
+        keyByGroup.forEach((group, key) -> groups.put(group, limitReader(new Key(key), nowNanos)));
+        untakenGroups = groups.size();
+        untaken = onAll(Verbs.HOLD, Verbs.HOLD_TAG);
+        tickLater(nowNanos);
+    }
+
+    /**
+     * Adds the keys of commands, which latch them as they run. A write that has been sent cannot be taken back. So the
+     * first write leaves keys outside the groups {@link #untaken}, and waits for them while the program can still give
+     * way.
+     */
+    void addKeys(List<Command> commands, boolean writes, long nowNanos) {
+        requireHeld();
+        untaken = writes && !hasWritten ? new ArrayList<>() : List.of();
+        for (Command command : commands) {
+            if (add(command.key(), nowNanos)
+                    && writes
+                    && !hasWritten
+                    && groups.size() + keys.size() > 1
+                    && !groups.containsKey(KeySpace.groupOf(command.key().bytes()))) {
+                untaken.add(Command.of(Verbs.HOLD, command.key()));
+            }
+        }
+        CommandException.unless(
+                heldBytes <= MAX_BYTES, "ERR the script or transaction uses too many keys, and was ended part way");
+    }
+
+    private boolean add(Key key, long nowNanos) {
+        if (key.equals(groups.get(key.bytes())) || !keys.add(key)) {
+            return false;
+        }
+        heldBytes += KEY_OVERHEAD_BYTES + limitReader(key, nowNanos).bytes().length();
+        return true;
+    }
+
+    private Key limitReader(Key key, long nowNanos) {
+        if (!facts.mayWrite(key)) {
+            endAt(nowNanos + READER_NANOS, "ERR a user who may not write the keys holds them for at most 2 s");
+        }
+        return key;
+    }
+
+    /** The commands that must run before the step goes on. */
+    List<Command> untaken() {
+        return untaken;
+    }
+
+    /** Takes the results of the first of those commands, and throws the first error among them. */
+    void taken(List<Executed> results) {
+        for (Executed each : results) {
+            if (each.reply() instanceof Reply.Failed(String text)) {
+                throw new CommandException(text);
+            }
+        }
+        untaken = untaken.subList(results.size(), untaken.size());
+        untakenGroups = Math.min(untakenGroups, untaken.size());
+        // A replica of format 4 may reply OK.
+        takenAtMillis = results.getLast().reply() instanceof Reply.Int(long millis) ? millis : 0;
+    }
+
+    /** The wall time of the replica that gave the last latch; 0 if it is not known. */
+    long takenAtMillis() {
+        return takenAtMillis;
+    }
+
+    /** The program is about to do something that it must not do twice. */
+    void written() {
+        requireHeld();
+        hasWritten = true;
+    }
+
+    /** Releases them at a time, whatever the program does then. Its further steps fail with the error. */
+    void endAt(long nanos, String error) {
+        requireHeld();
+        if (nanos < limitNanos) {
+            limitNanos = nanos;
+            limitError = error;
+        }
+    }
+
+    boolean isReleased() {
+        return whyReleased != null;
+    }
+
+    /** Throws the reason for their release. */
+    void requireHeld() {
+        if (whyReleased != null) {
+            throw new CommandException(whyReleased);
+        }
+    }
+
+    void beginWait() {
+        isWaiting = true;
+        waitedTicks = 0;
+    }
+
+    void endWait() {
+        isWaiting = false;
+        isProbeDue = false;
+        probe = null;
+        underWay = underWay == Maintenance.PROBE ? Maintenance.LATE_PROBE : underWay;
+    }
+
+    /** Whether the program was ended by a deadlock before it had written, so that it can run again. */
+    boolean hasGivenWay() {
+        return hasGivenWay;
+    }
+
+    /** Those that commands have latched. */
+    List<Key> keys() {
+        return List.copyOf(keys);
+    }
+
+    /** A renewal that is under way ends first, because on a node of format 4 it would take the latches again. */
+    List<ProgramEffect> release(String why) {
+        whyReleased = Objects.requireNonNullElse(whyReleased, why);
+        limitNanos = NEVER;
+        tickNanos = isWaiting ? tickNanos : NEVER;
+        isProbeDue = false;
+        isReleaseDue = underWay != Maintenance.NONE;
+        return isReleaseDue || groups.size() + keys.size() == 0
+                ? List.of()
+                : List.of(new ProgramEffect.Release(onAll(Verbs.RELEASE, Verbs.RELEASE_TAG)));
+    }
+
+    long alarmNanos() {
+        return Math.min(tickNanos, limitNanos);
+    }
+
+    /** Does the first thing that is due. */
+    List<ProgramEffect> rang(long nowNanos) {
+        if (nowNanos >= limitNanos) {
+            return release(limitError);
+        } else if (nowNanos < tickNanos) {
+            return List.of();
+        }
+        tickNanos = NEVER;
+        boolean hasWaitedLong = groups.size() + keys.size() > 1 && waitedTicks++ > 0 && isWaiting;
+        if (whyReleased != null) {
+            // The step that is still under way takes further latches.
+            return maintain(Maintenance.PLAIN, onAll(Verbs.RELEASE, Verbs.RELEASE_TAG));
+        }
+        isProbeDue =
+                hasWaitedLong && (isPatient() || waitedTicks <= TICKS_OF_PROBE || waitedTicks % TICKS_OF_PROBE == 0);
+        if (nowNanos - renewedNanos >= RENEW_NANOS) {
+            renewedNanos = nowNanos;
+            List<Command> all = onAll(Verbs.RENEW, Verbs.RENEW_TAG);
+            if (all.size() > untakenGroups) {
+                return maintain(Maintenance.PLAIN, all.subList(0, all.size() - untakenGroups));
+            }
+        }
+        return probeOrRest(nowNanos);
+    }
+
+    private List<ProgramEffect> maintain(Maintenance kind, List<Command> commands) {
+        underWay = kind;
+        return List.of(new ProgramEffect.Maintain(commands));
+    }
+
+    private List<ProgramEffect> probeOrRest(long nowNanos) {
+        if (!isProbeDue) {
+            tickLater(nowNanos);
+            return List.of();
+        }
+        isProbeDue = false;
+        if (probe == null) {
+            probe = new DeadlockProbe(facts.nextRandom(), hasWritten);
+        }
+        return maintain(Maintenance.PROBE, onAll(Verbs.RENEW, Verbs.RENEW_TAG, probe.note()));
+    }
+
+    private void tickLater(long nowNanos) {
+        if (whyReleased == null || isWaiting) {
+            tickNanos = nowNanos + (isPatient() ? PATIENT_TICK_NANOS : TICK_NANOS);
+        }
+    }
+
+    private boolean isPatient() {
+        return !expectsDeadlock && untakenGroups > 0 && waitedTicks > 0 && whyReleased == null;
+    }
+
+    List<ProgramEffect> maintained(List<Reply> replies, long nowNanos) {
+        List<ProgramEffect> effects = new ArrayList<>();
+        Maintenance ended = underWay;
+        underWay = Maintenance.NONE;
+        List<Bytes> notes = ended == Maintenance.PLAIN ? List.of() : DeadlockProbe.notesIn(replies);
+        if (hasWritten && notes.stream().anyMatch(DeadlockProbe::isOfWriter)) {
+            effects.add(new ProgramEffect.Entangled());
+        }
+        if (whyReleased != null) {
+            effects.addAll(isReleaseDue ? release(whyReleased) : List.of());
+        } else if (ended == Maintenance.PROBE && Objects.requireNonNull(probe).mustGiveWay(notes)) {
+            hasGivenWay = !hasWritten;
+            effects.addAll(release(hasWritten ? DEADLOCK : GAVE_WAY));
+        }
+        effects.addAll(probeOrRest(nowNanos));
+        return effects;
+    }
+
+    /** A latch that these commands do not reach ends with its lease. */
+    private List<Command> onAll(Verb ofKey, Verb ofTag, Bytes... arguments) {
+        List<Command> commands = new ArrayList<>(groups.size() + keys.size());
+        for (Map.Entry<Bytes, Key> group : groups.sequencedEntrySet()) {
+            Key key = group.getValue();
+            commands.add(Command.of(key.bytes().equals(group.getKey()) ? ofKey : ofTag, key, arguments));
+        }
+        keys.forEach(key -> commands.add(Command.of(ofKey, key, arguments)));
+        return commands;
+    }
+}

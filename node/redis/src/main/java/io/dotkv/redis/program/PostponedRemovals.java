@@ -1,0 +1,127 @@
+package io.dotkv.redis.program;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Removal;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Key;
+import io.dotkv.redis.ErrorCodes;
+import io.dotkv.replication.api.RunCommands;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The removals that a script has planned, and that are not carried out yet: at most one for each key. They follow the
+ * script's other changes. So a fault can leave an element that the script moves in both keys, but not in none.
+ */
+final class PostponedRemovals {
+
+    /** A script that keeps returning to such keys would otherwise wait for the disks in each round of its loop. */
+    private static final int MAX_RETURNS = 64;
+
+    private static final long FULL_BYTES = 1 << 20;
+
+    private final LinkedHashMap<Key, Removal> byKey = new LinkedHashMap<>();
+
+    /** The removals that were taken out last, and the replies to the first of them. */
+    private List<Command> taken = List.of();
+
+    private final List<Reply> replies = new ArrayList<>();
+    private long bytes;
+    private int returns;
+
+    boolean hasRoom() {
+        return returns < MAX_RETURNS && byKey.size() < RunCommands.MAX_COMMANDS && bytes < FULL_BYTES;
+    }
+
+    void add(Key key, Removal removal) {
+        byKey.put(key, removal);
+        bytes += removal.on(key).sizeBytes();
+    }
+
+    boolean isEmpty() {
+        return byKey.isEmpty();
+    }
+
+    /** Whether this very removal is still postponed. A later one of the key can be equal to it. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean has(Key key, Removal removal) {
+        return byKey.get(key) == removal;
+    }
+
+    /** Takes out the removals that these commands must see, which are then {@link #due}. */
+    List<Command> takeBefore(List<Command> commands) {
+        taken = byKey.isEmpty() ? List.of() : new ArrayList<>();
+        for (Command command : commands) {
+            Removal removal = byKey.get(command.key());
+            if (removal != null && !removal.commutesWith(command)) {
+                taken.add(take(command.key()));
+                returns++;
+            }
+        }
+        return taken;
+    }
+
+    List<Command> takeAll() {
+        taken = new ArrayList<>();
+        while (!byKey.isEmpty()) {
+            taken.add(take(byKey.firstEntry().getKey()));
+        }
+        return taken;
+    }
+
+    private Command take(Key key) {
+        Command command = Objects.requireNonNull(byKey.remove(key)).on(key);
+        bytes -= command.sizeBytes();
+        return command;
+    }
+
+    /** The commands that carry out the removals that were taken out, without those that have ended. */
+    List<Command> due() {
+        return taken.subList(replies.size(), taken.size());
+    }
+
+    /**
+     * Takes the results of the first commands that are due, and returns whether none is left. The script has acted on
+     * the plans, so it is acknowledged only if each removal has found all its elements.
+     *
+     * @throws CommandException if one has not
+     */
+    boolean carriedOut(List<Executed> results) {
+        results.forEach(each -> replies.add(each.reply()));
+        if (replies.size() < taken.size()) {
+            return false;
+        }
+        for (int at = 0; at < taken.size(); at++) {
+            if (replies.get(at) instanceof Reply.Failed(String text)) {
+                throw new CommandException(text);
+            }
+            CommandException.unless(
+                    replies.get(at).equals(Reply.of(taken.get(at).arguments().size() - 1)),
+                    ErrorCodes.UNKNOWN
+                            + " The script was applied in part: an element that it has taken was gone at its end.");
+        }
+        replies.clear();
+        return true;
+    }
+
+    /** What the first of these commands would have done if no removal were postponed. */
+    List<Executed> corrected(List<Command> commands, List<Executed> results) {
+        if (byKey.isEmpty()) {
+            return results;
+        }
+        List<Executed> seen = new ArrayList<>(results.size());
+        for (Executed each : results) {
+            Removal removal = byKey.get(commands.get(seen.size()).key());
+            seen.add(
+                    removal == null
+                            ? each
+                            : new Executed(
+                                    removal.corrected(each.reply()), each.effect(), each.copies(), each.delta()));
+        }
+        return seen;
+    }
+}

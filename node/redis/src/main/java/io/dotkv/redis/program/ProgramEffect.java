@@ -1,0 +1,50 @@
+package io.dotkv.redis.program;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Executed;
+import io.dotkv.replication.api.StagedWrites;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What the shell of a {@link ProgramRun} has to do. All commands are sent under the run's holder. */
+public sealed interface ProgramEffect {
+
+    /**
+     * Runs the first of some commands, and tells {@link ProgramRun#executed}.
+     *
+     * @param instantMillis 0 for commands on latches
+     * @param staged takes their changes; null if each command waits until its change is durable
+     */
+    record Send(
+            List<Command> commands,
+            long instantMillis,
+            @Nullable StagedWrites staged) implements ProgramEffect {}
+
+    /** Makes staged changes durable, and tells {@link ProgramRun#committed} or {@link ProgramRun#failed}. */
+    record Commit(StagedWrites staged, long instantMillis) implements ProgramEffect {}
+
+    /**
+     * Gives out announcements in order, and tells {@link ProgramRun#announced}.
+     *
+     * @param copies the least number of replicas that have confirmed one of the changes
+     */
+    record Announce(List<Announcement> announcements, int copies) implements ProgramEffect {}
+
+    /** Asks for the common latch, and tells {@link ProgramRun#turnTaken} whatever the reply is. */
+    record TakeTurn(Command hold) implements ProgramEffect {}
+
+    /** Runs all these commands on latches beside the present step, and tells {@link ProgramRun#maintained}. */
+    record Maintain(List<Command> commands) implements ProgramEffect {}
+
+    /** Runs all these releases. Nobody waits for their replies. */
+    record Release(List<Command> commands) implements ProgramEffect {}
+
+    /** Notes that the program has written, and waits for another that has written and waits too. */
+    record Entangled() implements ProgramEffect {}
+
+    /** Ends the present step. Only a {@link ProgramStep.Run} has results. */
+    record Answer(List<Executed> results) implements ProgramEffect {}
+
+    /** Ends the present step with an error reply. */
+    record Fail(String error) implements ProgramEffect {}
+}

@@ -1,0 +1,405 @@
+package io.dotkv.redis.program;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Removal;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Key;
+import io.dotkv.redis.ErrorCodes;
+import io.dotkv.redis.program.RunTerms.CommitMode;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a program in an available database, under its {@link HeldLatches}. The commands of a script only stage
+ * their changes. The run waits for disks and other replicas once, at its end, and keeps its latches until then. The
+ * {@linkplain PostponedRemovals removals} of a script come after that, with a wait of their own.
+ *
+ * <p>The run takes one {@link ProgramStep} at a time, and turns it into an agenda of tasks. It does these in order
+ * until one has an effect, and goes on when the shell tells the result. The step ends when its agenda is empty, or at
+ * the first error. After each event the shell sets its alarm to {@link #alarmNanos}.
+ *
+ * <p>One thread at a time.
+ */
+public final class ProgramRun {
+
+    /** The time of an alarm that is not set. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    /** The error of a step after the last. */
+    public static final String ENDED = "ERR the script or transaction has ended";
+
+    /** The time of a script. A command that lists keys would take much longer by itself. */
+    private static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private enum Task {
+        TAKE_TURN,
+        ADD_GROUPS,
+        /** Settles or commits if too much waits in memory. */
+        MAKE_ROOM,
+        /** Makes those postponed removals due that the commands of the step must see. */
+        TAKE_SEEN_REMOVALS,
+        ADD_KEYS,
+        /** Takes the latches that the step waits for beforehand. */
+        HOLD,
+        /** Asks what the step's command would remove. */
+        PLAN,
+        SEND,
+        /** Stages the removals that are due. */
+        REMOVE,
+        COMMIT,
+        ANNOUNCE,
+        REQUIRE_HELD
+    }
+
+    private final RunTerms terms;
+    private final RunFacts facts;
+    private final HeldLatches latches;
+    private final UnsettledChanges unsettled;
+    private final PostponedRemovals removals = new PostponedRemovals();
+    private final ArrayDeque<Task> agenda = new ArrayDeque<>();
+    private @Nullable CommonTurn turn;
+    private long instantMillis;
+
+    private @Nullable ProgramStep step;
+
+    /** The task that was begun last. */
+    private @Nullable Task task;
+
+    private List<Executed> results = List.of();
+
+    /** The error of a failed commit or removal. It fails all later steps, even if the script catches it. */
+    private @Nullable String whyUnsettled;
+
+    private boolean hasMetFault;
+
+    public ProgramRun(RunTerms terms, RunFacts facts) {
+        this.terms = terms;
+        this.facts = facts;
+        this.latches = new HeldLatches(facts, terms.expectsDeadlock());
+        this.unsettled = new UnsettledChanges(terms.mode() == CommitMode.SCRIPT);
+        this.instantMillis = terms.instantMillis();
+    }
+
+    /** Begins a step. The one before it must have ended. */
+    public List<ProgramEffect> start(ProgramStep next, long nowNanos) {
+        step = next;
+        task = null;
+        results = List.of();
+        List<ProgramEffect> before = next instanceof ProgramStep.Finish && turn != null ? turn.end() : List.of();
+        try {
+            if (whyUnsettled != null) {
+                throw new CommandException(whyUnsettled);
+            }
+            fillAgenda(next);
+        } catch (CommandException e) {
+            return both(before, failed(e));
+        }
+        return both(before, proceed(nowNanos));
+    }
+
+    private void fillAgenda(ProgramStep next) {
+        switch (next) {
+            case ProgramStep.Begin _ -> doNext(Task.TAKE_TURN, Task.ADD_GROUPS, Task.HOLD);
+            case ProgramStep.Run _ -> doNext(Task.MAKE_ROOM, Task.TAKE_TURN, Task.TAKE_SEEN_REMOVALS, Task.ADD_KEYS);
+            case ProgramStep.Settle _ -> settleMidway();
+            case ProgramStep.Barrier _ -> {
+                if (!unsettled.staged().isOrdered()) {
+                    doNext(Task.COMMIT);
+                }
+            }
+            case ProgramStep.Finish(Reply reply) -> finish(reply);
+        }
+    }
+
+    private void doNext(Task... tasks) {
+        for (int at = tasks.length - 1; at >= 0; at--) {
+            agenda.addFirst(tasks[at]);
+        }
+    }
+
+    private void settleMidway() {
+        latches.written();
+        doNext(Task.COMMIT, Task.ANNOUNCE);
+        removeNext(removals.takeAll());
+    }
+
+    /** A script that a fault has ended may not have put its elements elsewhere, so they stay where they are. */
+    private void finish(Reply reply) {
+        if (latches.hasGivenWay()) {
+            return;
+        }
+        doNext(Task.COMMIT, Task.ANNOUNCE);
+        if (latches.isReleased() && !removals.isEmpty()) {
+            agenda.addLast(Task.REQUIRE_HELD);
+        } else if (!(hasMetFault && ErrorCodes.isFault(reply))) {
+            removeNext(removals.takeAll());
+        }
+    }
+
+    /** Removals are staged once they cannot survive a fault without the other changes. */
+    private void removeNext(List<Command> due) {
+        if (!due.isEmpty()) {
+            doNext(Task.REMOVE);
+            if (unsettled.canBeOvertakenBy(due)) {
+                doNext(Task.COMMIT);
+            }
+        }
+    }
+
+    private List<ProgramEffect> proceed(long nowNanos) {
+        try {
+            while (!agenda.isEmpty()) {
+                task = agenda.removeFirst();
+                ProgramEffect effect = begin(task, nowNanos);
+                if (effect != null) {
+                    return List.of(effect);
+                }
+            }
+        } catch (CommandException e) {
+            return failed(e);
+        }
+        return endStep(new ProgramEffect.Answer(results));
+    }
+
+    /** Null if the task is done at once. */
+    private @Nullable ProgramEffect begin(Task next, long nowNanos) {
+        return switch (next) {
+            case TAKE_TURN -> takeTurn(nowNanos);
+            case ADD_GROUPS -> {
+                latches.addGroups(((ProgramStep.Begin) Objects.requireNonNull(step)).keyByGroup(), nowNanos);
+                yield null;
+            }
+            case MAKE_ROOM -> {
+                makeRoom();
+                yield null;
+            }
+            case TAKE_SEEN_REMOVALS -> {
+                removeNext(removals.takeBefore(run().commands()));
+                yield null;
+            }
+            case ADD_KEYS -> {
+                addKeys(run().commands(), nowNanos);
+                yield null;
+            }
+            case HOLD ->
+                latches.untaken().isEmpty() ? null : awaited(new ProgramEffect.Send(latches.untaken(), 0, null));
+            case PLAN -> stage(List.of(Removal.planOf(run().commands().getFirst())), true);
+            case SEND -> stage(run().commands(), writes(run().commands()));
+            case REMOVE -> stage(removals.due(), true);
+            case COMMIT -> unsettled.commit(instantMillis);
+            case ANNOUNCE -> unsettled.announce(removals);
+            case REQUIRE_HELD -> {
+                latches.requireHeld();
+                yield null;
+            }
+        };
+    }
+
+    private ProgramStep.Run run() {
+        return (ProgramStep.Run) Objects.requireNonNull(step);
+    }
+
+    /** A user who may not write gets no means to hold up the scripts of others. */
+    private @Nullable ProgramEffect takeTurn(long nowNanos) {
+        Key key = terms.takesTurns() && turn == null ? firstKey() : null;
+        if (key == null || !facts.mayWrite(key)) {
+            return null;
+        }
+        turn = new CommonTurn(key, nowNanos);
+        return turn.take();
+    }
+
+    private @Nullable Key firstKey() {
+        if (step instanceof ProgramStep.Begin(var groups)) {
+            return groups.isEmpty() ? null : new Key(groups.firstEntry().getValue());
+        }
+        return run().commands().getFirst().key();
+    }
+
+    private void makeRoom() {
+        if (!unsettled.hasRoomForAnnouncements()) {
+            settleMidway();
+        } else if (unsettled.staged().isFull()) {
+            doNext(Task.COMMIT);
+        }
+    }
+
+    private void addKeys(List<Command> commands, long nowNanos) {
+        latches.addKeys(commands, writes(commands), nowNanos);
+        doNext(Task.HOLD, commands.size() == 1 && postpones(commands.getFirst()) ? Task.PLAN : Task.SEND);
+    }
+
+    private static boolean writes(List<Command> commands) {
+        for (Command command : commands) {
+            if (command.verb().writes()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether this command would only be planned now, and carried out after the other changes. */
+    public boolean postpones(Command command) {
+        return terms.mode() == CommitMode.SCRIPT
+                && Removal.canPlan(command)
+                && removals.hasRoom()
+                && facts.mayPlanRemoval(command.key());
+    }
+
+    /** All commands of a program take place at one instant. The replica's clock is that of single commands too. */
+    private ProgramEffect stage(List<Command> commands, boolean writes) {
+        if (writes) {
+            latches.written();
+        }
+        if (instantMillis == 0) {
+            instantMillis = latches.takenAtMillis() != 0 ? latches.takenAtMillis() : facts.wallMillis();
+        }
+        return awaited(new ProgramEffect.Send(
+                commands, instantMillis, terms.mode() == CommitMode.EACH_STEP ? null : unsettled.staged()));
+    }
+
+    private ProgramEffect awaited(ProgramEffect.Send send) {
+        latches.beginWait();
+        return send;
+    }
+
+    /** The first commands of a {@link ProgramEffect.Send} have ended. The step fails if they were not isolated. */
+    public List<ProgramEffect> executed(List<Executed> some, long nowNanos) {
+        latches.endWait();
+        try {
+            if (task == Task.SEND) {
+                sent(run(), some);
+            } else if (task == Task.PLAN) {
+                planned(run(), some);
+            }
+            latches.requireHeld();
+            if (task == Task.HOLD) {
+                latches.taken(some);
+                doNext(Task.HOLD);
+            } else if (task == Task.REMOVE && !removals.carriedOut(some)) {
+                doNext(Task.REMOVE);
+            }
+        } catch (CommandException e) {
+            return failed(e);
+        }
+        return proceed(nowNanos);
+    }
+
+    private void sent(ProgramStep.Run run, List<Executed> some) {
+        results = removals.corrected(run.commands(), some);
+        for (int at = 0; at < results.size(); at++) {
+            unsettled.executed(run.commands().get(at), results.get(at), run.origin());
+            hasMetFault |= ErrorCodes.isFault(results.get(at).reply());
+        }
+    }
+
+    /** A removal that is too large for a plan runs as any other command. */
+    private void planned(ProgramStep.Run run, List<Executed> plan) {
+        Command command = run.commands().getFirst();
+        Reply reply = plan.getFirst().reply();
+        Removal removal = Removal.of(command, reply);
+        if (removal != null) {
+            results = List.of(removal.executed());
+            if (!removal.names().isEmpty()) {
+                removals.add(command.key(), removal);
+                unsettled.planned(command, removal, run.origin());
+            }
+        } else if (reply instanceof Reply.Failed) {
+            results = plan;
+            hasMetFault |= ErrorCodes.isFault(reply);
+        } else {
+            doNext(Task.SEND);
+        }
+    }
+
+    /** @param copies the least number of replicas that have confirmed one of the changes */
+    public List<ProgramEffect> committed(int copies, long nowNanos) {
+        unsettled.committed(copies);
+        return proceed(nowNanos);
+    }
+
+    public List<ProgramEffect> announced(long nowNanos) {
+        return proceed(nowNanos);
+    }
+
+    public List<ProgramEffect> turnTaken(long nowNanos) {
+        CommonTurn own = Objects.requireNonNull(turn);
+        return both(own.taken(), own.stopWaiting() ? proceed(nowNanos) : List.of());
+    }
+
+    /** The effect that the step waits for has failed with this error reply. */
+    public List<ProgramEffect> failed(String error) {
+        latches.endWait();
+        agenda.clear();
+        whyUnsettled = task == Task.COMMIT || task == Task.REMOVE ? error : whyUnsettled;
+        hasMetFault |= step instanceof ProgramStep.Run;
+        return endStep(new ProgramEffect.Fail(error));
+    }
+
+    private List<ProgramEffect> failed(CommandException error) {
+        return failed(String.valueOf(error.getMessage()));
+    }
+
+    private List<ProgramEffect> endStep(ProgramEffect end) {
+        return both(step instanceof ProgramStep.Finish ? latches.release(ENDED) : List.of(), List.of(end));
+    }
+
+    /** When {@link #rang} is due, or {@link #NEVER}. */
+    public long alarmNanos() {
+        return Math.min(latches.alarmNanos(), turn == null ? NEVER : turn.alarmNanos());
+    }
+
+    public List<ProgramEffect> rang(long nowNanos) {
+        return turn != null && nowNanos >= turn.alarmNanos() && turn.stopWaiting()
+                ? proceed(nowNanos)
+                : latches.rang(nowNanos);
+    }
+
+    /** All commands of a {@link ProgramEffect.Maintain} have ended. */
+    public List<ProgramEffect> maintained(List<Reply> replies, long nowNanos) {
+        return latches.maintained(replies, nowNanos);
+    }
+
+    /** Keeps an announcement until the changes so far are durable. False if there is no room for it. */
+    public boolean holdBack(Announcement announcement, long sizeBytes) {
+        boolean hasRoom = unsettled.hasRoomForAnnouncements();
+        if (hasRoom) {
+            unsettled.holdBack(announcement, sizeBytes);
+        }
+        return hasRoom;
+    }
+
+    /**
+     * The program lists the keys of a database, which limits its time.
+     *
+     * @throws CommandException if its latches have been released
+     */
+    public void lists() {
+        latches.endAt(LISTING_NANOS, "ERR a script or transaction that lists keys has at most 30 s: use SCAN");
+    }
+
+    /** Whether a deadlock has ended the program before it had written, so that it can run again. */
+    public boolean hasGivenWay() {
+        return latches.hasGivenWay();
+    }
+
+    /** Those that commands have latched. */
+    public List<Key> keys() {
+        return latches.keys();
+    }
+
+    private static List<ProgramEffect> both(List<ProgramEffect> first, List<ProgramEffect> second) {
+        if (first.isEmpty()) {
+            return second;
+        }
+        List<ProgramEffect> all = new ArrayList<>(first);
+        all.addAll(second);
+        return all;
+    }
+}

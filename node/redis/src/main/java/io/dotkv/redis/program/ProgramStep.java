@@ -1,0 +1,31 @@
+package io.dotkv.redis.program;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** What a program asks of its {@link ProgramRun}. */
+public sealed interface ProgramStep {
+
+    /** The first step. It latches the groups that the program names, of which it has one key each. */
+    record Begin(SortedMap<Bytes, Bytes> keyByGroup) implements ProgramStep {}
+
+    /**
+     * Runs the first of some commands, at least one.
+     *
+     * @param origin the client's command of which they are steps; null for none
+     */
+    record Run(List<Command> commands, @Nullable String origin) implements ProgramStep {}
+
+    /** Makes all changes so far durable, and gives out their announcements. */
+    record Settle() implements ProgramStep {}
+
+    /** Makes sure that no later change survives a fault without the changes so far. */
+    record Barrier() implements ProgramStep {}
+
+    /** The last step. It settles, and releases the latches even if it fails. */
+    record Finish(Reply reply) implements ProgramStep {}
+}

@@ -1,0 +1,16 @@
+package io.dotkv.redis.program;
+
+import io.dotkv.kernel.Key;
+
+/** What a {@link ProgramRun} asks about its user and its node. No answer has an effect, or waits. */
+public interface RunFacts {
+
+    boolean mayWrite(Key key);
+
+    /** Whether the user may both read and write the key, and all nodes can plan a removal. */
+    boolean mayPlanRemoval(Key key);
+
+    long wallMillis();
+
+    long nextRandom();
+}

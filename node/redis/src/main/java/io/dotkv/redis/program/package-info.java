@@ -1,0 +1,16 @@
+/**
+ * The run of a program in an available database, as a core without threads, calls or clocks. The program asks for one
+ * {@link io.dotkv.redis.program.ProgramStep} after the other, and {@link io.dotkv.redis.program.ProgramRun} answers
+ * each event with {@link io.dotkv.redis.program.ProgramEffect effects}. Its shell is {@code LatchedRun}.
+ *
+ * <p>A run may first wait for its {@link CommonTurn}. It then takes its {@link HeldLatches}, which look for deadlocks
+ * with a {@link DeadlockProbe}. The commands of a script leave {@link UnsettledChanges} and {@link PostponedRemovals},
+ * which the run commits at its end. Only then does anybody get its
+ * {@link io.dotkv.redis.program.Announcement announcements}.
+ *
+ * <p>All times of this package are in nanoseconds since the run began.
+ */
+@NullMarked
+package io.dotkv.redis.program;
+
+import org.jspecify.annotations.NullMarked;
