@@ -56,6 +56,7 @@ public final class ElementIndexes implements Staging.Listener {
     private final SequencedMap<Key, List<Leaf>> continued = new LinkedHashMap<>();
 
     private Runnable onStep = () -> {};
+ private Runnable onUse = () -> {};
 
     public ElementIndexes(RowWriter rows, Engine engine, EngineKeys places) {
         this.rows = rows;
@@ -66,6 +67,11 @@ public final class ElementIndexes implements Staging.Listener {
     /** Sets how much memory it may use to walk around removed elements. */
     public void limitGaps(long bytes) {
         gaps.limit(bytes);
+    }
+
+    /** Sets who is told when an index is used. The next batch then has to call {@link #addTo} and {@link #written}. */
+    public void onUse(Runnable listener) {
+        onUse = listener;
     }
 
     void onStep(Runnable listener) {
@@ -83,7 +89,8 @@ public final class ElementIndexes implements Staging.Listener {
 
     /** The index of a collection. It stays valid until {@link #trim}. */
     ElementIndex of(ElementRows collection) {
-        ElementIndex index = open.get(collection);
+        onUse.run();
+ ElementIndex index = open.get(collection);
         if (index == null) {
             index = load(collection);
             open.put(collection, index);
@@ -122,6 +129,7 @@ public final class ElementIndexes implements Staging.Listener {
 
     /** The index has changed by itself. */
     void touched(ElementIndex index) {
+ onUse.run();
         changed.add(index);
     }
 

@@ -1,5 +1,10 @@
 package io.dotkv.storage.replica;
 
+import io.dotkv.storage.replica.pull.FullAnswers;
+import io.dotkv.storage.replica.retry.WriteIds;
+import io.dotkv.storage.replica.retry.WriteIdTable;
+import io.dotkv.storage.replica.store.ExpiryIndex;
+import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.collection.ElementIndexes;
 import io.dotkv.storage.expiry.ExpirySweep;
@@ -10,47 +15,129 @@ import io.dotkv.storage.replica.store.RetiredActors;
 import io.dotkv.storage.replica.write.RowWriter;
 import io.dotkv.storage.replica.write.Staging;
 
-/** The parts of a replica whose changes go into one atomic batch. Threading: the shard. */
-record DurableParts(
-        PartitionStore store,
-        RowWriter rows,
-        EventLog log,
-        ElementIndexes indexes,
-        ExpirySweep expiry,
-        RetiredActors retired,
-        PeerFormats formats,
-        Replica.Life life) {
+/**
+ * The parts of a replica whose changes go into one atomic batch.
+ *
+ * <p>Most batches change only rows, the log, and the names of writes. The {@link RareParts} report their changes, so
+ * such a batch does not look at them. With hundreds of replicas, each look would be a miss in the processor's cache.
+ *
+ * <p>One thread, the shard's. A rare part may report a change from any thread.
+ */
+final class DurableParts {
+    private final EngineKeys keys;
+    private final Staging staging;
+    private final EventLog log;
+    private final WriteIdTable writes;
+    private final ExpirySweep expiry;
+    private final RareParts rare;
+    private volatile boolean mayRareBeChanged = true;
+    private boolean hasRare;
+    private boolean hasWrites;
+
+    /** The parts that a plain write does not change. */
+    record RareParts(
+            ElementIndexes indexes,
+            FullAnswers answers,
+            WriteIds writeIds,
+            RetiredActors retired,
+            PeerFormats formats,
+            Replica.Life life) {
+        private void onChange(Runnable listener) {
+            indexes.onUse(listener);
+            answers.onChange(listener);
+            writeIds.onChange(listener);
+            retired.onChange(listener);
+            formats.onChange(listener);
+            life.catchUp().onChange(listener);
+            life.placement().onChange(listener);
+        }
+
+        private boolean areUnchanged() {
+            return !answers.isChanged()
+                    && !life.catchUp().isVoteChanging()
+                    && !life.placement().isChanging()
+                    && !formats.isChanged()
+                    && !indexes.isChanged()
+                    && !retired.isChanged();
+        }
+
+        /** Returns whether the batch must be synced. */
+        private boolean addTo(Engine.Batch batch, EngineKeys keys, ExpiryIndex marks) {
+            boolean hasPromise = retired.isChanged();
+            indexes.addTo(batch, marks);
+            answers.addTo(batch);
+            writeIds.addTo(batch, keys);
+            retired.addTo(batch, keys);
+            formats.addTo(batch, keys);
+            life.catchUp().addTo(batch, keys);
+            boolean hasPlacement = life.placement().addTo(batch, keys);
+            return hasPromise || hasPlacement || life.catchUp().isVoteChanging();
+        }
+
+        private void written() {
+            indexes.written();
+            life.catchUp().written();
+        }
+    }
+
+    DurableParts(RowWriter rows, ExpirySweep expiry, RareParts rare) {
+        this.keys = rows.store().keys();
+        this.staging = rows.staging();
+        this.log = rows.log();
+        this.writes = rows.writes();
+        this.expiry = expiry;
+        this.rare = rare;
+        rare.onChange(() -> mayRareBeChanged = true);
+    }
 
     boolean areUnchanged() {
-        return rows.staging().isEmpty()
-                && rows.writes().isEmpty()
+        return staging.isEmpty()
+                && writes.isEmpty()
                 && !log.isCheckpointDue()
                 && !expiry.index().isChanged()
-                && !rows.answers().isChanged()
-                && !life.catchUp().isVoteChanging()
-                && !life.placement().isChanging()
-                && !formats.isChanged()
-                && !indexes.isChanged()
-                && !retired.isChanged();
+                && rare.areUnchanged();
+    }
+
+    /** Whether the next batch has to look at the rare parts. */
+    boolean mayRareBeChanged() {
+        return mayRareBeChanged;
+    }
+
+    /** Whether the last batch has looked at the rare parts. */
+    boolean hasRare() {
+        return hasRare;
     }
 
     /** Adds all changes to the batch, and returns whether it {@linkplain Replica#mustSync must be synced}. */
     boolean addTo(Engine.Batch batch) {
-        Staging staging = rows.staging();
-        boolean mustSync = retired.isChanged() || log.raisesFloor() || staging.hasGroups();
+        boolean mustSync = log.raisesFloor() || staging.hasGroups();
         staging.strip(log.clock());
-        indexes.addTo(batch, expiry.index());
-        expiry.notices().markStrictFields(staging);
-        staging.addTo(batch, store.keys(), expiry.index());
-        rows.writes().addTo(batch);
-        rows.answers().addTo(batch);
-        rows.writeIds().addTo(batch, store.keys());
-        retired.addTo(batch, store.keys());
-        formats.addTo(batch, store.keys());
-        log.addTo(batch, store.keys(), staging.eventCount());
-        life.catchUp().addTo(batch, store.keys());
-        mustSync |= life.catchUp().isVoteChanging();
-        mustSync |= life.placement().addTo(batch, store.keys());
+        hasRare = mayRareBeChanged;
+        if (hasRare) {
+            // The flag is reset first, so that a change from another thread is in this batch or sets it again.
+            mayRareBeChanged = false;
+            mustSync |= rare.addTo(batch, keys, expiry.index());
+        }
+        if (staging.hasGroups()) {
+            expiry.notices().markStrictFields(staging);
+        }
+        staging.addTo(batch, keys, expiry.index());
+        hasWrites = !writes.isEmpty();
+        if (hasWrites) {
+            writes.addTo(batch);
+        }
+        log.addTo(batch, keys, staging.eventCount());
         return mustSync;
+    }
+
+    /** The last batch is written. */
+    void written() {
+        staging.clear();
+        if (hasWrites) {
+            writes.written();
+        }
+        if (hasRare) {
+            rare.written();
+        }
     }
 }

@@ -1,5 +1,7 @@
 package io.dotkv.storage.replica;
 
+import io.dotkv.storage.replica.write.RowChange;
+import java.util.Map;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -117,7 +119,7 @@ public final class Replica {
         this.maintenance =
                 new ReplicaMaintenance(rows, retirement, catchUp, new ReplicaMaintenance.Sweeps(expiry, excess), peers);
         this.localWrites = new LocalWrites(collections, settings.keyLimits());
-        this.parts = new DurableParts(store, rows, log, indexes, expiry, retired, formats, life);
+        this.parts = new DurableParts(rows, expiry, new DurableParts.RareParts(indexes, answers, rows.writeIds(), retired, formats, life));
         this.readers = new ReadView(engine, store, present());
     }
 
@@ -192,7 +194,8 @@ public final class Replica {
         return readers.now();
     }
 
-    private ReplicaView present() {
+    /** What readers are to see while nothing is staged. */
+ ReplicaView present() {
         return ReplicaView.of(
                 log, catchUp.vote(), retired, rows, life.placement().known());
     }
@@ -339,10 +342,20 @@ public final class Replica {
         if (!hasChanges()) {
             return false;
         }
-        maintenance.cancelClearedShares();
+        if (parts.mayRareBeChanged()) {
+            maintenance.cancelClearedShares();
+        }
         mustSync = parts.addTo(batch);
-        readers.show(readers.now().during(rows.staging().changes()));
+        Map<Key, RowChange> changes = rows.staging().changes();
+        if (!changes.isEmpty()) {
+            readers.show(readers.now().during(changes));
+        }
         return true;
+    }
+
+    /** Whether the last flush has looked at more than rows, their marks, the log, and the names of writes. */
+    boolean hasFlushedRareParts() {
+        return parts.hasRare();
     }
 
     /**
@@ -367,11 +380,10 @@ public final class Replica {
     public void written() {
         Staging staging = rows.staging();
         Set<Key> changed = staging.hasGroups() ? staging.keys() : Set.of();
-        staging.clear();
-        indexes.written();
-        rows.writes().written();
-        catchUp.written();
-        readers.show(present());
-        proposer.waits().changed(changed);
+        parts.written();
+        readers.show(parts.hasRare() ? present() : readers.now().after(log));
+        if (!changed.isEmpty()) {
+            proposer.waits().changed(changed);
+        }
     }
 }

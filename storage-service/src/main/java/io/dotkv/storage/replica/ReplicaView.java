@@ -89,6 +89,11 @@ public record ReplicaView(
         return new ReplicaView(clock, Vote.NONE, logRecords, changes, retired, unnamed, placement, resume);
     }
 
+    /** The same after a batch that has changed only rows and the log. */
+    ReplicaView after(EventLog log) {
+        return new ReplicaView(log.clock(), vote, log.size(), Map.of(), retired, unnamed, placement, resume);
+    }
+
     /** The same while a batch is being written. */
     ReplicaView during(Map<Key, RowChange> batch) {
         return new ReplicaView(clock, vote, logRecords, batch, retired, unnamed, placement, resume);

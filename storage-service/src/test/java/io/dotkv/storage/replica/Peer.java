@@ -345,6 +345,9 @@ public final class Peer {
             engine.write(batch, sync);
             CrashPoint.tell(crashPoint, node, true);
             replica.written();
+            if (replica.hasChanges() || !replica.reading().equals(replica.present())) {
+                throw new AssertionError("a batch has left out a change of the replica");
+            }
         }
     }
 

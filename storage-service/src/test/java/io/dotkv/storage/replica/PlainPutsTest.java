@@ -71,6 +71,29 @@ class PlainPutsTest {
     }
 
     @Test
+    void aPlainWriteFlushesNoOtherPartUnlessOneHasChanged() {
+        Peer ann = new Peer(1);
+        Peer bob = new Peer(2);
+        bob.apply(ann.put("k", "1"));
+        WriteId name = WriteId.of("id", Key.of("k"));
+
+        Delta put = ann.mutate(Key.of("k"), Bytes.utf8("2"), Optional.empty(), name).delta();
+        bob.takes(put, name);
+
+        assertThat(List.of(ann, bob)).noneMatch(peer -> peer.replica.hasFlushedRareParts());
+
+        ann.replica.placed(7);
+        ann.put("k", "3");
+
+        assertThat(ann.replica.mustSync()).isTrue();
+        assertThat(ann.replica.reading().placement()).isEqualTo(7);
+
+        ann.delete("k");
+
+        assertThat(ann.replica.hasFlushedRareParts()).isFalse();
+    }
+
+    @Test
     void aPutOfANodeThatIsFarBehindReadsNoRowEither() {
         Peer ann = new Peer(1);
         Peer bob = new Peer(2);

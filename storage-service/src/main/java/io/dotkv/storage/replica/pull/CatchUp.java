@@ -54,6 +54,7 @@ public final class CatchUp {
     private boolean voting;
     private boolean regains;
     private boolean loses;
+    private Runnable onChange = () -> {};
 
     /**
      * From whom a replica must have pulled.
@@ -95,6 +96,11 @@ public final class CatchUp {
         this.needed = needed;
     }
 
+    /** Sets who is told when the vote may change with the next write. */
+    public void onChange(Runnable listener) {
+        onChange = listener;
+    }
+
     /** What the engine said about the vote when the replica was opened. */
     public VoteMark mark() {
         return mark;
@@ -111,6 +117,7 @@ public final class CatchUp {
     /** Others are to be pulled from now. Any thread. */
     public void needs(Donors donors) {
         needed = donors;
+ onChange.run();
     }
 
     /** Whether there is any other replica to pull from. Any thread. */
@@ -127,6 +134,7 @@ public final class CatchUp {
         asked.clear();
         localDonors.clear();
         locallyAsked.clear();
+ onChange.run();
     }
 
     /** Whether it lacks the vote for no other reason than a loss of power. Any thread. */
@@ -153,6 +161,7 @@ public final class CatchUp {
     /** The missing replicas do not answer: if it has only lost power, it votes with the next write. */
     public void stopWaiting() {
         regains |= hasOnlyLostPower && !loses;
+ onChange.run();
     }
 
     /** Whether the vote is lost or comes back with the next write. */
@@ -194,7 +203,8 @@ public final class CatchUp {
                 || !clock.containsAll(end.clock())) {
             return;
         }
-        boolean hasLocalWrites = wanted.local == null || tookLocal(end, wanted.local, wanted.placement == 0);
+        onChange.run();
+ boolean hasLocalWrites = wanted.local == null || tookLocal(end, wanted.local, wanted.placement == 0);
         if (!isRecorded) {
             return;
         }

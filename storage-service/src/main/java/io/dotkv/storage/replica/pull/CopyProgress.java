@@ -27,6 +27,7 @@ final class CopyProgress {
     private @Nullable ResumePoint point;
     private volatile DotSet floors = DotSet.EMPTY;
     private boolean isChanged;
+    private Runnable onChange = () -> {};
 
     CopyProgress(View view, EngineKeys keys) {
         this.place = keys.resume();
@@ -43,7 +44,11 @@ final class CopyProgress {
         }
     }
 
-    /** The retired actors of which the clock has only events that came with this copy. Any thread. */
+    void onChange(Runnable listener) {
+ onChange = listener;
+}
+
+/** The retired actors of which the clock has only events that came with this copy. Any thread. */
     DotSet floors() {
         return floors;
     }
@@ -92,7 +97,8 @@ final class CopyProgress {
 
     private void set(@Nullable ResumePoint next) {
         point = next;
-        isChanged = true;
+ isChanged = true;
+ onChange.run();
     }
 
     boolean isChanged() {

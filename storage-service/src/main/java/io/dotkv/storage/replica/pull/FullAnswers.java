@@ -112,6 +112,11 @@ public final class FullAnswers {
         return progress.floors();
     }
 
+    /** Sets who is told when the resume point changes. */
+    public void onChange(Runnable listener) {
+        progress.onChange(listener);
+    }
+
     /** Whether the resume point has to be written. */
     public boolean isChanged() {
         return progress.isChanged();

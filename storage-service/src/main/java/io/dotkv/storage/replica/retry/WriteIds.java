@@ -59,12 +59,18 @@ public final class WriteIds {
     private boolean isWaiting;
     private long waitedNanos;
     private long lookedNanos;
+    private Runnable onChange = () -> {};
 
     /** @param unknown the events whose names are to be found out, as the engine has them */
     public WriteIds(WriteIdTable writes, DotSet unknown) {
         this.writes = writes;
         this.unknown = unknown;
         this.stored = unknown;
+    }
+
+    /** Sets who is told when the {@link #unknown} events change. */
+    public void onChange(Runnable listener) {
+        onChange = listener;
     }
 
     /** What comes now is a write with this name, or a row of events whose names are not told. */
@@ -153,7 +159,7 @@ public final class WriteIds {
             Key key = write.key().orElse(null);
             dots.forEach(dot ->
                     writes.learn(write.name().get(), dot, key, dot.equals(write.first()) ? write.attempt() : null));
-            unknown = unknown.minus(DotSet.of(dots));
+            setUnknown(unknown.minus(DotSet.of(dots)));
         }
         return isTaken;
     }
@@ -164,7 +170,7 @@ public final class WriteIds {
      * @param clock the own clock after it
      */
     public void ended(PullMessage.End end, DotSet clock) {
-        unknown = unknown.minus(unknown.ofNode(end.node()).intersect(end.clock()));
+        setUnknown(unknown.minus(unknown.ofNode(end.node()).intersect(end.clock())));
         List<IdentifiedWrite> waiting = held.remove(end.answer());
         if (waiting != null) {
             heldCount -= waiting.size();
@@ -196,11 +202,13 @@ public final class WriteIds {
         if (name != null) {
             writes.learn(name, dot, key, facts.get(dot));
             boolean wasUnknown = unknown.contains(dot);
-            unknown = wasUnknown ? unknown.minus(DotSet.of(dot)) : unknown;
+            if (wasUnknown) {
+setUnknown(unknown.minus(DotSet.of(dot)));
+}
             return wasUnknown;
         }
         if (isNew && unnamed.contains(dot)) {
-            unknown = unknown.with(dot);
+            setUnknown(unknown.with(dot));
         }
         return false;
     }
@@ -220,7 +228,14 @@ public final class WriteIds {
 
     /** Gives up finding out. */
     public void forget() {
-        unknown = DotSet.EMPTY;
+        setUnknown(DotSet.EMPTY);
+    }
+
+    private void setUnknown(DotSet events) {
+        if (!events.equals(unknown)) {
+            unknown = events;
+            onChange.run();
+        }
     }
 
     public void addTo(Engine.Batch batch, EngineKeys keys) {

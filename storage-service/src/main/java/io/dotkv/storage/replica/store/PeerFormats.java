@@ -24,6 +24,7 @@ public final class PeerFormats {
 
     private int announced = Feature.UNKNOWN_FORMAT;
     private volatile boolean isChanged;
+    private Runnable onChange = () -> {};
 
     /** What the engine has. */
     public PeerFormats(View view, EngineKeys keys) {
@@ -32,6 +33,11 @@ public final class PeerFormats {
         while (numbers.remaining() >= Integer.BYTES) {
             nodes.add(numbers.getInt());
         }
+    }
+
+    /** Sets who is told when there is something to write. */
+    public void onChange(Runnable listener) {
+        onChange = listener;
     }
 
     /** A peer has said this of itself. Nodes that are no peers any more are forgotten. */
@@ -44,6 +50,9 @@ public final class PeerFormats {
             oldest.add(node);
         }
         oldest.retainAll(peers);
+ if (isChanged) {
+ onChange.run();
+}
     }
 
     public synchronized void announced(int format) {

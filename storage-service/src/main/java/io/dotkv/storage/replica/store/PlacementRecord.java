@@ -16,6 +16,7 @@ public final class PlacementRecord {
     private long known;
     private volatile long learned;
     private boolean written;
+    private Runnable onChange = () -> {};
 
     private PlacementRecord(long made, long known, boolean written) {
         this.made = made;
@@ -39,6 +40,11 @@ public final class PlacementRecord {
         return new PlacementRecord(numbers.getLong(), numbers.getLong(), true);
     }
 
+    /** Sets who is told when there may be something to write. */
+    public void onChange(Runnable listener) {
+        onChange = listener;
+    }
+
     /** The placement number under which the replica was made; 0 when that is not known. */
     public long made() {
         return made;
@@ -52,6 +58,7 @@ public final class PlacementRecord {
     /** The partition has this placement number now. The next batch takes it. */
     public void learn(long placement) {
         learned = Math.max(learned, placement);
+ onChange.run();
     }
 
     /** Whether the next batch has a newer number than the engine. */

@@ -32,6 +32,7 @@ public final class RetiredActors {
     private final SortedMap<Integer, Promised> promised;
     private final TreeSet<Integer> changed = new TreeSet<>();
     private Retirements learned = Retirements.NONE;
+    private Runnable onChange = () -> {};
 
     /**
      * A retirement with the ends of this partition alone.
@@ -43,6 +44,11 @@ public final class RetiredActors {
     public RetiredActors(PartitionId partition, PartitionStore store, View view) {
         this.partition = partition;
         this.promised = store.promised(view);
+    }
+
+    /** Sets who is told when there is something to write. */
+    public void onChange(Runnable listener) {
+        onChange = listener;
     }
 
     /** Told to others when they are durable. */
@@ -122,11 +128,13 @@ public final class RetiredActors {
     private void promise(Retirement retirement, long version) {
         promised.put(retirement.node(), new Promised(retirement, version));
         changed.add(retirement.node());
+ onChange.run();
     }
 
     private void forget(int node) {
         promised.remove(node);
         changed.add(node);
+ onChange.run();
     }
 
     /** The committed ones whose floor the clock can take now. */
