@@ -185,8 +185,9 @@ public record RunProfile(
                         options.workload() == RunOptions.Workload.FEEDS
                                 ? history(shards == 3 ? 2_000 : 0)
                                 : Retention.NONE,
-                        // So little that summaries of rows are forgotten.
-                        4 << 10),
+                        // So little that summaries and hot rows are forgotten.
+                        4 << 10,
+                        32 << 10),
                 Duration.ofSeconds(1),
                 1 << 20);
     }

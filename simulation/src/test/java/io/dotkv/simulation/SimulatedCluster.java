@@ -125,6 +125,11 @@ public final class SimulatedCluster implements AutoCloseable {
             return new Setup(nodes, lateNodes, other, replication, hooks, losesData, engine, regions);
         }
 
+        /** Without the cache of decoded rows, so that the engines see each read of a row. */
+        public Setup withoutHotRows() {
+            return with(storage.with(storage.replicas().withHotRowBytes(0)));
+        }
+
         public Setup with(ReplicationSettings other) {
             return new Setup(nodes, lateNodes, storage, other, hooks, losesData, engine, regions);
         }

@@ -124,7 +124,8 @@ final class SlotStream {
     /** The id of the highest entry; zero if there is none. */
     StreamId topId() {
         if (topId == null) {
-            topId = idOf(end(true));
+            Bytes order = exists() ? slot.state().lastOrder(Kind.STREAM, StreamRecords.ENTRIES) : null;
+            topId = order == null ? StreamId.ZERO : StreamRecords.idIn(order);
         }
         return topId;
     }

@@ -147,7 +147,8 @@ record NodeSettings(
                 .with(usual.replicas()
                         .withKeyLimits(limits)
                         .with(storage.retention())
-                        .withSummaryBytes(memory.rowSummaryBytes()))
+                        .withSummaryBytes(memory.rowSummaryBytes())
+                        .withHotRowBytes(memory.hotRowBytes()))
                 .with(usual.shards()
                         .withQueueBytes(
                                 memory.shardQueueBytes() / usual.threads().shards()));

@@ -8,6 +8,7 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.ForwardingEngine;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,9 @@ final class EngineWork implements FaultHooks {
 
     /** How many deleted keys the cursors have passed, as those of an engine do until a compaction. */
     long passed;
+
+    /** Is told the key of each get. */
+    Consumer<byte[]> onGet = _ -> {};
 
     @Override
     public Engine engine(NodeId node, Engine simulated) {
@@ -40,6 +44,7 @@ final class EngineWork implements FaultHooks {
         @Override
         public byte @Nullable [] get(byte[] key) {
             gets++;
+            onGet.accept(key);
             return counted(super.get(key));
         }
 

@@ -85,7 +85,8 @@ class PagedStringsTest {
     @Test
     void aBitIn16MiBCostsAtMostTwiceWhatOneIn1KiBDoes() {
         EngineWork work = new EngineWork();
-        SimulatedCluster c = SimulatedCluster.of(SimulatedCluster.Setup.of(1).with(work));
+        SimulatedCluster c = SimulatedCluster.of(
+                SimulatedCluster.Setup.of(1).withoutHotRows().with(work));
         ScriptedNode node = c.node("n1");
         int filled = Soak.size(64 << 10, 1 << 20);
         run(c, node, "set small " + "b".repeat(1 << 10), "setbit small 0 1", "setbit large " + LAST_BIT + " 1");

@@ -35,7 +35,7 @@ class StreamCostTest {
 
     private final EngineWork work = new EngineWork();
     private final SimulatedCluster cluster =
-            SimulatedCluster.of(SimulatedCluster.Setup.of(1).with(work));
+            SimulatedCluster.of(SimulatedCluster.Setup.of(1).withoutHotRows().with(work));
     private final ScriptedNode node = cluster.node("n1");
     private long runs;
 

@@ -134,7 +134,12 @@ public final class StorageState {
 
     /** One of the held replicas, as what was found. */
     public Found found(Replica replica) {
-        return new Found(this, replica, shards.get(replica.partition().number() % shards.size()));
+        return new Found(this, replica, shards.get(shardOf(replica.partition(), shards.size())));
+    }
+
+    /** The number of the shard that writes a partition. It stays the same while the process runs. */
+    public static int shardOf(PartitionId partition, int shards) {
+        return partition.number() % shards;
     }
 
     /** Those of these replicas that each shard writes, in order of shard. */

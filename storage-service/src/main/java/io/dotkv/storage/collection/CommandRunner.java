@@ -32,6 +32,7 @@ import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.Room;
 import io.dotkv.storage.replica.retry.OwnAttempt;
 import io.dotkv.storage.replica.store.ExpiryIndex;
+import io.dotkv.storage.replica.write.HotRows;
 import io.dotkv.storage.replica.write.RowSummary;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.List;
@@ -130,6 +131,17 @@ public final class CommandRunner {
      * @throws NotServedException if it cannot run here at present
      */
     public Execution run(Command command, Attempt attempt) {
+        HotRows hot = ports.rows().hotRows();
+        // Scripts come back to their rows: the next script of a job queue reads what this one has written.
+        hot.keepEveryRead(attempt.mode.isDeferred());
+        try {
+            return stage(command, attempt);
+        } finally {
+            hot.keepEveryRead(false);
+        }
+    }
+
+    private Execution stage(Command command, Attempt attempt) {
         sweep.cancelClearedShares(attempt.own);
         ports.indexes().trim();
         Key key = command.key();
@@ -152,7 +164,7 @@ public final class CommandRunner {
                 return Execution.unchanged(reply);
             }
             return renewsTooLate(edit, state, attempt)
-                    ? run(command, attempt.atPresent())
+                    ? stage(command, attempt.atPresent())
                     : new Change(command, state, edit, attempt).stage(reply);
         } catch (CommandException e) {
             return Execution.unchanged(e.reply());

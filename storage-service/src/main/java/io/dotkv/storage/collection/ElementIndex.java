@@ -62,7 +62,7 @@ final class ElementIndex {
         this.header = header;
         this.engine = engine;
         this.places = places;
-        this.order = new OrderIndex(places.elementOrder(control), header, gaps);
+        this.order = new OrderIndex(places.elementOrder(control), keys.kind(), header, gaps);
         this.digests = new DigestIndex(places.elementDigests(control), gaps);
         this.rows = new Overlay(gaps);
         this.groups = keys.kind() == Kind.STREAM
@@ -231,8 +231,7 @@ final class ElementIndex {
             recount();
         } else if (!before.hasLeavesOf(after)
                 && (header.countedUpTo == null || digest.compareTo(header.countedUpTo) <= 0)) {
-            tally(digest, before, -1);
-            tally(digest, after, 1);
+            move(digest, tally(digest, before, -1), tally(digest, after, 1));
         }
         onlyInline = DotSet.EMPTY;
     }
@@ -282,6 +281,8 @@ final class ElementIndex {
 
     /** Counts up to so many further rows, and returns how many. A damaged row is counted when it is mended. */
     int count(RowWriter writer, int limit, Consumer<Key> onDamage) {
+        // A change of a cached row that the engine has lost would take away an element that was not counted.
+        writer.hotRows().clear();
         int counted = 0;
         try (Overlay.Walk walk = walkRows(Range.above(Objects.requireNonNull(header.countedUpTo)))) {
             for (; counted < limit && walk.hasNext(); counted++) {
@@ -289,7 +290,7 @@ final class ElementIndex {
                 Bytes digest = keys.digestIn(keyOf(entry));
                 header.countedUpTo = digest;
                 try {
-                    tally(digest, rowOf(entry, writer), 1);
+                    move(digest, null, tally(digest, rowOf(entry, writer), 1));
                 } catch (DamagedRowException e) {
                     onDamage.accept(e.key());
                 }
@@ -299,7 +300,18 @@ final class ElementIndex {
         return counted;
     }
 
-    private void tally(Bytes digest, Row row, int sign) {
+    /** Moves an element in the order. Null stands for no place. */
+    private void move(Bytes digest, @Nullable Bytes from, @Nullable Bytes to) {
+        if (from != null && !from.equals(to)) {
+            order.remove(from);
+        }
+        if (to != null && !to.equals(from)) {
+            order.add(to, digest);
+        }
+    }
+
+    /** Counts a row, for 1, or takes it out of the counts, for -1. Returns its place in the order, if it has one. */
+    private @Nullable Bytes tally(Bytes digest, Row row, int sign) {
         List<Leaf> leaves = undeleted(row);
         header.rows += row.leaves().isEmpty() ? 0 : sign;
         header.size += leaves.isEmpty() ? 0 : sign;
@@ -315,11 +327,7 @@ final class ElementIndex {
         if (place != null) {
             header.expiring += keys.kind() == Kind.HASH ? sign : 0;
             header.entries += keys.kind() == Kind.STREAM && StreamRecords.ENTRIES.contains(place) ? sign : 0;
-            if (sign > 0) {
-                order.add(place, digest);
-            } else {
-                order.remove(place);
-            }
+
             if (groups != null && groups.follows(place)) {
                 groups.tally(ElementLeaves.element(Kind.STREAM, leaves), digest, sign);
             }
@@ -332,6 +340,7 @@ final class ElementIndex {
             boolean isPassed = header.sweptUpTo == null || digest.compareTo(header.sweptUpTo) <= 0;
             header.sweptUpTo = isPassed && hasDeleted(row) ? Bytes.EMPTY : header.sweptUpTo;
         }
+        return place;
     }
 
     /** Where the order lists the element with these leaves; null if it does not. */

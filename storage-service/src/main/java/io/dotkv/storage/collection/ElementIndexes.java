@@ -56,7 +56,7 @@ public final class ElementIndexes implements Staging.Listener {
     private final SequencedMap<Key, List<Leaf>> continued = new LinkedHashMap<>();
 
     private Runnable onStep = () -> {};
- private Runnable onUse = () -> {};
+    private Runnable onUse = () -> {};
 
     public ElementIndexes(RowWriter rows, Engine engine, EngineKeys places) {
         this.rows = rows;
@@ -90,7 +90,7 @@ public final class ElementIndexes implements Staging.Listener {
     /** The index of a collection. It stays valid until {@link #trim}. */
     ElementIndex of(ElementRows collection) {
         onUse.run();
- ElementIndex index = open.get(collection);
+        ElementIndex index = open.get(collection);
         if (index == null) {
             index = load(collection);
             open.put(collection, index);
@@ -129,7 +129,7 @@ public final class ElementIndexes implements Staging.Listener {
 
     /** The index has changed by itself. */
     void touched(ElementIndex index) {
- onUse.run();
+        onUse.run();
         changed.add(index);
     }
 

@@ -2,7 +2,9 @@ package io.dotkv.storage.collection;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
+import io.dotkv.kernel.collections.StreamRecords;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.View;
@@ -25,47 +27,70 @@ final class OrderIndex {
     private static final int STEP_BYTES = 256;
 
     private final Bytes prefix;
+    private final boolean isOfStream;
     private final IndexHeader header;
     private final Overlay entries;
     private final RankSamples samples = new RankSamples();
 
-    /** Whether the bounds in the header were taken from entries that are still there. These are only hints. */
-    private boolean isLowTight;
+    /* The ends, where they are known and their orders are short. A walk begins with them, and reads nothing for
+     * that. */
+    private Overlay.@Nullable Entry first;
+    private Overlay.@Nullable Entry last;
 
-    private boolean isHighTight;
+    /**
+     * The last of the {@link StreamRecords#ENTRIES}, whose order has its id. The other records of a stream follow it.
+     */
+    private Overlay.@Nullable Entry lastOfEntries;
 
-    OrderIndex(byte[] prefix, IndexHeader header, KnownGaps gaps) {
+    OrderIndex(byte[] prefix, Kind kind, IndexHeader header, KnownGaps gaps) {
+        this.isOfStream = kind == Kind.STREAM;
         this.entries = new Overlay(gaps);
         this.prefix = Bytes.wrap(prefix);
         this.header = header;
     }
 
     void add(Bytes order, Bytes digest) {
-        entries.put(keyOf(order), digest.array());
+        Overlay.Entry entry = new Overlay.Entry(Bytes.wrap(keyOf(order)), digest, false);
+        entries.put(entry.key().array(), digest.array());
         samples.changed(order, 1);
         if (order.compareTo(header.low) < 0) {
-            lowest(order);
+            lowest(order, entry);
         }
         if (header.high != null && order.compareTo(header.high) >= 0) {
-            highest(order);
+            highest(order, entry);
+        }
+        boolean isAboveEntries =
+                lastOfEntries == null ? header.entries == 1 : entry.key().compareTo(lastOfEntries.key()) > 0;
+        if (isAboveEntries && StreamRecords.ENTRIES.contains(order)) {
+            lastOfEntries = ifShort(order, entry);
         }
     }
 
     void remove(Bytes order) {
-        entries.delete(keyOf(order));
+        byte[] key = keyOf(order);
+        entries.delete(key);
         samples.changed(order, -1);
-        isLowTight &= !order.equals(header.low);
-        isHighTight &= header.high != null && !header.high.startsWith(order);
+        first = unlessAt(key, first);
+        last = unlessAt(key, last);
+        lastOfEntries = unlessAt(key, lastOfEntries);
     }
 
-    private void lowest(Bytes order) {
+    private static Overlay.@Nullable Entry unlessAt(byte[] key, Overlay.@Nullable Entry end) {
+        return end == null || Arrays.equals(end.key().array(), key) ? null : end;
+    }
+
+    private void lowest(Bytes order, Overlay.Entry entry) {
         header.low = cut(order, BOUND_BYTES);
-        isLowTight = order.length() <= BOUND_BYTES;
+        first = ifShort(order, entry);
     }
 
-    private void highest(Bytes order) {
+    private void highest(Bytes order, Overlay.Entry entry) {
         header.high = boundAbove(order);
-        isHighTight = order.length() < BOUND_BYTES;
+        last = ifShort(order, entry);
+    }
+
+    private static Overlay.@Nullable Entry ifShort(Bytes order, Overlay.Entry entry) {
+        return order.length() < BOUND_BYTES ? entry : null;
     }
 
     void wipe() {
@@ -73,6 +98,9 @@ final class OrderIndex {
         samples.clear();
         header.low = Bytes.EMPTY;
         header.high = null;
+        first = null;
+        last = null;
+        lastOfEntries = null;
     }
 
     Overlay.Walk walk(View view, Range range, boolean isReverse) {
@@ -82,7 +110,14 @@ final class OrderIndex {
                         keyOf(startsAtLow(range) ? header.low : range.from()),
                         to == null ? end() : keyOf(to),
                         isReverse)
-                .expectingEntry(isReverse ? isHighTight && endsAtHigh(range) : isLowTight && startsAtLow(range));
+                .beginningWith(knownEnd(range, isReverse));
+    }
+
+    private Overlay.@Nullable Entry knownEnd(Range range, boolean isReverse) {
+        if (!isReverse) {
+            return startsAtLow(range) ? first : null;
+        }
+        return range.equals(StreamRecords.ENTRIES) ? lastOfEntries : endsAtHigh(range) ? last : null;
     }
 
     /** Whether it has samples of ranks, which are costly to find again. */
@@ -133,10 +168,13 @@ final class OrderIndex {
 
     /** A walk has begun with this entry. */
     void foundFirst(Range range, boolean isReverse, Overlay.Entry entry) {
-        if (isReverse && endsAtHigh(range)) {
-            highest(orderOf(entry));
+        Bytes order = orderOf(entry);
+        if (isReverse && range.equals(StreamRecords.ENTRIES)) {
+            lastOfEntries = ifShort(order, entry);
+        } else if (isReverse && endsAtHigh(range)) {
+            highest(order, entry);
         } else if (!isReverse && startsAtLow(range)) {
-            lowest(orderOf(entry));
+            lowest(order, entry);
         }
     }
 
@@ -153,8 +191,10 @@ final class OrderIndex {
         entries.written();
     }
 
+    /** No record of a stream lies below its entries. */
     private boolean startsAtLow(Range range) {
-        return range.from().compareTo(header.low) <= 0;
+        return range.from().compareTo(header.low) <= 0
+                || (isOfStream && range.from().equals(StreamRecords.ENTRIES.from()));
     }
 
     private boolean endsAtHigh(Range range) {

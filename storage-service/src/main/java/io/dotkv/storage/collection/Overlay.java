@@ -117,7 +117,7 @@ final class Overlay {
         /** Whether it has found nothing since a jump. To widen that gap takes no memory, and joins it to the next. */
         private boolean isBehindGap;
 
-        private boolean expectsEntry;
+        private @Nullable Entry known;
 
         private Walk(View view, Bytes from, Bytes to, boolean isReverse) {
             this.view = view;
@@ -126,16 +126,17 @@ final class Overlay {
             this.isReverse = isReverse;
         }
 
-        /** An entry is likely to be exactly where the walk begins. To get it costs much less than a seek. */
-        Walk expectingEntry(boolean isLikely) {
-            expectsEntry = isLikely;
+        /** @param entry exists, and the range has none before it in the direction of the walk; null if none is known */
+        Walk beginningWith(@Nullable Entry entry) {
+            known = entry != null && entry.key.compareTo(from) >= 0 && entry.key.compareTo(to) < 0 ? entry : null;
             return this;
         }
 
         @Override
         protected @Nullable Entry computeNext() {
             while (from.compareTo(to) < 0) {
-                Entry found = scan != null ? step(scan) : expectsEntry ? atBound() : isReverse ? jumpDown() : jumpUp();
+                Entry found = known != null ? known : scan != null ? step(scan) : isReverse ? jumpDown() : jumpUp();
+                known = null;
                 if (found != null) {
                     isBehindGap = false;
                     moveTo(isReverse ? found.key : Range.above(found.key));
@@ -187,7 +188,7 @@ final class Overlay {
 
         /** The entry with the very next key that there can be, if it exists. */
         private @Nullable Entry atBound() {
-            expectsEntry = false;
+
             if (!isReverse) {
                 return from.compareTo(to) < 0 ? get(view, from) : null;
             }

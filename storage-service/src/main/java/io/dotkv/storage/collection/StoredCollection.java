@@ -112,8 +112,22 @@ final class StoredCollection {
         return large == null || !inline.isEmpty() ? null : large.groupIndex();
     }
 
+    /** It reads no element row. */
+    @Nullable
+    Bytes lastOrder(Range range) {
+        if (large != null && isCountedByIndex(range) && large.index().entries() == 0) {
+            return null;
+        }
+        Iterator<LargeCollection.Found> walk = walk(range, true);
+        return walk.hasNext() ? walk.next().place() : null;
+    }
+
+    private boolean isCountedByIndex(Range range) {
+        return kind == Kind.STREAM && inline.isEmpty() && range.equals(StreamRecords.ENTRIES);
+    }
+
     long count(Range range) {
-        if (kind == Kind.STREAM && large != null && inline.isEmpty() && range.equals(StreamRecords.ENTRIES)) {
+        if (large != null && isCountedByIndex(range)) {
             return large.index().entries();
         }
         int near = Iterators.advance(walk(range, false), FAR);

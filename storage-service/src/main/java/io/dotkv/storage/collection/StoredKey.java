@@ -228,6 +228,11 @@ public final class StoredKey implements KeyState, AutoCloseable {
     }
 
     @Override
+    public @Nullable Bytes lastOrder(Kind kind, Range range) {
+        return collection(kind).lastOrder(range);
+    }
+
+    @Override
     public long count(Kind kind, Range range) {
         return range.equals(Range.ALL) ? size(kind) : collection(kind).count(range);
     }

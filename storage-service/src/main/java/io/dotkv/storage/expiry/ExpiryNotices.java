@@ -144,13 +144,13 @@ public final class ExpiryNotices implements Staging.Preview {
     /** Stages the marks for the fields of the strict hashes that a batch changes. */
     public void markStrictFields(Staging staging) {
         staging.changes().forEach((row, change) -> {
-                for (Mark added : StrictFieldMarks.move(index, row, change)) {
-                    if (isLate(added)) {
-                        listener.expired(Objects.requireNonNull(StrictFieldMarks.hashOf(added)), true, Expiry.FIELDS);
-}
-}
-});
-}
+            for (Mark added : StrictFieldMarks.move(index, row, change)) {
+                if (isLate(added)) {
+                    listener.expired(Objects.requireNonNull(StrictFieldMarks.hashOf(added)), true, Expiry.FIELDS);
+                }
+            }
+        });
+    }
 
     /** Whether somebody listens, and this is the row of a client's key or of a field. */
     private boolean isWanted(Key row) {

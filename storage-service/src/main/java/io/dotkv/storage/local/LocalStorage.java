@@ -115,8 +115,7 @@ public final class LocalStorage implements Storage {
         this.readers =
                 new ReadWorkers(environment.workers().readers(settings.threads().readers()));
         this.loss = new PossibleLoss(engine);
-        ReplicaOpener opener =
-                new ReplicaOpener(engine, settings.replicas(), environment.random(), identities.isAccepted(), loss);
+        ReplicaOpener opener = new ReplicaOpener(engine, settings, environment.random(), identities.isAccepted(), loss);
         this.assigned = new AssignedReplicas(
                 identities,
                 new StartupCheck(engine, identities, settings, environment, engineHealth),

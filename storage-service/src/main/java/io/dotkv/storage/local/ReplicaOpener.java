@@ -6,16 +6,19 @@ import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.ReplicaSettings;
 import io.dotkv.storage.replica.ReplicaStart;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.store.PlacementRecord;
+import io.dotkv.storage.replica.write.HotRowTable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,13 +37,20 @@ final class ReplicaOpener {
     private final PossibleLoss loss;
     private final ReleasedReplicas released;
 
+    /** One for each shard. */
+    private final List<HotRowTable> tables;
+
     /**
      * @param isAccepted whether somebody has said that the data is the newest there is
      * @param loss is told of partitions that were left out of rebuilt files
      */
-    ReplicaOpener(Engine engine, ReplicaSettings settings, RandomSource random, boolean isAccepted, PossibleLoss loss) {
+    ReplicaOpener(Engine engine, StorageSettings storage, RandomSource random, boolean isAccepted, PossibleLoss loss) {
         this.engine = engine;
-        this.settings = settings;
+        this.settings = storage.replicas();
+        int shards = storage.threads().shards();
+        this.tables = Stream.generate(() -> new HotRowTable(settings.hotRowBytes() / shards))
+                .limit(shards)
+                .toList();
         this.random = random;
         this.isAccepted = isAccepted;
         this.loss = loss;
@@ -96,12 +106,16 @@ final class ReplicaOpener {
                         : ReleasedReplicas.isOutdated(partition, record.made());
                 if (isLeft) {
                     others.add(new ReplicaStart(newLife(), false, isAccepted, new CatchUp.Donors(0, 0), settings)
-                            .open(store.partition(), record.known(), engine, batch));
+                            .open(store.partition(), record.known(), engine, batch, tableOf(store.partition())));
                 }
             }
         }
         engine.write(batch, true);
         return others;
+    }
+
+    private HotRowTable tableOf(PartitionId partition) {
+        return tables.get(StorageState.shardOf(partition, tables.size()));
     }
 
     private String newLife() {
@@ -153,7 +167,7 @@ final class ReplicaOpener {
         boolean isNew = partition.joining() && new PartitionStore(partition.partition()).replicaId(engine) == null;
         Replica opened = new ReplicaStart(
                         newLife(), losesVote || isNew, isAccepted && !isNew, donors(partition), settings)
-                .open(partition.partition(), partition.placement(), engine, batch);
+                .open(partition.partition(), partition.placement(), engine, batch, tableOf(partition.partition()));
         if (opened.catchUp().mark().isLeftOut()) {
             loss.leftOut(partition.partition(), assignment);
         } else if (opened.catchUp().mark().hasLostJournal()) {

@@ -1,15 +1,14 @@
 package io.dotkv.storage.replica;
 
-import io.dotkv.storage.replica.pull.FullAnswers;
-import io.dotkv.storage.replica.retry.WriteIds;
-import io.dotkv.storage.replica.retry.WriteIdTable;
-import io.dotkv.storage.replica.store.ExpiryIndex;
-import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.collection.ElementIndexes;
 import io.dotkv.storage.expiry.ExpirySweep;
+import io.dotkv.storage.replica.pull.FullAnswers;
+import io.dotkv.storage.replica.retry.WriteIdTable;
+import io.dotkv.storage.replica.retry.WriteIds;
+import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.EventLog;
-import io.dotkv.storage.replica.store.PartitionStore;
+import io.dotkv.storage.replica.store.ExpiryIndex;
 import io.dotkv.storage.replica.store.PeerFormats;
 import io.dotkv.storage.replica.store.RetiredActors;
 import io.dotkv.storage.replica.write.RowWriter;
@@ -132,7 +131,7 @@ final class DurableParts {
 
     /** The last batch is written. */
     void written() {
-        staging.clear();
+        staging.written();
         if (hasWrites) {
             writes.written();
         }

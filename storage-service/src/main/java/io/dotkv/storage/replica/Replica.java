@@ -1,7 +1,5 @@
 package io.dotkv.storage.replica;
 
-import io.dotkv.storage.replica.write.RowChange;
-import java.util.Map;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -29,11 +27,15 @@ import io.dotkv.storage.replica.store.PeerFormats;
 import io.dotkv.storage.replica.store.PlacementRecord;
 import io.dotkv.storage.replica.store.RetiredActors;
 import io.dotkv.storage.replica.write.ChangeNotices;
+import io.dotkv.storage.replica.write.HotRowTable;
+import io.dotkv.storage.replica.write.HotRows;
+import io.dotkv.storage.replica.write.RowChange;
 import io.dotkv.storage.replica.write.RowWriter;
 import io.dotkv.storage.replica.write.SiblingCount;
 import io.dotkv.storage.replica.write.Staging;
 import io.dotkv.storage.strict.GroupProposer;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +91,7 @@ public final class Replica {
     record Life(String name, CatchUp catchUp, PlacementRecord placement) {}
 
     /** The replica as the engine has it; {@link ReplicaStart} makes it. */
-    Replica(PartitionStore store, Engine engine, Life life, ReplicaSettings settings) {
+    Replica(PartitionStore store, Engine engine, Life life, ReplicaSettings settings, HotRowTable table) {
         this.partition = store.partition();
         this.store = store;
         this.life = life;
@@ -97,8 +99,8 @@ public final class Replica {
         this.settings = settings;
         this.log = new EventLog(store, engine, settings.logRetention());
         this.retired = new RetiredActors(partition, store, engine);
-        FullAnswers answers = new FullAnswers(engine, store.keys());
-        this.rows = new RowWriter(engine, store, log, retired, answers);
+        this.rows = new RowWriter(engine, store, log, retired, new HotRows(table));
+        FullAnswers answers = rows.answers();
         HistoryWriter history = new HistoryWriter(partition, rows, settings.history());
         ActorRetirement retirement = new ActorRetirement(partition, rows, history, retired, log);
         PullTaker pulls = new PullTaker(rows, log, catchUp, retired, answers);
@@ -119,7 +121,8 @@ public final class Replica {
         this.maintenance =
                 new ReplicaMaintenance(rows, retirement, catchUp, new ReplicaMaintenance.Sweeps(expiry, excess), peers);
         this.localWrites = new LocalWrites(collections, settings.keyLimits());
-        this.parts = new DurableParts(rows, expiry, new DurableParts.RareParts(indexes, answers, rows.writeIds(), retired, formats, life));
+        this.parts = new DurableParts(
+                rows, expiry, new DurableParts.RareParts(indexes, answers, rows.writeIds(), retired, formats, life));
         this.readers = new ReadView(engine, store, present());
     }
 
@@ -148,7 +151,7 @@ public final class Replica {
             readers.show(ReplicaView.NOTHING);
             abandoned = true;
             clearable = true;
-            rows.staging().summaries().clear();
+            memory.forgetRows();
         }
         return abandoned;
     }
@@ -170,7 +173,7 @@ public final class Replica {
         if (rows.staging().isEmpty() && !abandoned) {
             abandoned = true;
             readers.show(present().withoutVote());
-            rows.staging().summaries().clear();
+            memory.forgetRows();
         }
         return abandoned;
     }
@@ -195,7 +198,7 @@ public final class Replica {
     }
 
     /** What readers are to see while nothing is staged. */
- ReplicaView present() {
+    ReplicaView present() {
         return ReplicaView.of(
                 log, catchUp.vote(), retired, rows, life.placement().known());
     }
@@ -248,6 +251,11 @@ public final class Replica {
     /** See {@link ReplicaMemory#share}. Any thread. */
     public void shareMemory(int replicas) {
         memory.share(replicas);
+    }
+
+    /** The decoded rows that it has in memory. */
+    HotRows hotRows() {
+        return rows.hotRows();
     }
 
     /** Whether it uses memory to walk around removed elements. */
@@ -374,6 +382,7 @@ public final class Replica {
     /** The last flush has failed, and with it the engine: readers need not wait for it. Nothing is written any more. */
     public void failed() {
         readers.fail();
+        memory.forgetRows();
     }
 
     /** The last flush is durable: readers may see it. */

@@ -27,6 +27,12 @@ final class ReplicaMemory {
         rows.staging().summaries().limit(shareBytes);
     }
 
+    /** The engine may come to have other rows than the replica has written. */
+    void forgetRows() {
+        rows.staging().summaries().clear();
+        rows.hotRows().clear();
+    }
+
     /**
      * Few replicas have collections with many removals. So half of the memory for gaps is for those that have some, and
      * the other half lets each replica begin.

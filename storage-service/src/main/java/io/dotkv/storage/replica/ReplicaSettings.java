@@ -15,12 +15,15 @@ import io.dotkv.storage.api.feed.Retention;
  * @param summaryBytes how much memory all replicas of a storage use to know rows without reading them. A row takes 29
  *     bytes and its key. They use up to as much again to walk around the removed elements of collections. Default 256
  *     KiB; a node takes it from its memory plan
+ * @param hotRowBytes how much memory all shards of a storage use for decoded rows. Each uses at most 1 MiB. Default 256
+ *     KiB; a node takes it from its memory plan
  */
 public record ReplicaSettings(
-        KeyLimits keyLimits, long logRetention, int pullBytes, Retention history, long summaryBytes) {
+        KeyLimits keyLimits, long logRetention, int pullBytes, Retention history, long summaryBytes, long hotRowBytes) {
     static final int PULL_BYTES = 64 << 10;
     private static final long LEAST_RANGE_BYTES = 4 << 10;
     private static final long SUMMARY_BYTES = 256 << 10;
+    private static final long HOT_ROW_BYTES = 256 << 10;
 
     /** With the usual size of messages. */
     public ReplicaSettings(KeyLimits keyLimits, long logRetention) {
@@ -29,7 +32,7 @@ public record ReplicaSettings(
 
     /** Without history. */
     public ReplicaSettings(KeyLimits keyLimits, long logRetention, int pullBytes) {
-        this(keyLimits, logRetention, pullBytes, Retention.NONE, SUMMARY_BYTES);
+        this(keyLimits, logRetention, pullBytes, Retention.NONE, SUMMARY_BYTES, HOT_ROW_BYTES);
     }
 
     public ReplicaSettings {
@@ -44,14 +47,18 @@ public record ReplicaSettings(
     }
 
     public ReplicaSettings withKeyLimits(KeyLimits limits) {
-        return new ReplicaSettings(limits, logRetention, pullBytes, history, summaryBytes);
+        return new ReplicaSettings(limits, logRetention, pullBytes, history, summaryBytes, hotRowBytes);
     }
 
     public ReplicaSettings with(Retention other) {
-        return new ReplicaSettings(keyLimits, logRetention, pullBytes, other, summaryBytes);
+        return new ReplicaSettings(keyLimits, logRetention, pullBytes, other, summaryBytes, hotRowBytes);
     }
 
     public ReplicaSettings withSummaryBytes(long bytes) {
-        return new ReplicaSettings(keyLimits, logRetention, pullBytes, history, bytes);
+        return new ReplicaSettings(keyLimits, logRetention, pullBytes, history, bytes, hotRowBytes);
+    }
+
+    public ReplicaSettings withHotRowBytes(long bytes) {
+        return new ReplicaSettings(keyLimits, logRetention, pullBytes, history, summaryBytes, bytes);
     }
 }

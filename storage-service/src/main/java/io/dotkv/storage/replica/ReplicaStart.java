@@ -6,6 +6,7 @@ import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.store.PlacementRecord;
 import io.dotkv.storage.replica.store.VoteMark;
+import io.dotkv.storage.replica.write.HotRowTable;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -24,8 +25,9 @@ public record ReplicaStart(
      * the batch.
      *
      * @param placement the placement number of the partition
+     * @param table shared by the replicas of a shard
      */
-    public Replica open(PartitionId partition, long placement, Engine engine, Engine.Batch batch) {
+    public Replica open(PartitionId partition, long placement, Engine engine, Engine.Batch batch, HotRowTable table) {
         PartitionStore store = new PartitionStore(partition);
         String known = store.replicaId(engine);
         String id = known == null ? life : known;
@@ -40,12 +42,17 @@ public record ReplicaStart(
         PlacementRecord numbers =
                 known == null ? PlacementRecord.first(placement) : PlacementRecord.read(engine, store.keys());
         numbers.addTo(batch, store.keys());
-        Replica replica = new Replica(store, engine, new Replica.Life(name, catchUp, numbers), settings);
+        Replica replica = new Replica(store, engine, new Replica.Life(name, catchUp, numbers), settings, table);
         if (!catchUp.isVoting()) {
             batch.put(store.keys().catchingUp(), mark.bytes());
         } else if ((isAccepted && !mark.isLeftOut()) || mark.hasLostJournal() || found.hasLostPower()) {
             batch.delete(store.keys().catchingUp());
         }
         return replica;
+    }
+
+    /** The same for a replica that shares its memory for hot rows with no other. */
+    public Replica open(PartitionId partition, long placement, Engine engine, Engine.Batch batch) {
+        return open(partition, placement, engine, batch, new HotRowTable(settings.hotRowBytes()));
     }
 }

@@ -208,6 +208,8 @@ public final class ReplicatedWrites {
      */
     public RowRepair mend(Key key, Row row, boolean acceptsLoss) {
         Delta delta = new Delta(key, row.leaves(), row.context(), List.of());
+        // A cached row would hide that the stored one is damaged.
+        rows.hotRows().clear();
         try {
             rows.join(delta, rows.row(key));
             return RowRepair.READABLE;

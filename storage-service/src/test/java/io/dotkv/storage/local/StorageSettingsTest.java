@@ -32,6 +32,7 @@ class StorageSettingsTest {
         assertThat(changed(replicas, replicas.withKeyLimits(new KeyLimits(1, 2, 3))))
                 .containsExactly("keyLimits");
         assertThat(changed(replicas, replicas.withSummaryBytes(1))).containsExactly("summaryBytes");
+        assertThat(changed(replicas, replicas.withHotRowBytes(1))).containsExactly("hotRowBytes");
         KeyLimits limits = replicas.keyLimits();
         assertThat(changed(limits, limits.withSiblings(1))).containsExactly("siblings");
         assertThat(changed(limits, limits.withLeafBytes(1))).containsExactly("leafBytes");

@@ -7,6 +7,7 @@ import com.google.common.collect.Lists;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Retirements;
 import io.dotkv.kernel.Row;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * One collection on three real replicas, which all take commands. Deltas are lost, late and repeated, pulls are
@@ -207,11 +209,17 @@ final class CollectionModel {
         Row control = host.peer.stored(rows.control());
         DotSet cleared = LargeCollections.cleared(control);
         boolean showsRows = hasHead && !LargeCollections.isPastDeadline(control, wallMillis);
+        Map<Key, Row> all = host.rows();
+        assertThat(deltas.stream()
+                        .flatMap(delta -> Stream.concat(Stream.of(delta), delta.parts().stream()))
+                        .map(Delta::key)
+                        .filter(key -> !host.cachesAsStored(key, all)))
+                .as("the rows that the cache has wrong")
+                .isEmpty();
         List<Leaf> live = new ArrayList<>();
-        host.rows()
-                .forEach((key, row) -> row.liveAt(wallMillis).leaves().stream()
-                        .filter(leaf -> !key.isReserved() || (showsRows && !cleared.contains(leaf.dot())))
-                        .forEach(live::add));
+        all.forEach((key, row) -> row.liveAt(wallMillis).leaves().stream()
+                .filter(leaf -> !key.isReserved() || (showsRows && !cleared.contains(leaf.dot())))
+                .forEach(live::add));
         List<String> stored = ElementLeaves.byName(commands.kind, live).values().stream()
                 .sorted(Comparator.comparing(
                         leaves -> ElementLeaves.element(commands.kind, leaves).order()))

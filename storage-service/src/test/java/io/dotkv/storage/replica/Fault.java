@@ -60,4 +60,6 @@ enum Fault {
     OUTDATED_DISKS_ARE_USED,
     /** A write that comes when its actor is retired is confirmed, since the floor covers it. */
     LATE_WRITES_OF_RETIRED_ACTORS_ARE_CONFIRMED,
+    /** The cache of hot rows keeps a row as it was before a batch. */
+    CACHED_ROWS_MISS_CHANGES,
 }

@@ -16,6 +16,7 @@ import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.PartitionStore;
+import io.dotkv.storage.replica.write.HotRows;
 import io.dotkv.storage.simulated.CrashableEngine;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +68,7 @@ final class Host {
                 batch.put(STORE.keys().row(key), Encoding.encodeRow(changed));
             }
         });
-        peer.engine.write(batch, true);
+        peer.tamper(batch::applyTo);
     }
 
     /** A write has come over the network. It is confirmed unless it is refused. */
@@ -137,12 +138,27 @@ final class Host {
     }
 
     void write() {
+        Map<Key, Row> before = fault == Fault.CACHED_ROWS_MISS_CHANGES ? rows() : Map.of();
         peer.write();
+        before.forEach(this::cacheAgain);
         unconfirmed.forEach(dot -> history.confirmed(dot, peer.node()));
         unconfirmed.clear();
         if (fault == Fault.STRIPPED_BY_THE_WHOLE_CLOCK) {
             stripByWholeClock();
         }
+    }
+
+    private void cacheAgain(Key key, Row old) {
+        HotRows hot = peer.replica.hotRows();
+        hot.keepEveryRead(hot.get(key) != null);
+        hot.read(key, old);
+        hot.keepEveryRead(false);
+    }
+
+    /** Whether the cache has no other row of a key than the engine. */
+    boolean cachesAsStored(Key key, Map<Key, Row> stored) {
+        Row cached = peer.replica.hotRows().get(key);
+        return cached == null || cached.equals(stored.getOrDefault(key, Row.EMPTY));
     }
 
     private void stripByWholeClock() {

@@ -26,6 +26,7 @@ import java.util.TreeMap;
  * I5   no dot is issued twice
  * I6   the own events in the clock have no gaps, and nobody knows of more than were issued
  * I7   a row is stored exactly when it has a leaf or a residual context, and marked exactly when it has a residual
+ * I8   a row in the cache of hot rows is the stored one
  * Q3   every quorum shows a try of each acknowledged put that may have been tried again, unless another write has replaced one
  * Q1   every quorum of voters shows each acknowledged event: itself or what replaced it, and nothing that it replaced
  * </pre>
@@ -37,7 +38,7 @@ final class Invariants {
         this.history = history;
     }
 
-    /** I1 to I7 at one replica. */
+    /** I1 to I8 at one replica. */
     void check(Host host) {
         Map<Key, Row> rows = host.rows();
         DotSet clock = host.peer.clock();
@@ -45,6 +46,10 @@ final class Invariants {
         checkRows(host, rows, clock);
         checkLog(host, clock);
         checkOwn(host, clock);
+        for (GhostHistory.Event event : history.events()) {
+            GhostHistory.check(
+                    host.cachesAsStored(event.key, rows), "I8", () -> "the cache has another row of " + event.key);
+        }
     }
 
     private void checkEvents(Map<Key, Row> rows, DotSet clock) {

@@ -65,6 +65,19 @@ class MendingTest {
     }
 
     @Test
+    void theCacheOfHotRowsHidesDamageNeitherFromReadersNorFromTheRepair() {
+        everywhere(ann.put(CART, "apples"));
+        Row stored = ann.stored(CART);
+        ann.damage(CART);
+        ann.replica.hotRows().keepEveryRead(true);
+        ann.replica.hotRows().read(Key.of(CART), stored);
+
+        assertThatThrownBy(() -> ann.replica.read(Key.of(CART), false)).isInstanceOf(DamagedRowException.class);
+        assertThat(mend(ann, of(ben, cyd), false)).isEqualTo(RowRepair.REPLACED);
+        heal("apples");
+    }
+
+    @Test
     void aDeletedKeyStaysDeletedWhenItsRowIsMended() {
         everywhere(ann.put(CART, "apples"));
         ann.damage(CART);

@@ -306,11 +306,12 @@ public final class Peer {
         }
     }
 
-    /** Changes what the engine has behind the replica's back. */
+    /** Changes what the engine has behind the replica's back, when it has no rows in its cache. */
     public void tamper(Consumer<Engine.Batch> changes) {
         Engine.Batch batch = new Engine.Batch();
         changes.accept(batch);
         engine.write(batch, true);
+        replica.hotRows().clear();
     }
 
     /** Makes the row of a key unreadable. */

@@ -77,7 +77,8 @@ class PlainPutsTest {
         bob.apply(ann.put("k", "1"));
         WriteId name = WriteId.of("id", Key.of("k"));
 
-        Delta put = ann.mutate(Key.of("k"), Bytes.utf8("2"), Optional.empty(), name).delta();
+        Delta put =
+                ann.mutate(Key.of("k"), Bytes.utf8("2"), Optional.empty(), name).delta();
         bob.takes(put, name);
 
         assertThat(List.of(ann, bob)).noneMatch(peer -> peer.replica.hasFlushedRareParts());
@@ -180,6 +181,7 @@ class PlainPutsTest {
             WriteId name = name(key);
             Mutation.Replace<DotSet> write = write(quick, key);
             HybridTime time = HybridTime.ofMillis(millis);
+            List.of(quick, general).forEach(twin -> twin.replica.hotRows().clear());
             savedReads -= general.model().reads() - quick.model().reads();
             StampedWrite made = damageFree(() ->
                     quick.replica.localWrites().replace(quick.actor(), time, key, write, name, Ranking.BY_REPLACED));

@@ -53,7 +53,13 @@ public interface KeyState {
      */
     Iterator<Element> walk(Kind kind, Range range, boolean isReverse, long skipped);
 
-    /** The number of elements of a sorted set or list within a range.  */
+    /** The {@linkplain Element#order order} of the last element within a range; null if the range has none. */
+    default @Nullable Bytes lastOrder(Kind kind, Range range) {
+        Iterator<Element> walk = walk(kind, range, true, 0);
+        return walk.hasNext() ? walk.next().order() : null;
+    }
+
+    /** The number of elements of a sorted set or list within a range. */
     long count(Kind kind, Range range);
 
     /** The elements whose {@linkplain Element#hashOf hash} is at least this one, in the order of their hashes. */

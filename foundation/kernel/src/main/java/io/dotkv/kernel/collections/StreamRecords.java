@@ -57,6 +57,12 @@ public final class StreamRecords {
         return nameOrRank.startsWith(ENTRIES.from());
     }
 
+    /** The id in the order of an entry. */
+    public static StreamId idIn(Bytes order) {
+        ByteBuffer id = ByteBuffer.wrap(order.array()).position(1);
+        return new StreamId(id.getLong(), id.getLong());
+    }
+
     /** The entries between two ids, which are included. */
     public static Range entries(StreamId first, StreamId last) {
         return new Range(rankOf(first), beyond(rankOf(last)));

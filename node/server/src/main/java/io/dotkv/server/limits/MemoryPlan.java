@@ -155,6 +155,11 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return heap / 32;
     }
 
+    /** Of the heap: the rows that shards keep decoded. */
+    public long hotRowBytes() {
+        return heap / 128;
+    }
+
     /** Of the heap: answers of pipelines and batches that wait for their clients. */
     public long waitingAnswerBytes() {
         return heap / 20;

@@ -117,7 +117,7 @@ public final class CatchUp {
     /** Others are to be pulled from now. Any thread. */
     public void needs(Donors donors) {
         needed = donors;
- onChange.run();
+        onChange.run();
     }
 
     /** Whether there is any other replica to pull from. Any thread. */
@@ -134,7 +134,7 @@ public final class CatchUp {
         asked.clear();
         localDonors.clear();
         locallyAsked.clear();
- onChange.run();
+        onChange.run();
     }
 
     /** Whether it lacks the vote for no other reason than a loss of power. Any thread. */
@@ -161,7 +161,7 @@ public final class CatchUp {
     /** The missing replicas do not answer: if it has only lost power, it votes with the next write. */
     public void stopWaiting() {
         regains |= hasOnlyLostPower && !loses;
- onChange.run();
+        onChange.run();
     }
 
     /** Whether the vote is lost or comes back with the next write. */
@@ -204,7 +204,7 @@ public final class CatchUp {
             return;
         }
         onChange.run();
- boolean hasLocalWrites = wanted.local == null || tookLocal(end, wanted.local, wanted.placement == 0);
+        boolean hasLocalWrites = wanted.local == null || tookLocal(end, wanted.local, wanted.placement == 0);
         if (!isRecorded) {
             return;
         }

@@ -45,10 +45,10 @@ final class CopyProgress {
     }
 
     void onChange(Runnable listener) {
- onChange = listener;
-}
+        onChange = listener;
+    }
 
-/** The retired actors of which the clock has only events that came with this copy. Any thread. */
+    /** The retired actors of which the clock has only events that came with this copy. Any thread. */
     DotSet floors() {
         return floors;
     }
@@ -97,8 +97,8 @@ final class CopyProgress {
 
     private void set(@Nullable ResumePoint next) {
         point = next;
- isChanged = true;
- onChange.run();
+        isChanged = true;
+        onChange.run();
     }
 
     boolean isChanged() {

@@ -203,8 +203,8 @@ public final class WriteIds {
             writes.learn(name, dot, key, facts.get(dot));
             boolean wasUnknown = unknown.contains(dot);
             if (wasUnknown) {
-setUnknown(unknown.minus(DotSet.of(dot)));
-}
+                setUnknown(unknown.minus(DotSet.of(dot)));
+            }
             return wasUnknown;
         }
         if (isNew && unnamed.contains(dot)) {

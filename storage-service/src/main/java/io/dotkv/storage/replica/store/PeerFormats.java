@@ -50,9 +50,9 @@ public final class PeerFormats {
             oldest.add(node);
         }
         oldest.retainAll(peers);
- if (isChanged) {
- onChange.run();
-}
+        if (isChanged) {
+            onChange.run();
+        }
     }
 
     public synchronized void announced(int format) {

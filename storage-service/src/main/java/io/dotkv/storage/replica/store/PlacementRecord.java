@@ -58,7 +58,7 @@ public final class PlacementRecord {
     /** The partition has this placement number now. The next batch takes it. */
     public void learn(long placement) {
         learned = Math.max(learned, placement);
- onChange.run();
+        onChange.run();
     }
 
     /** Whether the next batch has a newer number than the engine. */

@@ -128,13 +128,13 @@ public final class RetiredActors {
     private void promise(Retirement retirement, long version) {
         promised.put(retirement.node(), new Promised(retirement, version));
         changed.add(retirement.node());
- onChange.run();
+        onChange.run();
     }
 
     private void forget(int node) {
         promised.remove(node);
         changed.add(node);
- onChange.run();
+        onChange.run();
     }
 
     /** The committed ones whose floor the clock can take now. */

@@ -47,7 +47,8 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     private final FullAnswers answers;
     private final RecentWrites recent = new RecentWrites();
     private final SiblingCount siblings = new SiblingCount();
-    private final Staging staging = new Staging(recent, siblings);
+    private final HotRows hot;
+    private final Staging staging;
     private final ResidualSweep residuals;
     private final WriteIdTable writes;
     private final WriteIds writeIds;
@@ -64,13 +65,14 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
      */
     private record OpenRange(Set<Key> present, Set<Dot> events) {}
 
-    /** @param answers the full answers to pulls that are under way, which cover more than clock and rows say */
-    public RowWriter(Engine engine, PartitionStore store, EventLog log, RetiredActors retired, FullAnswers answers) {
+    public RowWriter(Engine engine, PartitionStore store, EventLog log, RetiredActors retired, HotRows hot) {
+        this.hot = hot;
+        this.staging = new Staging(recent, siblings, hot);
         this.engine = engine;
         this.store = store;
         this.log = log;
         this.retired = retired;
-        this.answers = answers;
+        this.answers = new FullAnswers(engine, store.keys());
         this.residuals = new ResidualSweep(store);
         this.writes = new WriteIdTable(store.keys(), engine);
         this.writeIds = new WriteIds(writes, store.unnamed(engine));
@@ -92,12 +94,17 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         return log;
     }
 
+    /** The full answers to pulls that are under way, which cover more than clock and rows say. */
     public FullAnswers answers() {
         return answers;
     }
 
     public Staging staging() {
         return staging;
+    }
+
+    public HotRows hotRows() {
+        return hot;
     }
 
     public PlainPuts plainPuts() {
@@ -123,7 +130,15 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     @Override
     public Row row(Key key) throws DamagedRowException {
         Row staged = staging.row(key);
-        return staged != null ? staged : store.row(engine, key);
+        if (staged != null) {
+            return staged;
+        }
+        Row row = hot.get(key);
+        if (row == null) {
+            row = store.row(engine, key);
+            hot.read(key, row);
+        }
+        return row;
     }
 
     /** The keys with a prefix that have a stored or a staged row. */

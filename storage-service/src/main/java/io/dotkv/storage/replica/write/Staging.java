@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class Staging {
     private final RecentWrites memory;
     private final SiblingCount siblings;
+    private final HotRows hot;
     private final List<Event> events = new ArrayList<>();
     private final List<Event> named = new ArrayList<>();
     private final List<Key> restated = new ArrayList<>();
@@ -73,8 +74,10 @@ public final class Staging {
     /**
      * @param memory is told which rows will have a residual context
      * @param siblings is told of rows with several values
+     * @param hot is told of the rows that are written
      */
-    Staging(RecentWrites memory, SiblingCount siblings) {
+    Staging(RecentWrites memory, SiblingCount siblings, HotRows hot) {
+        this.hot = hot;
         this.memory = memory;
         this.siblings = siblings;
     }
@@ -318,7 +321,9 @@ public final class Staging {
         }
     }
 
-    public void clear() {
+    /** The engine has the batch. */
+    public void written() {
+        changes.forEach((key, change) -> hot.written(key, change.after()));
         changes = Map.of();
         hasGroups = false;
         hasResiduals = false;
