@@ -76,8 +76,8 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) {
     /** About how much memory it holds. */
     public long sizeBytes() {
         long bytes = 128L + key.bytes().length();
-        for (Bytes argument : arguments) {
-            bytes += 32L + argument.length();
+        for (int index = 0; index < arguments.size(); index++) {
+            bytes += 32L + arguments.get(index).length();
         }
         return bytes;
     }

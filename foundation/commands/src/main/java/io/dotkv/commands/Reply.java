@@ -78,9 +78,16 @@ public sealed interface Reply {
         return 32L
                 + switch (reply) {
                     case Bulk(Bytes bytes) -> bytes.length();
-                    case Items(Shape _, List<Reply> items) ->
-                        items.stream().mapToLong(Reply::weightBytes).sum();
+                    case Items(Shape _, List<Reply> items) -> weightBytes(items);
                     case Status _, Failed _, Int _, Real _, Nil _ -> 0;
                 };
+    }
+
+    private static long weightBytes(List<Reply> items) {
+        long bytes = 0;
+        for (int index = 0; index < items.size(); index++) {
+            bytes += weightBytes(items.get(index));
+        }
+        return bytes;
     }
 }

@@ -117,8 +117,8 @@ public record Leaf(
     /** The length of the paths and payloads of some leaves. */
     public static long sizeBytes(List<Leaf> leaves) {
         long bytes = 0;
-        for (Leaf leaf : leaves) {
-            bytes += leaf.sizeBytes();
+        for (int index = 0; index < leaves.size(); index++) {
+            bytes += leaves.get(index).sizeBytes();
         }
         return bytes;
     }

@@ -50,11 +50,17 @@ public final class PeerProgress implements CollectionPorts.Peers {
 
     private static final int SAMPLES = 20;
 
+    private static final int NO_PEERS_KNOWN = -1;
+
     private final Deque<Sample> newestFirst = new ArrayDeque<>();
     private final Map<Integer, Peer> peers = new TreeMap<>();
     private final PeerFormats formats;
     private Set<Integer> others = Set.of();
     private boolean knowsOthers;
+
+    /** The format that all peers have, or {@link #NO_PEERS_KNOWN}. Each write asks for it several times. */
+    private volatile int lowestFormat = NO_PEERS_KNOWN;
+
     private Optional<HeldPartition.Regional> regional = Optional.empty();
     private long beganNanos;
     private boolean began;
@@ -101,6 +107,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
         others = new TreeSet<>(nodes);
         knowsOthers = true;
         peers.keySet().retainAll(others);
+        updateLowestFormat();
     }
 
     /** The other nodes are in these regions, if the cluster has any. */
@@ -181,6 +188,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
             peer.pending = null;
         }
         formats.reported(node, theirs.joinsRenewals(), others);
+        updateLowestFormat();
         peer.reported = theirs;
         peer.reportedNanos = nowNanos;
         compare(peer, theirs.clock(), nowNanos);
@@ -195,13 +203,19 @@ public final class PeerProgress implements CollectionPorts.Peers {
     }
 
     @Override
-    public synchronized boolean support(Feature feature) {
-        return knowsOthers && feature.isIn(formats.lowestOf(others));
+    public boolean support(Feature feature) {
+        int format = lowestFormat;
+        return format != NO_PEERS_KNOWN && feature.isIn(format);
+    }
+
+    private void updateLowestFormat() {
+        lowestFormat = knowsOthers ? formats.lowestOf(others) : NO_PEERS_KNOWN;
     }
 
     /** This is the lowest format that the members of the cluster have announced. */
-    public void announced(int format) {
+    public synchronized void announced(int format) {
         formats.announced(format);
+        updateLowestFormat();
     }
 
     /**
