@@ -3,11 +3,30 @@ package io.dotkv.security;
 import static io.dotkv.security.TestIssuer.pem;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.bus.FarMembers;
+import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.internal.ChannelSecurity;
+import io.dotkv.client.internal.Channels;
+import io.dotkv.cluster.api.Addresses;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.launcher.RespClient;
 import io.dotkv.launcher.Run;
 import io.dotkv.launcher.node.EmbeddedNode;
+import io.dotkv.net.CertificateFolder;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.session.ClientProgram;
+import io.dotkv.redis.travel.FromHome;
+import io.dotkv.redis.travel.ProgramLines;
+import io.dotkv.redis.travel.ProgramOutcome;
+import io.dotkv.redis.travel.ProgramOutcome.NotBegun;
+import io.dotkv.redis.travel.ToHome;
+import io.dotkv.redis.travel.TravellingProgram;
+import io.dotkv.redis.travel.grpc.GrpcProgramLines;
+import io.dotkv.replication.api.Consistency;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -18,7 +37,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -331,6 +354,65 @@ final class RedisAccessTest {
                         .isEmpty();
                 assertThat(client.text("RESTORE", "k", 0, payload)).startsWith("-NOPERM");
             }
+        }
+    }
+
+    @Test
+    void aProgramFromAnotherNodeHasTheRolesOfItsUserAndIsAudited() throws Exception {
+        var _ = newUser("guest");
+        root.issue("node/n2", 90).writeTo(folder.resolve("n2"), pem(root));
+        Voucher guest = new Voucher("guest", false, 0);
+
+        assertThat(travel("n2", guest, "cart:guest")).asString().contains("OK");
+        assertThat(travel("n2", guest, "stock:guest")).asString().contains("NOPERM", "User guest");
+        awaitAudit("writes", "192.0.2.7:1");
+        assertThat(Stream.of(new Voucher("nobody", false, 0), new Voucher("guest", false, 9_999), Voucher.ANONYMOUS))
+                .allSatisfy(user -> assertThat(travel("n2", user, "cart:guest")).isEqualTo(NotBegun.UNABLE));
+    }
+
+    @Test
+    void aUserCannotSendAProgramInTheNameOfAnother() throws Exception {
+        var _ = newUser("sender");
+        manage("role grant sender admin");
+        root.issue("user/sender", 91).writeTo(folder.resolve("sender"), pem(root));
+
+        assertThat(travel("sender", new Voucher("sender", false, 0), "cart:sent"))
+                .isEqualTo(new ProgramOutcome.Lost());
+        Path denials = folder.resolve("data/audit/denied.jsonl");
+        GuardedNode.await(
+                "the denial is audited",
+                () -> Files.exists(denials) && Files.readString(denials).contains("NODES_ONLY"));
+    }
+
+    /** Sends a transaction that sets a key, with the certificate and in the name of a sender. */
+    private ProgramOutcome travel(String sender, Voucher user, String key) throws Exception {
+        Request set = new Request(Stream.of("set", key, "v").map(Bytes::utf8).toList());
+        TravellingProgram program = new TravellingProgram(
+                new ClientProgram(0, List.of(set), true, new TreeMap<>()),
+                new TravellingProgram.Terms(Consistency.DEFAULT.toString(), 5_000_000_000L, 1 << 20, 1, ""),
+                new TravellingProgram.Client(user, "192.0.2.7:1", 1, -1),
+                List.of());
+        CompletableFuture<ProgramOutcome> outcome = new CompletableFuture<>();
+        try (Channels channels = new Channels(ChannelSecurity.of(CertificateFolder.read(folder.resolve(sender)), ""))) {
+            GrpcProgramLines lines =
+                    new GrpcProgramLines(new NodeId(sender), (_, to) -> channels.to(Endpoint.parse(to)));
+            NodeId home = new NodeId("n1");
+            Addresses addresses = new Addresses(
+                    Optional.empty(), Optional.empty(), Optional.empty(), Optional.of("127.0.0.1:" + node.port()));
+            lines.follow(List.of(new Member(home, 1, Health.ALIVE, addresses, "n1", 0, "", "", 0)), FarMembers.NONE);
+            Objects.requireNonNull(lines.open(home, new ProgramLines.Inlet<>() {
+                        @Override
+                        public void received(FromHome message) {
+                            outcome.complete(((FromHome.Ended) message).outcome());
+                        }
+
+                        @Override
+                        public void broken() {
+                            outcome.complete(new ProgramOutcome.Lost());
+                        }
+                    }))
+                    .send(new ToHome.Run(1, System.nanoTime() + GuardedNode.PATIENCE.toNanos(), program));
+            return outcome.get(1, TimeUnit.MINUTES);
         }
     }
 }

@@ -22,6 +22,7 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kubernetes.PodSupervisor;
 import io.dotkv.node.NodeAssembly;
+import io.dotkv.redis.travel.grpc.ProgramGrpcService;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.feed.ConsumerGroup;
@@ -84,6 +85,7 @@ final class Layers {
     private @Nullable LocalReplication replication;
     private @Nullable ClientApi clientApi;
     private @Nullable Bus bus;
+    private @Nullable ProgramGrpcService programService;
     private @Nullable Cluster followed;
 
     /** @param fatal is told when the process cannot go on */
@@ -222,6 +224,15 @@ final class Layers {
         return Objects.requireNonNull(bus);
     }
 
+    /** Of a process with the replication layer. It takes programs only once it has a host. */
+    ProgramGrpcService programService() {
+        return Objects.requireNonNull(programService);
+    }
+
+    LayerChannels channels() {
+        return channels;
+    }
+
     /** Of a process with the replication layer. */
     Cluster members() {
         return Objects.requireNonNull(followed);
@@ -351,6 +362,8 @@ final class Layers {
         clientApi = offered.api();
         services.addAll(offered.services());
         buildBus(members, local);
+        programService = new ProgramGrpcService(ports::loopHere);
+        offer(programService, this::self);
     }
 
     /** Also without the Redis port: keys expire here that clients of other nodes want to hear of. */

@@ -2,10 +2,12 @@ package io.dotkv.launcher.node;
 
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.system.ThreadScheduler;
 import io.dotkv.net.HostPort;
+import io.dotkv.redis.port.LoopScheduler;
 import io.dotkv.security.NodeSecurity;
 import io.dotkv.server.EventLoops;
 import io.dotkv.server.PeerChannels;
@@ -104,6 +106,11 @@ final class Ports implements AutoCloseable {
     /** For a stream that has come in: its answers are sent by the loop of its connection. */
     ExchangePorts exchangeHere() {
         return exchange(loops.currentOr(loops::one));
+    }
+
+    /** The event loop of the calling thread, or for other threads any. */
+    Scheduler loopHere() {
+        return new LoopScheduler(loops.currentOrAny());
     }
 
     /** Names the present boot of the machine, where the system tells. */

@@ -1,5 +1,6 @@
 package io.dotkv.launcher.node;
 
+import io.dotkv.bus.FarMembers;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.blocking.UnconfirmedPops;
@@ -24,10 +25,14 @@ import io.dotkv.redis.pubsub.SubscriptionCounts;
 import io.dotkv.redis.script.RunningScripts;
 import io.dotkv.redis.script.ScriptCommands;
 import io.dotkv.redis.script.ScriptLimits;
-import io.dotkv.redis.script.ScriptMemory;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.ConfigParameter;
 import io.dotkv.redis.session.Sessions;
+import io.dotkv.redis.travel.ProgramHost;
+import io.dotkv.redis.travel.ProgramTravel;
+import io.dotkv.redis.travel.TravelPorts;
+import io.dotkv.redis.travel.TravellingScripts;
+import io.dotkv.redis.travel.grpc.GrpcProgramLines;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.local.LocalClientApi;
 import io.dotkv.replication.local.LocalReplication;
@@ -46,7 +51,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +67,7 @@ final class RedisServices {
     private final RedisPort port;
     private final SentinelCommand sentinel;
     private final SettingsRegister register;
+    private final ProgramHost host;
     private final @Nullable UnconfirmedPops unconfirmed;
     private final RunningScripts scripts = new RunningScripts();
     private volatile @Nullable SidePort listening;
@@ -99,7 +104,7 @@ final class RedisServices {
                 api,
                 ports.security(),
                 new RedisPort.Room(databases.room(), server.unsentAnswers(), SpoolSpace.in(settings.data())));
-        Supplier<ScriptMemory> scriptMemory = ScriptCommands.addTo(
+        ScriptCommands lua = ScriptCommands.addTo(
                 commands, ScriptLimits.of(settings.memory().scriptBytes()), scripts, choice.runsScripts());
         NodeFacts facts = new NodeFacts(
                 settings.name().name(),
@@ -113,13 +118,18 @@ final class RedisServices {
                         layers.storage(),
                         Objects.requireNonNull(layers.replication()).evictions()::evictedKeys),
                 new NodeFacts.Parts(
-                        scriptMemory,
+                        lua::memory,
                         () -> SubscriptionCounts.of(layers.bus()),
                         server::rejectedConnections,
                         () -> ports.security()
                                 .certificates()
                                 .map(own -> new NodeFacts.Certificate(own.serial(), own.expiresAt()))),
                 Objects.requireNonNull(layers.replication()).admin()::regionLags);
+        TravelPorts travel = travelPorts(layers, ports, lua.travelling());
+        sessions.route(new ProgramTravel(travel, databases));
+        this.host = new ProgramHost(
+                sessions, travel, () -> listening != null && facts.isServing().getAsBoolean());
+        layers.programService().serve(host);
         DataCommands.addTo(sessions, lines, unconfirmed, layers.bus().bookmarks(), layers::replicas);
 
         new PubSubCommands(layers.bus(), settings.memory().inboxBytes()).addTo(commands);
@@ -131,6 +141,19 @@ final class RedisServices {
             observation.follow(view);
             sentinel.follow(view);
         });
+    }
+
+    private TravelPorts travelPorts(Layers layers, Ports ports, TravellingScripts lua) {
+        GrpcProgramLines lines = new GrpcProgramLines(settings.name(), layers.channels()::replication);
+        var _ = layers.members().watch(view -> lines.follow(view.members(), FarMembers.of(view, false)));
+        return new TravelPorts(
+                settings.name(),
+                Objects.requireNonNull(layers.replication()).home(),
+                lines,
+                ports.watches(),
+                ports.security().vouchers(),
+                lua,
+                layers.bus());
     }
 
     /** Elements return in the name of the node, so no roles are checked. */
@@ -224,7 +247,7 @@ final class RedisServices {
         sentinel.stop();
         open.close();
         try {
-            port.finish().get(FINISH_MILLIS, TimeUnit.MILLISECONDS);
+            CompletableFuture.allOf(port.finish(), host.finish()).get(FINISH_MILLIS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
             LOG.warn(
                     "{} Redis connections were still busy after {} ms and are closed",

@@ -7,10 +7,12 @@ import io.dotkv.cluster.api.Addresses;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.state.KeyspaceSettings;
+import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
@@ -20,12 +22,20 @@ import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.database.AgreedSettings;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.keys.DataCommands;
 import io.dotkv.redis.pubsub.KeyWakeups;
 import io.dotkv.redis.pubsub.PubSubCommands;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.Handler;
+import io.dotkv.redis.session.KeyPositions;
+import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.Sessions;
+import io.dotkv.redis.travel.ProgramHost;
+import io.dotkv.redis.travel.ProgramTravel;
+import io.dotkv.redis.travel.TravelPorts;
+import io.dotkv.redis.travel.grpc.GrpcProgramLines;
+import io.dotkv.redis.travel.grpc.ProgramGrpcService;
 import io.dotkv.replication.CountingNodes;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Consistency;
@@ -64,7 +74,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Three nodes with Redis sessions, buses, coordinators and storages, on one thread and on virtual time. There are no
- * sockets, so there are no commands of the packages {@code connection} and {@code script}, except a plain {@code PING}.
+ * sockets, so there are no commands of the packages {@code connection} and {@code script}, except a plain {@code PING},
+ * and an {@code EVAL} that calls the verbs of its text, such as {@code incr,get}, on its key.
  */
 public final class SimulatedRedis implements AutoCloseable {
     private static final List<String> NAMES = List.of("a", "b", "c");
@@ -76,6 +87,10 @@ public final class SimulatedRedis implements AutoCloseable {
     private final List<Server> servers = new ArrayList<>();
     private final List<Sessions> nodes = new ArrayList<>();
     private final List<Bus> buses;
+    private final Map<String, ProgramGrpcService> programServices = new HashMap<>();
+    private final List<FaultyLines> programLines = new ArrayList<>();
+    private final List<ProgramHost> hosts = new ArrayList<>();
+    private final int[] operations = new int[NAMES.size()];
     private final boolean redelivers;
     private final List<UnconfirmedPops> unconfirmed = new ArrayList<>();
     private boolean areBusesStalled;
@@ -118,6 +133,20 @@ public final class SimulatedRedis implements AutoCloseable {
     /** What the nodes have done so far. */
     public CountingNodes.Cost cost() {
         return replicas.cost();
+    }
+
+    /** How many operations the sessions of a node have given to its client API. */
+    public int operations(int node) {
+        return operations[node];
+    }
+
+    /** On which the programs of a node travel. */
+    public FaultyLines lines(int node) {
+        return programLines.get(node);
+    }
+
+    public ProgramHost host(int node) {
+        return hosts.get(node);
     }
 
     public Bus bus(int node) {
@@ -186,7 +215,7 @@ public final class SimulatedRedis implements AutoCloseable {
     }
 
     private Sessions newSessions(int node, Bus bus) {
-        ClientApi api = losing(new BatchingApi(replicas.api(node), new ByteBudget(64 << 20)));
+        ClientApi api = losing(node, new BatchingApi(replicas.api(node), new ByteBudget(64 << 20)));
         WaitingLines lines = new WaitingLines(new KeyWakeups(bus, time));
         Sessions sessions = new Sessions(new Databases(
                 api,
@@ -203,13 +232,39 @@ public final class SimulatedRedis implements AutoCloseable {
         DataCommands.addTo(sessions, lines, pops, bus.bookmarks(), NAMES::size);
         new PubSubCommands(bus, 1 << 20).addTo(sessions.commands());
         sessions.commands().add(CommandSpec.local("ping", 1, Handler.immediate((_, _) -> new Reply.Status("PONG"))));
+        sessions.commands()
+                .add(CommandSpec.program(
+                        "eval", -4, KeyPositions.counted(2), SimulatedRedis::callVerbs, CommandSpec.Flag.SCRIPT));
+        letProgramsTravel(node, sessions, bus);
         return sessions;
     }
 
-    private ClientApi losing(ClientApi api) {
+    private static CompletionStage<Reply> callVerbs(Session session, Request request, Keyspace keyspace) {
+        CompletionStage<Reply> last = CompletableFuture.completedFuture(Reply.NIL);
+        for (String verb : Argument.shown(request.words().get(1)).split(",", -1)) {
+            Request call = new Request(List.of(Bytes.utf8(verb), request.words().get(3)));
+            last = last.thenCompose(_ -> session.call(keyspace, call));
+        }
+        return last;
+    }
+
+    private void letProgramsTravel(int node, Sessions sessions, Bus bus) {
+        NodeId self = new NodeId(NAMES.get(node));
+        GrpcProgramLines streams = new GrpcProgramLines(self, (_, to) -> Objects.requireNonNull(wires.get(to)));
+        streams.follow(NAMES.stream().map(SimulatedRedis::member).toList(), FarMembers.NONE);
+        FaultyLines lines = new FaultyLines(streams, replicas.layer(node).home());
+        TravelPorts ports = new TravelPorts(self, lines, lines, time, bus);
+        sessions.route(new ProgramTravel(ports, sessions.databases()));
+        programLines.add(lines);
+        hosts.add(new ProgramHost(sessions, ports, () -> true));
+        Objects.requireNonNull(programServices.get(self.name())).serve(hosts.getLast());
+    }
+
+    private ClientApi losing(int node, ClientApi api) {
         return new ClientApi() {
             @Override
             public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
+                operations[node]++;
                 if (operation instanceof RunCommands run
                         && run.commands().stream().anyMatch(isDelayed)) {
                     isDelayed = _ -> false;
@@ -242,6 +297,7 @@ public final class SimulatedRedis implements AutoCloseable {
         try {
             servers.add(InProcessServerBuilder.forName(address)
                     .addService(bus.service())
+                    .addService(programServices.computeIfAbsent(name, _ -> new ProgramGrpcService(() -> time)))
                     .directExecutor()
                     .build()
                     .start());

@@ -82,6 +82,11 @@ final class AccessControl implements ServerInterceptor {
         return caller;
     }
 
+    /** A user with its current roles, or a {@link DeniedException}. */
+    Caller user(String name) {
+        return authenticator.user(name);
+    }
+
     /** Whether this is the secret of a token. Strangers must not fill the log of calls. */
     boolean knows(String secret) {
         return authenticator.knows(secret);

@@ -17,6 +17,7 @@ import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.gossip.v1.GossipServiceGrpc;
 import io.dotkv.proto.link.v1.LinkServiceGrpc;
 import io.dotkv.proto.node.v1.NodeServiceGrpc;
+import io.dotkv.proto.program.v1.ProgramServiceGrpc;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.security.v1.SecurityServiceGrpc;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
@@ -58,6 +59,7 @@ final class AccessTable {
         cluster();
         fromNode(BusServiceGrpc.getListenMethod(), request -> request.getSender());
         fromNode(BusServiceGrpc.getFindBookmarkMethod(), request -> request.getSender());
+        fromNode(ProgramServiceGrpc.getRunProgramsMethod(), request -> request.getSender());
         fromNode(LinkServiceGrpc.getSendMethod(), request -> request.getSender());
         administration();
     }

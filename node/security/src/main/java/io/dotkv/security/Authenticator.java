@@ -91,7 +91,7 @@ final class Authenticator {
         return name.isNode() ? Caller.node(name.name()) : user(name.name());
     }
 
-    private Caller user(String name) {
+    Caller user(String name) {
         return new Caller(
                 Caller.Kind.USER,
                 register.current()

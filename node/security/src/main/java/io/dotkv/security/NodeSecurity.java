@@ -191,6 +191,12 @@ public final class NodeSecurity implements Guard, AutoCloseable {
                 .orElse(Principal.ANONYMOUS);
     }
 
+    /** Lets this node and others work for each other's clients. */
+    public Vouchers vouchers() {
+        return control.<Vouchers>map(checks -> new PolicyVouchers(checks, register))
+                .orElse(Vouchers.NONE);
+    }
+
     /** Writes a denial that no wrapper of the client API has seen into the audit log. */
     public void record(RequestContext context, DeniedException denial) {
         control.ifPresent(

@@ -5,6 +5,7 @@ import io.dotkv.server.connection.HttpPort;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -63,6 +64,11 @@ public final class EventLoops implements AutoCloseable {
             }
         }
         return other.get();
+    }
+
+    /** The loop of the calling thread, or for other threads any. */
+    public EventLoop currentOrAny() {
+        return (EventLoop) currentOr(workers::next);
     }
 
     public Class<? extends Channel> channelType() {

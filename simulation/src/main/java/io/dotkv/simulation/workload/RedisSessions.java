@@ -15,9 +15,13 @@ import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.ReplyChannel;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.Sessions;
+import io.dotkv.redis.travel.ProgramHost;
+import io.dotkv.redis.travel.ProgramTravel;
+import io.dotkv.redis.travel.TravelPorts;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.local.LocalClientApi;
+import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.simulation.machine.NodeProcess;
 import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.simulation.queue.JobScripts;
@@ -47,7 +51,7 @@ final class RedisSessions {
 
     private Predicate<NodeId> isUsed = _ -> true;
 
-    private record Port(NodeProcess process, Sessions sessions) {}
+    private record Port(NodeProcess process, Sessions sessions, ProgramHost host) {}
 
     RedisSessions(ClientPorts ports) {
         this.ports = ports;
@@ -79,13 +83,13 @@ final class RedisSessions {
         List<Request> requests = pipeline.requests();
         Replies replies = new Replies(requests.size());
         var _ = replies.all.thenAccept(all -> pipeline.left().accept(PipelineAnswer.of(all)));
-        Session session = sessionsOf(node).open(replies, node.endpoint().scheduler(), ANYBODY);
+        Session session = portOf(node).sessions.open(replies, node.endpoint().scheduler(), ANYBODY);
         requests.forEach(session::submit);
         session.dispatch();
         return replies.all.whenCompleteAsync((_, _) -> session.close(), session.scheduler()::execute);
     }
 
-    private Sessions sessionsOf(SimulatedNode node) {
+    private Port portOf(SimulatedNode node) {
         Port port = byNode.get(node.id());
         if (port == null || !port.process.isAlive()) {
             WaitingLines lines = new WaitingLines(WakeUps.NONE);
@@ -99,10 +103,20 @@ final class RedisSessions {
                     sessions, lines, PeerBookmarks.NONE, ports.world().profile()::replicas);
             JobScripts.addTo(sessions.commands());
             TrimScript.addTo(sessions.commands());
-            port = new Port(node.endpoint(), sessions);
+            LocalReplication replication = node.replication();
+            TravelPorts travel = new TravelPorts(
+                    node.id(),
+                    replication.home(),
+                    new SimulatedProgramLines(ports.world().network(), node, ports.nodes(), home -> portOf(home).host),
+                    node.endpoint().scheduler(),
+                    null);
+            sessions.route(new ProgramTravel(travel, sessions.databases()));
+            ProgramHost host =
+                    new ProgramHost(sessions, travel, () -> replication.status().ready());
+            port = new Port(node.endpoint(), sessions, host);
             byNode.put(node.id(), port);
         }
-        return port.sessions;
+        return port;
     }
 
     /** Collects the replies to a pipeline. */

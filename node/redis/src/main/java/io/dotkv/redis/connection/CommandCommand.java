@@ -29,12 +29,12 @@ final class CommandCommand implements Handler.Local {
 
     CommandCommand(CommandTable table) {
         this.table = table;
-        subcommands.add("COUNT", 0, 0, (_, _) -> Reply.of(table.all().size()));
-        subcommands.add("INFO [<name> ...]", 0, MAX_NAMES, (_, names) -> info(names));
-        subcommands.add("DOCS [<name> ...]", 0, MAX_NAMES, (_, names) -> docs(names));
-        subcommands.add(
+        subcommands.addForSession("COUNT", 0, 0, (_, _) -> Reply.of(table.all().size()));
+        subcommands.addForSession("INFO [<name> ...]", 0, MAX_NAMES, (_, names) -> info(names));
+        subcommands.addForSession("DOCS [<name> ...]", 0, MAX_NAMES, (_, names) -> docs(names));
+        subcommands.addForSession(
                 "LIST [FILTERBY (PATTERN <pattern>|ACLCAT <category>|MODULE <name>)]", 0, 3, (_, words) -> list(words));
-        subcommands.add("GETKEYS <command> [<arg> ...]", 1, Integer.MAX_VALUE, (_, words) -> keysOf(words));
+        subcommands.addForSession("GETKEYS <command> [<arg> ...]", 1, Integer.MAX_VALUE, (_, words) -> keysOf(words));
     }
 
     @Override

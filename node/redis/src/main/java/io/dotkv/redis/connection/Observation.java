@@ -5,6 +5,7 @@ import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.monitor.CommandStatistics;
 import io.dotkv.redis.monitor.LatencySpikes;
@@ -15,6 +16,8 @@ import io.dotkv.redis.session.CommandObserver.Source;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.ConfigParameter;
+import io.dotkv.redis.session.EndedCall;
+import io.dotkv.redis.session.Guest;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.tracking.Invalidations;
 import io.dotkv.redis.tracking.TrackingTable;
@@ -109,17 +112,44 @@ public final class Observation implements CommandObserver {
 
     @Override
     public void ended(Session session, Source source, CommandSpec command, Request request, Reply reply, long nanos) {
-        statistics.ended(command, request, reply, nanos);
-        if (slow.isSlow(nanos / 1_000)) {
-            slow.add(Subcommands.clientOf(session), command, request, nanos / 1_000);
-        }
-        if (spikes.isSpike(nanos / 1_000_000)) {
-            spikes.add(Instant.now().getEpochSecond(), nanos / 1_000_000);
+        Guest guest = session.guest();
+        long micros = nanos / 1_000;
+        boolean isSlow = guest == null ? slow.isSlow(micros) : guest.isSlow(micros);
+        List<Bytes> slowWords = isSlow ? SlowCommands.wordsOf(command, request) : List.of();
+        if (guest == null) {
+            statistics.ended(command, request, reply, nanos);
+            note(session, command, nanos, slowWords, reply instanceof Reply.Failed);
+        } else {
+            guest.ended(CommandStatistics.summaryOf(command, request, reply, nanos, slowWords));
         }
         if (monitors.areAny() && !isShownAtOnce(command)) {
             show(session, source, command, request);
         }
-        if (invalidations.isListening() && command.name().startsWith("flush") && reply.equals(Reply.OK)) {
+    }
+
+    @Override
+    public void endedAtHome(Session session, EndedCall call) {
+        CommandSpec command = session.commands().find(Bytes.utf8(call.command()));
+        if (command != null) {
+            statistics.ended(command, call);
+            note(session, command, call.nanos(), call.slowWords(), !call.error().isEmpty());
+        }
+    }
+
+    @Override
+    public long slowMicros() {
+        return slow.thresholdMicros();
+    }
+
+    /** @param slowWords empty unless the command was slow */
+    private void note(Session session, CommandSpec command, long nanos, List<Bytes> slowWords, boolean hasFailed) {
+        if (!slowWords.isEmpty()) {
+            slow.add(Subcommands.clientOf(session), slowWords, nanos / 1_000);
+        }
+        if (spikes.isSpike(nanos / 1_000_000)) {
+            spikes.add(Instant.now().getEpochSecond(), nanos / 1_000_000);
+        }
+        if (invalidations.isListening() && command.name().startsWith("flush") && !hasFailed) {
             invalidations.everything();
         }
     }
@@ -138,8 +168,10 @@ public final class Observation implements CommandObserver {
         if (!UNSHOWN.contains(command.name())) {
             String client = source == Source.SCRIPT
                     ? "lua"
-                    : Subcommands.clientOf(session).login().peer();
-            monitors.show(Instant.now(), session.database(), client, command, request);
+                    : session.guest() != null
+                            ? session.context().peer().get()
+                            : Subcommands.clientOf(session).login().peer();
+            monitors.show(Instant.now(), session, client, command, request);
         }
     }
 }

@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /** A command whose second word says what it does. It adds {@code HELP}. Filled before its first use. */
@@ -32,11 +33,12 @@ final class Subcommands implements Handler.Local {
         T run(ClientConnection client, List<Bytes> arguments);
     }
 
-    private record Subcommand(String usage, int least, int most, Action<CompletionStage<Reply>> action) {}
+    private record Subcommand(
+            String usage, int least, int most, BiFunction<Session, List<Bytes>, CompletionStage<Reply>> action) {}
 
     Subcommands(String command) {
         this.command = command;
-        add("HELP", 0, 0, (_, _) -> help());
+        addForSession("HELP", 0, 0, (_, _) -> help());
     }
 
     /** @param usage begins with the name */
@@ -44,14 +46,18 @@ final class Subcommands implements Handler.Local {
         addLater(usage, least, most, (client, words) -> CompletableFuture.completedFuture(action.run(client, words)));
     }
 
-    /** Adds one that only an administrator may run. */
-    void addForAdmin(String usage, int least, int most, Action<Reply> action) {
-        addLater(
+    /** Adds one that needs no connection, so that a script can call it at the home. */
+    void addForSession(String usage, int least, int most, BiFunction<Session, List<Bytes>, Reply> action) {
+        put(usage, least, most, (session, words) -> CompletableFuture.completedFuture(action.apply(session, words)));
+    }
+
+    /** The same for one that only an administrator may run. */
+    void addForAdmin(String usage, int least, int most, BiFunction<Session, List<Bytes>, Reply> action) {
+        put(
                 usage,
                 least,
                 most,
-                (client, words) ->
-                        require(client.session(), Access.Role.ADMIN).thenApply(_ -> action.run(client, words)));
+                (session, words) -> require(session, Access.Role.ADMIN).thenApply(_ -> action.apply(session, words)));
     }
 
     /** Passes the roles, the limits and the audit log, and completes on the session's scheduler. */
@@ -61,6 +67,11 @@ final class Subcommands implements Handler.Local {
     }
 
     void addLater(String usage, int least, int most, Action<CompletionStage<Reply>> action) {
+        put(usage, least, most, (session, words) -> action.run(clientOf(session), words));
+    }
+
+    private void put(
+            String usage, int least, int most, BiFunction<Session, List<Bytes>, CompletionStage<Reply>> action) {
         byName.put(Ascii.toLowerCase(usage.split(" ", 2)[0]), new Subcommand(usage, least, most, action));
     }
 
@@ -75,7 +86,7 @@ final class Subcommands implements Handler.Local {
         if (words.size() - 2 < found.least || words.size() - 2 > found.most) {
             throw CommandException.arity(command + "|" + name);
         }
-        return found.action.run(clientOf(session), words.subList(2, words.size()));
+        return found.action.apply(session, words.subList(2, words.size()));
     }
 
     private Reply help() {

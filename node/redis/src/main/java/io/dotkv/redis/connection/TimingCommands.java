@@ -30,7 +30,7 @@ record TimingCommands(SlowCommands slow, LatencySpikes spikes, CommandStatistics
 
     Subcommands slowlog() {
         Subcommands all = new Subcommands("slowlog");
-        all.add("LEN", 0, 0, (_, _) -> Reply.of(slow.size()));
+        all.addForSession("LEN", 0, 0, (_, _) -> Reply.of(slow.size()));
         all.addForAdmin(
                 "GET [<count>]", 0, 1, (_, words) -> newest(words.isEmpty() ? Argument.of(10) : words.getFirst()));
         all.addForAdmin("RESET", 0, 0, (_, _) -> reset());
@@ -39,7 +39,7 @@ record TimingCommands(SlowCommands slow, LatencySpikes spikes, CommandStatistics
 
     Subcommands commandlog() {
         Subcommands all = new Subcommands("commandlog");
-        all.add("LEN SLOW", 1, 1, (_, words) -> ofSlowLog(words, () -> Reply.of(slow.size())));
+        all.addForSession("LEN SLOW", 1, 1, (_, words) -> ofSlowLog(words, () -> Reply.of(slow.size())));
         all.addForAdmin("GET <count> SLOW", 2, 2, (_, words) -> ofSlowLog(words, () -> newest(words.getFirst())));
         all.addForAdmin("RESET SLOW", 1, 1, (_, words) -> ofSlowLog(words, this::reset));
         return all;

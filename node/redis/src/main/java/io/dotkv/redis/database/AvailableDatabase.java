@@ -58,6 +58,12 @@ final class AvailableDatabase implements Database {
         return runLatched(caller, scope, groups, program, MAX_RUNS);
     }
 
+    @Override
+    public boolean latches(Requester caller, Scope scope) {
+        return !scope.isSeparable()
+                && (scope.keys().size() <= MAX_LATCHED_GROUPS || scope.groups().size() <= MAX_LATCHED_GROUPS);
+    }
+
     /** A run that gives way in a deadlock has changed nothing. The next one also latches the keys that it has met. */
     private CompletionStage<Reply> runLatched(
             Requester caller, Scope scope, SortedMap<Bytes, Bytes> groups, KeyProgram program, int runsLeft) {

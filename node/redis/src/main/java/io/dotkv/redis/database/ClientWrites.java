@@ -23,7 +23,10 @@ public final class ClientWrites {
     /** The newest event of each partition since the last {@code WAIT}. */
     private final SortedMap<PartitionId, Dot> newest = new TreeMap<>();
 
-    /** The events since the last {@code WAIT} whose partition was then written by another actor. */
+    /**
+     * The events since the last {@code WAIT} whose partition was then written by another actor, or that the home has
+     * told.
+     */
     private final SortedMap<PartitionId, DotSet> displaced = new TreeMap<>();
 
     /** The events before the last {@code WAIT}. */
@@ -57,6 +60,12 @@ public final class ClientWrites {
                 }
             }
         }
+    }
+
+    /** Notes the writes that the home has made for this client. */
+    synchronized void add(SortedMap<PartitionId, DotSet> events, int copies) {
+        events.forEach((partition, more) -> displaced.merge(partition, more, DotSet::union));
+        recentCopies = Math.min(recentCopies, copies);
     }
 
     synchronized void wroteStrictKey() {

@@ -24,6 +24,11 @@ public interface Database {
 
     CompletionStage<Reply> run(Requester caller, Scope scope, KeyProgram program);
 
+    /** Whether a program of this caller would hold latches for all its keys, and so can run at the home. */
+    default boolean latches(Requester caller, Scope scope) {
+        return false;
+    }
+
     /** Whether so many commands with so many bytes leave room for another in one call. */
     static boolean hasRoom(int commands, long bytes) {
         return commands < RunCommands.MAX_COMMANDS && bytes < 1 << 20;

@@ -44,7 +44,7 @@ public final class Databases {
 
         /** Without keyspace notifications. */
         public static Listeners of(Arrivals arrivals) {
-            return new Listeners((_, _, _, _) -> {}, arrivals);
+            return new Listeners((_, _, _, _, _) -> {}, arrivals);
         }
     }
 
@@ -208,6 +208,6 @@ public final class Databases {
         if (command.wakesWaiters()) {
             caller.fed(new Requester.Place(database, command.key().bytes()));
         }
-        listeners.changes.changed(database, command, executed, origin == null ? verb : origin);
+        listeners.changes.changed(database, command, executed, origin == null ? verb : origin, caller.relay());
     }
 }

@@ -50,6 +50,11 @@ final class NumberedDatabase implements Database {
                 : CompletableFuture.completedFuture(Errors.of(new Result.NotApplied<>(refusal)));
     }
 
+    @Override
+    public boolean latches(Requester caller, Scope scope) {
+        return databases.enter(caller, number()) == null && of(caller).latches(caller, scope);
+    }
+
     private Database of(Requester caller) {
         return caller.isStrict(number()) ? strict : available;
     }

@@ -40,6 +40,7 @@ public final class Requester {
     private @Nullable ClientWrites writes;
     private volatile @Nullable RequestContext context;
     private @Nullable LinkedHashSet<Place> fed;
+    private @Nullable MessageRelay relay;
     private volatile @Nullable BiConsumer<Operation<?>, Object> onDone;
     private int copies = Integer.MAX_VALUE;
     private int selected;
@@ -51,7 +52,7 @@ public final class Requester {
     private int used;
 
     /** A key of a database. */
-    record Place(int database, Bytes key) {}
+    public record Place(int database, Bytes key) {}
 
     Requester(ClientApi api, Scheduler scheduler, RandomSource random, int strictNumber, AgreedSettings agreed) {
         this.agreed = agreed;
@@ -111,6 +112,15 @@ public final class Requester {
 
     public void context(@Nullable RequestContext authenticated) {
         context = authenticated;
+    }
+
+    /** Takes its messages in place of the bus. Null unless it is the client of another node. */
+    public @Nullable MessageRelay relay() {
+        return relay;
+    }
+
+    public void relay(MessageRelay toItsNode) {
+        relay = toItsNode;
     }
 
     /** Sets who sees the value of each operation that is done, on any thread and before its caller does. */
@@ -249,6 +259,31 @@ public final class Requester {
      */
     public int copiesAmong(int replicas) {
         return copies == 0 ? Consistency.QUORUM.required(replicas) : Math.min(copies, replicas);
+    }
+
+    /** How many replicas have confirmed its last change: the highest number before the first, and 0 for a majority. */
+    public int copies() {
+        return copies;
+    }
+
+    public void copies(int replicas) {
+        copies = replicas;
+    }
+
+    /** Takes out what its programs have left here, for the node of its client. */
+    public Footprint footprint() {
+        ClientWrites.Question own = writes().ask(0);
+        SequencedSet<Place> places = takeFed();
+        return new Footprint(copies, places == null ? List.of() : List.copyOf(places), own.events(), own.atLeast());
+    }
+
+    /** Takes over what a program has left at the home, as if it had run here. */
+    public void adopt(Footprint footprint) {
+        copies = footprint.copies();
+        footprint.fed().forEach(this::fed);
+        if (!footprint.writes().isEmpty()) {
+            writes().add(footprint.writes(), footprint.writeCopies());
+        }
     }
 
     void confirmedBy(int replicas) {

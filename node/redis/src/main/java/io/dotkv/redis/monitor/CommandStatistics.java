@@ -1,8 +1,10 @@
 package io.dotkv.redis.monitor;
 
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.EndedCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -46,16 +48,43 @@ public final class CommandStatistics {
     public record Calls(
             String name, long count, long micros, long rejected, long failed, SortedMap<Long, Long> upToMicros) {}
 
+    /** How many of the keys that a command has read were found, and how many were not. */
+    private record Lookups(int hits, int misses) {
+        static final Lookups NONE = new Lookups(0, 0);
+        static final Lookups HIT = new Lookups(1, 0);
+        static final Lookups MISS = new Lookups(0, 1);
+    }
+
     public void ended(CommandSpec command, Request request, Reply reply, long nanos) {
+        Lookups lookups = lookupsOf(command, request, reply);
+        count(command, nanos, codeOf(reply), lookups.hits, lookups.misses);
+    }
+
+    /** What another node needs to count a command that has run here for its client. */
+    public static EndedCall summaryOf(
+            CommandSpec command, Request request, Reply reply, long nanos, List<Bytes> slowWords) {
+        Lookups lookups = lookupsOf(command, request, reply);
+        return new EndedCall(command.name(), nanos, codeOf(reply), lookups.hits, lookups.misses, slowWords);
+    }
+
+    public void ended(CommandSpec command, EndedCall call) {
+        count(command, call.nanos(), call.error(), call.hits(), call.misses());
+    }
+
+    private void count(CommandSpec command, long nanos, String error, int found, int missed) {
         OfCommand own = of(command);
         int bucket = Long.SIZE - Long.numberOfLeadingZeros(Math.max(0, nanos / 1_000 - 1));
         own.buckets[Math.min(bucket, own.buckets.length - 1)].increment();
         own.nanos.add(nanos);
-        if (reply instanceof Reply.Failed failed) {
+        if (!error.isEmpty()) {
             own.failed.increment();
-            count(failed);
-        } else if (command.has(CommandSpec.Flag.READONLY) && command.keys().first() > 0) {
-            countLookups(command.name(), request, reply);
+            countError(error);
+        }
+        if (found > 0) {
+            hits.add(found);
+        }
+        if (missed > 0) {
+            misses.add(missed);
         }
     }
 
@@ -63,7 +92,7 @@ public final class CommandStatistics {
         if (command != null) {
             of(command).rejected.increment();
         }
-        count(refusal);
+        countError(codeOf(refusal));
     }
 
     private OfCommand of(CommandSpec command) {
@@ -71,9 +100,16 @@ public final class CommandStatistics {
         return known != null ? known : commands.computeIfAbsent(command.name(), _ -> new OfCommand());
     }
 
-    private void count(Reply.Failed error) {
-        int end = error.text().indexOf(' ');
-        String code = end > 0 && end <= MAX_CODE_CHARS ? error.text().substring(0, end) : "ERR";
+    /** Empty unless the reply is an error. */
+    private static String codeOf(Reply reply) {
+        if (!(reply instanceof Reply.Failed(String text))) {
+            return "";
+        }
+        int end = text.indexOf(' ');
+        return end > 0 && end <= MAX_CODE_CHARS ? text.substring(0, end) : "ERR";
+    }
+
+    private void countError(String code) {
         boolean isKept = errors.containsKey(code)
                 || (errors.size() < MAX_CODES
                         && code.chars().allMatch(each -> (each >= 'A' && each <= 'Z') || each == '_'));
@@ -81,7 +117,13 @@ public final class CommandStatistics {
     }
 
     /** Only the replica knows whether the key exists, so an empty reply stands for a missing key. */
-    private void countLookups(String name, Request request, Reply reply) {
+    private static Lookups lookupsOf(CommandSpec command, Request request, Reply reply) {
+        if (reply instanceof Reply.Failed
+                || !command.has(CommandSpec.Flag.READONLY)
+                || command.keys().first() <= 0) {
+            return Lookups.NONE;
+        }
+        String name = command.name();
         int keys = 1;
         long found = 1;
         if (reply instanceof Reply.Nil || reply.equals(NO_TYPE)) {
@@ -96,12 +138,8 @@ public final class CommandStatistics {
                     .limit(keys)
                     .count();
         }
-        if (found > 0) {
-            hits.add(Math.min(found, keys));
-        }
-        if (found < keys) {
-            misses.add(keys - found);
-        }
+        int hit = Math.clamp(found, 0, keys);
+        return keys == 1 ? (hit == 1 ? Lookups.HIT : Lookups.MISS) : new Lookups(hit, keys - hit);
     }
 
     /** Of the commands that have been called, in the order of their names. */

@@ -9,6 +9,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.Guest;
 import io.dotkv.redis.session.Inbox;
 import io.dotkv.redis.session.Session;
 import io.dotkv.replication.api.Access;
@@ -37,11 +38,21 @@ public record Monitors(Bus bus, ByteBudget inboxes) {
     }
 
     /** @param client its address, or {@code lua} */
-    public void show(Instant now, int database, String client, CommandSpec command, Request request) {
+    public void show(Instant now, Session session, String client, CommandSpec command, Request request) {
         StringBuilder line = new StringBuilder(String.format(
-                Locale.ROOT, "%d.%06d [%d %s]", now.getEpochSecond(), now.getNano() / 1_000, database, client));
+                Locale.ROOT,
+                "%d.%06d [%d %s]",
+                now.getEpochSecond(),
+                now.getNano() / 1_000,
+                session.database(),
+                client));
         SHOWN.of(command, request).forEach(word -> quote(word, line));
-        bus.stream(Topic.MONITOR, Bytes.utf8(line.toString()));
+        Guest guest = session.guest();
+        if (guest == null) {
+            bus.stream(Topic.MONITOR, Bytes.utf8(line.toString()));
+        } else {
+            guest.offer(Topic.MONITOR, Bytes.utf8(line.toString()));
+        }
     }
 
     private static void quote(Bytes word, StringBuilder line) {

@@ -1,6 +1,7 @@
 package io.dotkv.redis.monitor;
 
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.port.ClientConnection;
 import io.dotkv.redis.session.CommandSpec;
@@ -25,11 +26,15 @@ public final class SlowCommands {
         return threshold >= 0 && micros >= threshold;
     }
 
+    /** The words of a request as an entry shows them. */
+    public static List<Bytes> wordsOf(CommandSpec command, Request request) {
+        return SHOWN.of(command, request);
+    }
+
     /** On an overloaded node every command is slow, so little is done under the lock. */
-    public void add(ClientConnection client, CommandSpec command, Request request, long micros) {
+    public void add(ClientConnection client, List<Bytes> shownWords, long micros) {
         Reply time = Reply.of(client.session().databases().clock().wallMillis() / 1_000);
-        Reply words =
-                Reply.array(SHOWN.of(command, request).stream().map(Reply::of).toList());
+        Reply words = Reply.array(shownWords.stream().map(Reply::of).toList());
         Reply peer = Reply.text(client.login().peer());
         Reply name = Reply.text(client.profile().name());
         synchronized (this) {

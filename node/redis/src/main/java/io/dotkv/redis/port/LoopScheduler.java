@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /**
  * An event loop as a scheduler. Its queue takes no lock, and wakes the loop once for all tasks that other threads add.
  */
-record LoopScheduler(EventLoop loop) implements Scheduler {
+public record LoopScheduler(EventLoop loop) implements Scheduler {
 
     private static final Logger LOG = LoggerFactory.getLogger(LoopScheduler.class);
 

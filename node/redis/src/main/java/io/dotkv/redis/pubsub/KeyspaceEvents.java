@@ -1,13 +1,16 @@
 package io.dotkv.redis.pubsub;
 
 import io.dotkv.bus.Bus;
+import io.dotkv.bus.Topic;
 import io.dotkv.commands.KeyEvent;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.database.ChangeListener;
+import io.dotkv.redis.database.MessageRelay;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.ConfigParameter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes keyspace notifications, and is the parameter that switches them. Nothing waits for them: when the bus has
@@ -17,11 +20,11 @@ public record KeyspaceEvents(Bus bus) implements ConfigParameter {
 
     /** Publishes the changes that the commands of a table make. */
     public ChangeListener listener(CommandTable table) {
-        return (database, command, executed, origin) -> {
+        return (database, command, executed, origin, relay) -> {
             if (EventLetters.areOn(bus.eventLetters())) {
                 table.eventsOf(origin)
                         .of(command, executed)
-                        .forEach(event -> publish(database, command.key().bytes(), event));
+                        .forEach(event -> publish(database, command.key().bytes(), event, relay));
             }
         };
     }
@@ -32,16 +35,28 @@ public record KeyspaceEvents(Bus bus) implements ConfigParameter {
     }
 
     void publish(int database, Bytes key, KeyEvent event) {
+        publish(database, key, event, null);
+    }
+
+    private void publish(int database, Bytes key, KeyEvent event, @Nullable MessageRelay relay) {
         String letters = bus.eventLetters();
         if (!EventLetters.has(letters, event.eventClass().letter())) {
             return;
         }
         Bytes name = Bytes.utf8(event.name());
         if (EventLetters.has(letters, EventLetters.KEYSPACE)) {
-            var _ = bus.publish(Flavor.CHANNEL.topic(ChannelAccess.keyspace(database, key)), name);
+            send(Flavor.CHANNEL.topic(ChannelAccess.keyspace(database, key)), name, relay);
         }
         if (EventLetters.has(letters, EventLetters.KEYEVENT)) {
-            var _ = bus.publish(Flavor.CHANNEL.topic(ChannelAccess.keyevent(database, name)), key);
+            send(Flavor.CHANNEL.topic(ChannelAccess.keyevent(database, name)), key, relay);
+        }
+    }
+
+    private void send(Topic topic, Bytes payload, @Nullable MessageRelay relay) {
+        if (relay == null) {
+            var _ = bus.publish(topic, payload);
+        } else {
+            relay.offer(topic, payload);
         }
     }
 

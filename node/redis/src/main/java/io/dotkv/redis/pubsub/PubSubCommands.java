@@ -11,6 +11,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.MessageRelay;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
@@ -126,19 +127,27 @@ public final class PubSubCommands {
         if (payload.length() > Bus.MAX_PAYLOAD_BYTES) {
             throw new CommandException("ERR a message has at most " + Bus.MAX_PAYLOAD_BYTES + " bytes");
         }
+        MessageRelay relay = session.caller().relay();
         return allowed(session, List.of(Access.Role.WRITE.on(topic.name())), () -> {
             if (program == null) {
-                return send(topic, payload);
+                return send(topic, payload, relay);
             }
             return !bus.isOverloaded()
-                            && program.holdBack(
-                                    () -> bus.publishAccepted(topic, payload).room(), request.sizeBytes())
+                            && program.holdBack(() -> sendAccepted(topic, payload, relay), request.sizeBytes())
                     ? CompletableFuture.completedFuture(Reply.of(bus.receivers(topic)))
-                    : program.settle().thenCompose(_ -> send(topic, payload));
+                    : program.settle().thenCompose(_ -> send(topic, payload, relay));
         });
     }
 
-    private CompletionStage<Reply> send(Topic topic, Bytes payload) {
+    private CompletionStage<?> sendAccepted(Topic topic, Bytes payload, @Nullable MessageRelay relay) {
+        return relay == null ? bus.publishAccepted(topic, payload).room() : relay.publish(topic, payload);
+    }
+
+    private CompletionStage<Reply> send(Topic topic, Bytes payload, @Nullable MessageRelay relay) {
+        if (relay != null) {
+            Reply receivers = Reply.of(bus.receivers(topic));
+            return relay.publish(topic, payload).thenApply(_ -> receivers);
+        }
         Bus.Published published = bus.publish(topic, payload);
         if (published == null) {
             throw new CommandException(Errors.NOT_APPLIED + " Too many messages wait for other nodes. (OVERLOADED)");

@@ -94,7 +94,7 @@ final class FunctionCommands {
             case "dump" -> store.read(session).thenApply(copy -> FunctionReplies.dump(copy.catalog()));
             case "stats" ->
                 store.current(session).thenApply(copy -> FunctionReplies.stats(copy.catalog(), running(session)));
-            case "kill" -> runner.kill(session, true);
+            case "kill" -> runner.kill(session, request, true);
             case "help" ->
                 CompletableFuture.completedFuture(
                         Reply.array(HELP.stream().<Reply>map(Reply.Status::new).toList()));
@@ -185,7 +185,7 @@ final class FunctionCommands {
     }
 
     /** Empty, which names nothing, if the word is too long. */
-    private static String nameIn(Bytes word) {
+    static String nameIn(Bytes word) {
         return word.length() > LibraryCompiler.MAX_NAME_BYTES
                 ? ""
                 : new String(word.array(), StandardCharsets.US_ASCII);

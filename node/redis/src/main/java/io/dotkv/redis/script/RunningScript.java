@@ -2,26 +2,57 @@ package io.dotkv.redis.script;
 
 import io.dotkv.commands.Reply;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.session.Guest;
+import io.dotkv.redis.session.Session;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A run as {@code KILL} and {@code FUNCTION STATS} see it. It either writes or is killed, never both. Any thread. */
 final class RunningScript {
 
     private final String user;
+    private final String node;
     private final String function;
     private final Request request;
     private final long beganNanos;
+    private final @Nullable BiFunction<Session, Request, CompletionStage<Reply>> atHome;
     private volatile @Nullable String killedBy;
     private boolean hasWritten;
 
-    /** @param function empty for a script */
-    RunningScript(String user, String function, Request request, long beganNanos) {
-        this.user = user;
+    /**
+     * @param function empty for a script
+     * @param atHome runs a {@code KILL} at the node to which the script has travelled; null if it runs here
+     */
+    RunningScript(
+            Session session,
+            String function,
+            Request request,
+            @Nullable BiFunction<Session, Request, CompletionStage<Reply>> atHome) {
+        this.user = ScriptRunner.userOf(session);
+        this.node = nodeOf(session);
         this.function = function;
         this.request = request;
-        this.beganNanos = beganNanos;
+        this.beganNanos = session.nowNanos();
+        this.atHome = atHome;
+    }
+
+    /** Empty for a client of this node. */
+    private static String nodeOf(Session session) {
+        Guest guest = session.guest();
+        return guest == null ? "" : guest.node();
+    }
+
+    /** Whether its client is at the same node as that of a session. */
+    boolean isNear(Session session) {
+        return node.equals(nodeOf(session));
+    }
+
+    @Nullable
+    BiFunction<Session, Request, CompletionStage<Reply>> atHome() {
+        return atHome;
     }
 
     String user() {

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scripts and functions that run on a node. If an administrator has set a threshold, a run that exceeds it makes
- * the node refuse the commands of the same user. Other users are served, since they could not kill the run. Any thread.
+ * The scripts and functions that run on a node, or at the home for its clients. A client sees only those of the clients
+ * of its own node. If an administrator has set a threshold, a run that exceeds it makes the node refuse the commands of
+ * the same user. Other users are served, since they could not kill the run. Any thread.
  */
 public final class RunningScripts implements BusyCheck {
 
@@ -55,7 +56,9 @@ public final class RunningScripts implements BusyCheck {
         long nowNanos = session.nowNanos();
         return all.stream()
                 .filter(run -> thresholdNanos > 0 && nowNanos - run.beganNanos() >= thresholdNanos)
-                .filter(run -> run.killedBy() == null && run.user().equals(ScriptRunner.userOf(session)))
+                .filter(run -> run.killedBy() == null
+                        && run.isNear(session)
+                        && run.user().equals(ScriptRunner.userOf(session)))
                 .findAny()
                 .map(run -> "BUSY This node is busy running a script. You can only call "
                         + (run.isFunction() ? "FUNCTION" : "SCRIPT") + " KILL.");

@@ -8,18 +8,20 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.script.TravellingLua.Brought;
 import io.dotkv.redis.session.Alternatives;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
+import io.dotkv.redis.travel.TravellingScripts;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 
 /** {@code EVAL}, {@code EVALSHA}, their forms that only read, and {@code SCRIPT}. */
 public final class ScriptCommands {
@@ -30,24 +32,24 @@ public final class ScriptCommands {
             "SCRIPT LOAD <script>: keeps a script on this node, and replies its SHA-1.",
             "SCRIPT EXISTS <sha1> [<sha1> ...]: says for each whether this node has it.",
             "SCRIPT SHOW <sha1>: replies the text of a script.",
-            "SCRIPT KILL: ends the oldest running script on this node, unless it has written.",
+            "SCRIPT KILL: ends the oldest running script of this node's clients, unless it has written.",
             "SCRIPT FLUSH [ASYNC|SYNC]: forgets the scripts of this user on this node.");
 
     private final ScriptCache cache = new ScriptCache();
     private final ScriptRunner runner;
+    private final TravellingLua travelling;
 
     private ScriptCommands(ScriptRunner runner) {
         this.runner = runner;
+        this.travelling = new TravellingLua(cache, runner);
     }
 
     /**
      * Adds these commands and those of functions.
      *
      * @param isOn false if all that would compile or run a script is refused
-     * @return tells what the scripts hold at present
      */
-    public static Supplier<ScriptMemory> addTo(
-            CommandTable table, ScriptLimits limits, RunningScripts running, boolean isOn) {
+    public static ScriptCommands addTo(CommandTable table, ScriptLimits limits, RunningScripts running, boolean isOn) {
         ScriptRunner runner = new ScriptRunner(limits, running, isOn);
         new FunctionCommands(runner).addTo(table);
         ScriptCommands scripts = new ScriptCommands(runner);
@@ -59,21 +61,39 @@ public final class ScriptCommands {
                 "evalsha_ro", -3, keys, scripts::evalSha, Flag.SCRIPT, Flag.NO_SCRIPT, Flag.READONLY));
         table.add(
                 CommandSpec.local("script", -2, scripts::script, Flag.NO_SCRIPT).servingWhileBusy("kill"));
-        return () -> new ScriptMemory(runner.heldBytes(), scripts.cache.size());
+        return scripts;
+    }
+
+    /** What the scripts hold at present. */
+    public ScriptMemory memory() {
+        return new ScriptMemory(runner.heldBytes(), cache.size());
+    }
+
+    public TravellingScripts travelling() {
+        return travelling;
     }
 
     private CompletionStage<Reply> eval(Session session, Request request, Keyspace keyspace) {
         LuaScript script = LuaScript.of(request.words().get(1));
         String user = userOf(session);
+        Brought brought = session.guest() == null ? null : Brought.of(session);
         return run(script, session, request, keyspace).thenApply(reply -> {
-            cache.evaluated(user, script);
+            if (brought == null) {
+                cache.evaluated(user, script);
+            } else {
+                brought.compiled.add(script.sha());
+            }
             return reply;
         });
     }
 
     private CompletionStage<Reply> evalSha(Session session, Request request, Keyspace keyspace) {
         runner.requireOn();
-        return run(cached(userOf(session), request.words().get(1)), session, request, keyspace);
+        Bytes sha = request.words().get(1);
+        LuaScript script = session.guest() == null
+                ? cached(userOf(session), sha)
+                : Objects.requireNonNull(Brought.of(session).named.get(lowered(sha)));
+        return run(script, session, request, keyspace);
     }
 
     private LuaScript cached(String user, Bytes sha) {
@@ -97,7 +117,7 @@ public final class ScriptCommands {
         if (action.equals("load") && rest.size() == 1) {
             return load(session, LuaScript.of(rest.getFirst()));
         } else if (action.equals("kill") && rest.isEmpty()) {
-            return runner.kill(session, false);
+            return runner.kill(session, request, false);
         }
         return CompletableFuture.completedFuture(
                 switch (action) {
@@ -153,7 +173,7 @@ public final class ScriptCommands {
     }
 
     /** The beginning of a word, as one line in lower case. */
-    private static String lowered(Bytes word) {
+    static String lowered(Bytes word) {
         return new String(word.array(), 0, Math.min(word.length(), SHOWN_BYTES), StandardCharsets.UTF_8)
                 .replace('\r', ' ')
                 .replace('\n', ' ')

@@ -52,6 +52,16 @@ final class ScriptRunner {
         return interpreters.heldBytes();
     }
 
+    boolean isOn() {
+        return isOn;
+    }
+
+    /** Lists a run that is at the home, and gives what takes it off the list. */
+    Runnable list(RunningScript run) {
+        running.add(run);
+        return () -> running.remove(run);
+    }
+
     void requireOn() {
         CommandException.unless(isOn, "ERR scripts are switched off on this node by --redis-no-scripts");
     }
@@ -89,7 +99,7 @@ final class ScriptRunner {
         if (!isReadOnly && callee.mode() == ScriptMode.NEEDS_ROOM && session.isDatabaseFull()) {
             return CompletableFuture.completedFuture(Reply.OOM);
         }
-        RunningScript run = new RunningScript(userOf(session), callee.function(), request, session.nowNanos());
+        RunningScript run = new RunningScript(session, callee.function(), request, null);
         Invocation invocation = new Invocation(
                 words.subList(3, 3 + keyCount),
                 words.subList(3 + keyCount, words.size()),
@@ -108,19 +118,31 @@ final class ScriptRunner {
     Optional<RunningScript> oldest(Session session, boolean isFunction) {
         boolean seesAll = session.context().caller().has(Access.Role.ADMIN.anywhere());
         return running.stream()
-                .filter(run ->
-                        run.isFunction() == isFunction && (seesAll || run.user().equals(userOf(session))))
+                .filter(run -> run.isFunction() == isFunction
+                        && run.isNear(session)
+                        && (seesAll || run.user().equals(userOf(session))))
                 .min(Comparator.comparingLong(RunningScript::beganNanos));
     }
 
-    CompletionStage<Reply> kill(Session session, boolean isFunction) {
-        return admit(session).thenApply(_ -> {
+    CompletionStage<Reply> kill(Session session, Request request, boolean isFunction) {
+        return admit(session).thenCompose(_ -> {
             RunningScript run = oldest(session, isFunction)
                     .orElseThrow(() -> new CommandException(
                             running.busyError(session).orElse("NOTBUSY No scripts in execution right now.")));
-            return run.kill()
-                    ? Reply.OK
-                    : new Reply.Failed("UNKILLABLE The script has already written. It ends at its time limit.");
+            var atHome = run.atHome();
+            if (atHome != null) {
+                return atHome.apply(session, request).thenApply(reply -> {
+                    if (reply.equals(Reply.OK)) {
+                        run.kill();
+                    }
+                    return reply;
+                });
+            }
+            return CompletableFuture.completedFuture(
+                    run.kill()
+                            ? Reply.OK
+                            : new Reply.Failed(
+                                    "UNKILLABLE The script has already written. It ends at its time limit."));
         });
     }
 

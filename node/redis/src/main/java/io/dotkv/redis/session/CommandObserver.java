@@ -25,6 +25,14 @@ public interface CommandObserver {
     /** @param nanos without the time for which it was blocked. Commands that ran together have equal shares */
     default void ended(Session session, Source source, CommandSpec command, Request request, Reply reply, long nanos) {}
 
+    /** A command of a session's program has ended at the home. Any thread. */
+    default void endedAtHome(Session session, EndedCall call) {}
+
+    /** From how many microseconds on it needs the words of such a command; negative if it never does. */
+    default long slowMicros() {
+        return -1;
+    }
+
     /** A request has not reached its handler. */
     default void refused(@Nullable CommandSpec command, Reply.Failed refusal) {}
 }

@@ -5,10 +5,13 @@ import io.dotkv.commands.Verb;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.system.WorkerThread;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.database.Database;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.database.KeyProgram;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Requester;
+import io.dotkv.redis.database.Scope;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
@@ -32,6 +35,7 @@ public final class Session {
     private final Sessions node;
     private final ReplyChannel connection;
     private final Requester caller;
+    private final @Nullable Guest guest;
     private final Dispatcher dispatcher;
     private final LinkedHashMap<Class<?>, Object> states = new LinkedHashMap<>();
     private final List<Runnable> resets = new ArrayList<>();
@@ -44,8 +48,9 @@ public final class Session {
     private boolean isSubscribed;
     private boolean isClosed;
 
-    Session(Sessions node, ReplyChannel connection, Requester caller) {
+    Session(Sessions node, ReplyChannel connection, Requester caller, @Nullable Guest guest) {
         this.node = node;
+        this.guest = guest;
         this.connection = connection;
         this.caller = caller;
         this.dispatcher = new Dispatcher(this, node);
@@ -191,6 +196,11 @@ public final class Session {
         return caller;
     }
 
+    /** Null unless it runs a program for the client of another node. Any thread. */
+    public @Nullable Guest guest() {
+        return guest;
+    }
+
     public boolean isAuthenticated() {
         return caller.context() != null;
     }
@@ -278,6 +288,16 @@ public final class Session {
     /** See {@link CommandObserver#ended}. */
     public void ended(CommandObserver.Source source, CommandSpec command, Request request, Reply reply, long nanos) {
         node.observer().ended(this, source, command, request, reply, nanos);
+    }
+
+    /** See {@link CommandObserver#endedAtHome}. */
+    public void endedAtHome(EndedCall call) {
+        node.observer().endedAtHome(this, call);
+    }
+
+    /** See {@link CommandObserver#slowMicros}. */
+    public long slowMicros() {
+        return node.observer().slowMicros();
     }
 
     public @Nullable Queueing queueing() {
@@ -371,10 +391,25 @@ public final class Session {
         return switch (command.handler()) {
             case Handler.Local local -> local.run(this, request);
             case Handler.TwoWays both -> both.alone().run(this, request);
-            case Handler.OnKey _, Handler.OnKeys _ ->
-                databases()
-                        .get(database())
-                        .run(caller, command.scopeOf(request), keyspace -> startInside(keyspace, command, request));
+            case Handler.OnKey _, Handler.OnKeys _ -> {
+                Database selected = databases().get(database());
+                Scope scope = command.scopeOf(request);
+                KeyProgram program = keyspace -> startInside(keyspace, command, request);
+                yield command.has(CommandSpec.Flag.SCRIPT)
+                        ? runWhole(new ClientProgram(database(), request), selected, scope, program)
+                        : selected.run(caller, scope, program);
+            }
         };
+    }
+
+    /**
+     * Runs a script or transaction, at the home if it can.
+     *
+     * @param program carries it out at this node
+     */
+    public CompletionStage<Reply> runWhole(ClientProgram sent, Database database, Scope scope, KeyProgram program) {
+        return guest == null && database.latches(caller, scope)
+                ? node.route().run(this, sent, scope.writes(), () -> database.run(caller, scope, program))
+                : database.run(caller, scope, program);
     }
 }

@@ -1,5 +1,6 @@
 package io.dotkv.redis.session;
 
+import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.database.Requester;
@@ -15,6 +16,7 @@ public final class Sessions {
     private final CommandObserver observer;
     private final BusyCheck busy;
     private final IntPredicate isFull;
+    private ProgramRoute route = ProgramRoute.HERE;
 
     public Sessions(Databases databases) {
         this(databases, new CommandTable(), CommandObserver.NONE, (_, _, _) -> null, _ -> false);
@@ -32,6 +34,15 @@ public final class Sessions {
 
     public CommandTable commands() {
         return commands;
+    }
+
+    /** Sets where scripts and transactions run, before the first session opens. */
+    public void route(ProgramRoute ofPrograms) {
+        route = ofPrograms;
+    }
+
+    ProgramRoute route() {
+        return route;
     }
 
     BusyCheck busy() {
@@ -57,6 +68,31 @@ public final class Sessions {
     public Session open(ReplyChannel connection, Scheduler scheduler, @Nullable RequestContext context) {
         Requester caller = databases.newRequester(scheduler);
         caller.context(context);
-        return new Session(this, connection, caller);
+        return new Session(this, connection, caller, null);
+    }
+
+    /** Opens a session without a connection, for one program of another node's client. */
+    public Session openFor(Guest guest, Scheduler scheduler, RequestContext context) {
+        Requester caller = databases.newRequester(scheduler);
+        caller.context(context);
+        caller.relay(guest);
+        return new Session(this, new NoConnection(), caller, guest);
+    }
+
+    private static final class NoConnection implements ReplyChannel {
+
+        @Override
+        public void send(Reply reply, @Nullable CommandSpec command) {}
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public boolean isWritable() {
+            return false;
+        }
+
+        @Override
+        public void close() {}
     }
 }

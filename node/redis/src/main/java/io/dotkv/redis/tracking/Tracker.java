@@ -178,15 +178,24 @@ public final class Tracker implements ReadListener {
             isExcepted = isNextExcepted;
         }
         isNextExcepted &= command.name().equals("client") || command.name().equals("multi");
-        boolean isTracked = switch (mode.choice()) {
+        if (isTracked() && command.has(CommandSpec.Flag.READONLY) && !command.has(CommandSpec.Flag.SCRIPT)) {
+            command.keys().in(request).stream().filter(KeyNames::isValid).forEach(name -> table.remember(this, name));
+        }
+    }
+
+    /** Whether the keys that the running command reads enter the table. */
+    private boolean isTracked() {
+        return switch (mode.choice()) {
             case ALL_READ -> true;
             case OPTIN -> isExcepted;
             case OPTOUT -> !isExcepted;
             case BCAST -> false;
         };
-        if (isTracked && command.has(CommandSpec.Flag.READONLY) && !command.has(CommandSpec.Flag.SCRIPT)) {
-            command.keys().in(request).stream().filter(KeyNames::isValid).forEach(name -> table.remember(this, name));
-        }
+    }
+
+    @Override
+    public boolean followsCalls() {
+        return isTracked() || mode.skipsOwnWrites();
     }
 
     /** Queues an invalidation. Without room, one for all keys takes the place of those that wait. Any thread. */

@@ -4,12 +4,16 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.session.ClientProgram;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -51,6 +55,19 @@ public final class TransactionCommands {
                 Set.of(Flag.NO_SCRIPT, Flag.NO_MULTI, Flag.WHILE_BUSY),
                 KeyPositions.range(1, -1, 1),
                 watch));
+    }
+
+    /** Runs the transaction of another node's client, whose requests are known commands of the right arity. */
+    public static CompletionStage<Reply> runTravelled(Session guest, ClientProgram program) {
+        List<Queued> all = new ArrayList<>(program.requests().size());
+        int selected = program.database();
+        for (Request request : program.requests()) {
+            CommandSpec command =
+                    Objects.requireNonNull(guest.commands().find(request.words().getFirst()));
+            all.add(Queued.of(command, request, selected, guest.databases()));
+            selected = all.getLast().selectedAfter();
+        }
+        return new TransactionRun(guest, all, WatchedKeys.travelled(program.watched())).start();
     }
 
     private static Reply multi(Session session, Request request) {

@@ -1,5 +1,6 @@
 package io.dotkv.redis.transaction;
 
+import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
@@ -10,6 +11,7 @@ import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Replies;
 import io.dotkv.redis.database.Requester;
 import io.dotkv.redis.database.Scope;
+import io.dotkv.redis.session.ClientProgram;
 import io.dotkv.redis.session.CommandObserver.Source;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.Session;
@@ -65,9 +67,10 @@ final class TransactionRun {
     /** A {@code SELECT} lasts only if the transaction replies the results of its requests. */
     CompletionStage<Reply> start() {
         return session.caller().guard(this::run).thenApply(reply -> {
-            if (!(reply instanceof Reply.Items)) {
-                session.select(selectedBefore);
-            }
+            session.select(
+                    reply instanceof Reply.Items && !all.isEmpty()
+                            ? all.getLast().selectedAfter()
+                            : selectedBefore);
             return reply;
         });
     }
@@ -89,7 +92,13 @@ final class TransactionRun {
             return inOrder(commands -> runApart(commands, millis), each -> runApart(each, millis));
         }
         boolean isOneStep = all.stream().allMatch(each -> each.command().onOneKey(each.request()) != null);
-        return database.run(session.caller(), isOneStep ? scope : scope.ofScript(Bytes.EMPTY), this::runIsolated);
+        Scope latched = isOneStep ? scope : scope.ofScript(Bytes.EMPTY);
+        if (used.isEmpty() && watched.keys().isEmpty()) {
+            return database.run(session.caller(), latched, this::runIsolated);
+        }
+        ClientProgram sent =
+                new ClientProgram(selectedBefore, Lists.transform(all, Queued::request), true, watched.versions());
+        return session.runWhole(sent, database, latched, this::runIsolated);
     }
 
     private CompletionStage<Reply> runIsolated(Keyspace keyspace) {

@@ -13,12 +13,14 @@ import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.session.Session;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletionStage;
 
 /** The keys that a session watches, with the versions that they had then. */
 final class WatchedKeys {
 
     private static final int MAX_KEYS = 1_024;
+    private static final int ANY_DATABASE = -1;
 
     private final LinkedHashMap<Key, Reply> versions = new LinkedHashMap<>();
     private int database;
@@ -32,6 +34,14 @@ final class WatchedKeys {
             session.onReset(watched::clear);
             return watched;
         });
+    }
+
+    /** Those of a transaction that has travelled here. Its node has checked that they are of the right database. */
+    static WatchedKeys travelled(SequencedMap<Key, Reply> versions) {
+        WatchedKeys watched = new WatchedKeys();
+        watched.versions.putAll(versions);
+        watched.database = ANY_DATABASE;
+        return watched;
     }
 
     CompletionStage<Reply> watch(Session session, List<Bytes> names) {
@@ -62,7 +72,11 @@ final class WatchedKeys {
     }
 
     boolean canHoldIn(int number) {
-        return !isBroken && (versions.isEmpty() || database == number);
+        return !isBroken && (versions.isEmpty() || database == number || database == ANY_DATABASE);
+    }
+
+    SequencedMap<Key, Reply> versions() {
+        return versions;
     }
 
     List<Key> keys() {

@@ -147,7 +147,8 @@ final class ChannelRolesTest {
                         0,
                         Command.of("set", Key.of(key), Bytes.EMPTY),
                         new Executed(Reply.OK, Executed.Effect.CHANGED, 1),
-                        "set");
+                        "set",
+                        null);
     }
 
     @Test

@@ -1,0 +1,33 @@
+package io.dotkv.redis.session;
+
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Key;
+import io.dotkv.redis.Request;
+import java.util.Collections;
+import java.util.List;
+import java.util.SequencedMap;
+
+/**
+ * A script or transaction as a client has sent it.
+ *
+ * @param database the one that is selected when it begins
+ * @param requests those between {@code MULTI} and {@code EXEC}, or else only one
+ * @param watched the keys of {@code WATCH}, with their versions at that time
+ */
+public record ClientProgram(
+        int database, List<Request> requests, boolean isTransaction, SequencedMap<Key, Reply> watched) {
+
+    /** A request that stands alone. */
+    public ClientProgram(int database, Request request) {
+        this(database, List.of(request), false, Collections.emptySortedMap());
+    }
+
+    /** About how much memory its requests hold. */
+    public long sizeBytes() {
+        long bytes = 0;
+        for (Request request : requests) {
+            bytes += request.sizeBytes();
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,22 @@
+package io.dotkv.redis.session;
+
+import io.dotkv.commands.Reply;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Decides at which node a script or transaction runs under its latches. */
+@FunctionalInterface
+public interface ProgramRoute {
+
+    /** Runs each at the node of its client. */
+    ProgramRoute HERE = (_, _, _, here) -> here.get();
+
+    /**
+     * It is called on the session's scheduler, where the stage completes too.
+     *
+     * @param writes false if the program changes nothing
+     * @param here runs the program at this node
+     */
+    CompletionStage<Reply> run(
+            Session session, ClientProgram program, boolean writes, Supplier<CompletionStage<Reply>> here);
+}

@@ -1,0 +1,13 @@
+package io.dotkv.security;
+
+/**
+ * The word of a node that it has authenticated a client. It holds no secret, so it counts only from another node.
+ *
+ * @param name of the user; empty for a client without credentials
+ * @param isNode whether the name is that of a node, whose certificate the client has
+ * @param policyRevision of the policy under which the client was checked
+ */
+public record Voucher(String name, boolean isNode, long policyRevision) {
+
+    public static final Voucher ANONYMOUS = new Voucher("", false, 0);
+}
