@@ -106,6 +106,16 @@ public class RebuildKeys {
         return key.length == HEADER && key[HEADER - 1] == REPLICA;
     }
 
+    /** The same as {@link #place(byte, int)} followed by some bytes, without a buffer. */
+    protected final byte[] place(byte kind, byte[] rest) {
+        byte[] place = new byte[HEADER + rest.length];
+        place[0] = (byte) (partition >> Byte.SIZE);
+        place[1] = (byte) partition;
+        place[2] = kind;
+        System.arraycopy(rest, 0, place, HEADER, rest.length);
+        return place;
+    }
+
     protected final ByteBuffer place(byte kind, int more) {
         return ByteBuffer.allocate(HEADER + more).putShort(partition).put(kind);
     }

@@ -73,7 +73,7 @@ public final class EngineKeys extends RebuildKeys {
 
     /** The place of a key, or of the first key with a prefix. */
     public byte[] row(Bytes key) {
-        return place(ROW, key.length()).put(key.array()).array();
+        return place(ROW, key.array());
     }
 
     public byte[] rowsEnd() {
@@ -119,7 +119,7 @@ public final class EngineKeys extends RebuildKeys {
     }
 
     public byte[] residual(Bytes key) {
-        return place(RESIDUAL, key.length()).put(key.array()).array();
+        return place(RESIDUAL, key.array());
     }
 
     byte[] residualsStart() {
@@ -181,30 +181,22 @@ public final class EngineKeys extends RebuildKeys {
     }
 
     public byte[] elementIndex(Key control) {
-        return place(ELEMENT_INDEX, control.bytes().length())
-                .put(control.bytes().array())
-                .array();
+        return place(ELEMENT_INDEX, control.bytes().array());
     }
 
     /** What the entries in the order of a large collection begin with. */
     public byte[] elementOrder(Key control) {
-        return place(ELEMENT_ORDER, control.bytes().length())
-                .put(control.bytes().array())
-                .array();
+        return place(ELEMENT_ORDER, control.bytes().array());
     }
 
     /** What the listed digests of a large collection begin with. */
     public byte[] elementDigests(Key control) {
-        return place(ELEMENT_DIGESTS, control.bytes().length())
-                .put(control.bytes().array())
-                .array();
+        return place(ELEMENT_DIGESTS, control.bytes().array());
     }
 
     /** What the counts and the lists of the consumer groups of a stream begin with. */
     public byte[] streamGroups(Key control) {
-        return place(STREAM_GROUPS, control.bytes().length())
-                .put(control.bytes().array())
-                .array();
+        return place(STREAM_GROUPS, control.bytes().array());
     }
 
     public byte[] resume() {

@@ -31,6 +31,9 @@ public final class RetiredActors {
     private final PartitionId partition;
     private final SortedMap<Integer, Promised> promised;
     private final TreeSet<Integer> changed = new TreeSet<>();
+    /** Whether {@link #promised} has any. Each write asks, and then need not load that map. */
+    private boolean hasPromised;
+
     private Retirements learned = Retirements.NONE;
     private Runnable onChange = () -> {};
 
@@ -44,6 +47,7 @@ public final class RetiredActors {
     public RetiredActors(PartitionId partition, PartitionStore store, View view) {
         this.partition = partition;
         this.promised = store.promised(view);
+        this.hasPromised = !promised.isEmpty();
     }
 
     /** Sets who is told when there is something to write. */
@@ -60,13 +64,13 @@ public final class RetiredActors {
 
     /** Whether this replica has promised to take no more of an actor than is agreed on. */
     public boolean contains(Actor actor) {
-        Promised ofNode = promised.get(actor.node());
+        Promised ofNode = hasPromised ? promised.get(actor.node()) : null;
         return ofNode != null && ofNode.retirement().first().boot() > actor.boot();
     }
 
     /** Whether a delta may be taken: none of its events that are new here is beyond what was promised. */
     public boolean admits(Delta delta, DotSet clock) {
-        return promised.isEmpty()
+        return !hasPromised
                 || admits(DotSet.of(delta.events())
                         .union(Row.dotsOf(delta.leaves()))
                         .minus(clock));
@@ -127,12 +131,14 @@ public final class RetiredActors {
 
     private void promise(Retirement retirement, long version) {
         promised.put(retirement.node(), new Promised(retirement, version));
+        hasPromised = true;
         changed.add(retirement.node());
         onChange.run();
     }
 
     private void forget(int node) {
         promised.remove(node);
+        hasPromised = !promised.isEmpty();
         changed.add(node);
         onChange.run();
     }

@@ -40,7 +40,7 @@ public final class HotRows {
         }
     }
 
-    /** The engine has this row now. */
+    /** The engine has this row after the batch that is being made. If that fails, the cache is to be cleared. */
     void written(Key key, Row row) {
         if (get(key) != null) {
             table.put(owner, key, row);

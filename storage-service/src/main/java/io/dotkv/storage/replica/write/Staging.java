@@ -74,7 +74,7 @@ public final class Staging {
     /**
      * @param memory is told which rows will have a residual context
      * @param siblings is told of rows with several values
-     * @param hot is told of the rows that are written
+     * @param hot is told of the rows that go to the engine
      */
     Staging(RecentWrites memory, SiblingCount siblings, HotRows hot) {
         this.hot = hot;
@@ -278,6 +278,7 @@ public final class Staging {
             addRow(batch, keys, key, change);
             expiries.move(key, change.dueBeforeMillis(key), change.before(), change.after());
             summaries.written(key, change.after());
+            hot.written(key, change.after());
             if (Cancels.needTidying(change.after().leaves())) {
                 restate(key);
             }
@@ -323,7 +324,7 @@ public final class Staging {
 
     /** The engine has the batch. */
     public void written() {
-        changes.forEach((key, change) -> hot.written(key, change.after()));
+
         changes = Map.of();
         hasGroups = false;
         hasResiduals = false;
