@@ -178,6 +178,10 @@ size_node() {
   fi
   # What is freed goes back to the system: the heap after a collection, native memory every few seconds, large blocks at once.
   dotkv_java+=(-XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=30 -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000)
+  # Java would wake four times a second to look for unused monitors. A later Java may not know the option.
+  if [[ $java_version == *'JAVA_VERSION="25'* ]]; then
+    dotkv_java+=(-XX:+UnlockDiagnosticVMOptions -XX:AsyncDeflationInterval=2000)
+  fi
   export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-$arenas} MALLOC_MMAP_THRESHOLD_=${MALLOC_MMAP_THRESHOLD_:-262144}
 }
 

@@ -20,6 +20,7 @@ import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
+import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.ForwardingEngine;
 import io.dotkv.storage.api.engine.Room;
@@ -52,6 +53,7 @@ public final class CountingNodes {
 
     private final SimulatedTime time = new SimulatedTime(1);
     private final AgreeingCluster cluster = new AgreeingCluster(16, 3, "a", "b", "c");
+    private final Map<NodeId, LocalStorage> storages = new LinkedHashMap<>();
     private final Map<NodeId, Storage> peers = new LinkedHashMap<>();
     private final List<Runnable> watchers = new ArrayList<>();
     private final List<LocalReplication> layers = new ArrayList<>();
@@ -61,6 +63,7 @@ public final class CountingNodes {
     private long entries;
     private long writtenBytes;
     private long calls;
+    private long cursors;
     private long allocatedInEngines;
 
     /**
@@ -83,7 +86,6 @@ public final class CountingNodes {
     }
 
     public CountingNodes() {
-        Map<NodeId, Storage> storages = new LinkedHashMap<>();
         cluster.now().members().forEach(member -> storages.put(member.node(), newStorage(storages.size())));
         storages.forEach((node, storage) -> peers.put(node, new PeerStorage(storage)));
         storages.forEach((node, storage) -> {
@@ -92,7 +94,7 @@ public final class CountingNodes {
         });
     }
 
-    private Storage newStorage(int seed) {
+    private LocalStorage newStorage(int seed) {
         engines.add(new CountingEngine());
         return new LocalStorage(
                 engines.getLast(),
@@ -144,6 +146,16 @@ public final class CountingNodes {
         engines.get(node).room = new Room(1000, 1000, 300);
     }
 
+    /** How many cursors the engines and their snapshots have opened so far. */
+    public long cursors() {
+        return cursors;
+    }
+
+    /** The storage of a node, past its replication layer. */
+    public LocalStorage storage(int node) {
+        return List.copyOf(storages.values()).get(node);
+    }
+
     /** All so far. */
     public Cost cost() {
         return new Cost((double) reads, (double) entries, (double) writtenBytes, (double) calls, (double)
@@ -171,6 +183,34 @@ public final class CountingNodes {
         @Override
         public byte @Nullable [] getCached(byte[] key) {
             return get(key);
+        }
+
+        @Override
+        public Cursor scan(byte[] from, byte[] to) {
+            cursors++;
+            return super.scan(from, to);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            Snapshot snapshot = super.snapshot();
+            return new Snapshot() {
+                @Override
+                public byte @Nullable [] get(byte[] key) {
+                    return snapshot.get(key);
+                }
+
+                @Override
+                public Cursor scan(byte[] from, byte[] to) {
+                    cursors++;
+                    return snapshot.scan(from, to);
+                }
+
+                @Override
+                public void close() {
+                    snapshot.close();
+                }
+            };
         }
 
         @Override

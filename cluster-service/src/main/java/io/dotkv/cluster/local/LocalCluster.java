@@ -92,7 +92,7 @@ public final class LocalCluster implements Cluster, ClusterPeer, AutoCloseable {
     private void tick() {
         if (!loop.isStopped()) {
             // First of all: whatever goes wrong in a tick, the next one comes.
-            ports.scheduler().schedule(this::tick, settings.tickNanos());
+            ports.scheduler().scheduleTick(this::tick, settings.tickNanos());
             loop.handle(node::tick);
         }
     }

@@ -310,7 +310,7 @@ final class Node {
             LOG.info("node {} {}", settings.name(), now ? "serves requests" : "does not serve requests");
         }
         if (!stopping.get()) {
-            ports.scheduler().schedule(this::watchHealth, HEALTH_NANOS);
+            ports.scheduler().scheduleTick(this::watchHealth, HEALTH_NANOS);
         }
     }
 

@@ -134,7 +134,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         this.feeds = new Feeds(requests, ports.watches(), strict, links::unconfirmed);
         own.ifPresent(storage -> new GroupSweeper(storage, strict, requests, ports.scheduler()).start());
         this.watch = cluster.watch(view -> ports.scheduler().execute(() -> viewed(view)));
-        ports.scheduler().schedule(this::look, LOOK_NANOS);
+        ports.scheduler().scheduleTick(this::look, LOOK_NANOS);
     }
 
     /** A storage shows its format when its stream opens, and falls silent, without a change of the view. */
@@ -148,7 +148,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         if (newestView != null) {
             home.tick(newestView);
         }
-        ports.scheduler().schedule(this::look, LOOK_NANOS);
+        ports.scheduler().scheduleTick(this::look, LOOK_NANOS);
     }
 
     private void unconfirmed(ReplicaClient replica) {

@@ -279,7 +279,7 @@ final class OwnStorage implements RowCheck.Mender {
             retirements.tick(isHandedOver, bootstrap.boot());
             rebalance.tick();
         }
-        ports.scheduler().schedule(this::tick, Convergence.TICK_NANOS);
+        ports.scheduler().scheduleTick(this::tick, Convergence.TICK_NANOS);
     }
 
     private long nowNanos() {

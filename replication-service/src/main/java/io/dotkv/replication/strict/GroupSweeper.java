@@ -71,7 +71,11 @@ public final class GroupSweeper {
         ReplicaClient.onEnd(own.call(new Requests.DueGroups()), outcome -> {
             List<Key> due = outcome instanceof Outcome.Done<List<Key>>(List<Key> rows) ? rows : List.of();
             var _ = CompletableFuture.allOf(due.stream().map(this::sweep).toArray(CompletableFuture<?>[]::new))
-                    .whenComplete((done, failure) -> scheduler.schedule(this::round, due.isEmpty() ? PAUSE_NANOS : 0));
+                    .whenComplete((done, failure) -> {
+                        var _ = due.isEmpty()
+                                ? scheduler.scheduleTick(this::round, PAUSE_NANOS)
+                                : scheduler.schedule(this::round, 0);
+                    });
         });
     }
 

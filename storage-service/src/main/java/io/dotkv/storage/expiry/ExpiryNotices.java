@@ -78,7 +78,7 @@ public final class ExpiryNotices implements Staging.Preview {
         listener = expiries;
         long endMillis = ExpiryIndex.dueMillis(wallMillis) + 1;
         int read = 0;
-        if (unreadMillis != 0 && unreadMillis < endMillis) {
+        if (unreadMillis != 0 && unreadMillis < endMillis && index.mayHaveMarkUpTo(endMillis - 1)) {
             byte[] from = unread != null ? unread : keys.due(unreadMillis, Bytes.EMPTY);
             try (Cursor marks = view.scan(from, keys.due(endMillis, Bytes.EMPTY))) {
                 for (; marks.next(); read++) {

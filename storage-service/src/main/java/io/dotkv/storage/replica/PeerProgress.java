@@ -64,6 +64,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
     private Optional<HeldPartition.Regional> regional = Optional.empty();
     private long beganNanos;
     private boolean began;
+    private boolean hasReport;
 
     /** The last wall time that has {@linkplain #passedEverywhere passed everywhere}. */
     private long knownMillis;
@@ -191,6 +192,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
         updateLowestFormat();
         peer.reported = theirs;
         peer.reportedNanos = nowNanos;
+        hasReport = true;
         compare(peer, theirs.clock(), nowNanos);
     }
 
@@ -199,7 +201,15 @@ public final class PeerProgress implements CollectionPorts.Peers {
         Peer peer = peers.get(node);
         if (peer != null && peer.reported.votesLocally() && peer.pending == null) {
             peer.pending = new Moment(wallMillis, peer.reported.clock());
+            hasReport = true;
         }
+    }
+
+    /** Whether a peer has reported anything since this was last asked. */
+    synchronized boolean takeReport() {
+        boolean had = hasReport;
+        hasReport = false;
+        return had;
     }
 
     @Override

@@ -43,6 +43,9 @@ public final class ReplicaMaintenance {
     private final Sweeps sweeps;
     private final PeerProgress peers;
     private final DuplicateWrites duplicates;
+    private final ReplicaRest rest = new ReplicaRest();
+    private @Nullable ReplicaView lastView;
+    private @Nullable Agreed lastAgreed;
     private DotSet lastClock = DotSet.EMPTY;
     private long lastClockNanos;
     private volatile boolean watched;
@@ -65,6 +68,30 @@ public final class ReplicaMaintenance {
         this.log = rows.log();
         this.catchUp = catchUp;
         this.duplicates = new DuplicateWrites(rows, sweeps.expiry.history());
+    }
+
+    /**
+     * Whether its jobs may have something to do in this second. Called once for each second.
+     *
+     * @param view what readers see now, which is another object after each batch
+     */
+    @SuppressWarnings("ReferenceEquality")
+    public boolean isDue(ReplicaView view, long nowNanos, long wallMillis) {
+        Agreed now = agreed;
+        if (view != lastView
+                || now != lastAgreed
+                || !now.retirements().pending().isEmpty()) {
+            lastView = view;
+            lastAgreed = now;
+            rest.interrupt();
+        }
+        boolean hasReport = peers.takeReport();
+        return rest.takesVisit(hasReport || sweeps.expiry.index().mayHaveMarkUpTo(wallMillis), nowNanos);
+    }
+
+    /** A job has found work here, and may have more in the next seconds. */
+    public void foundWork() {
+        rest.interrupt();
     }
 
     /** Which rows have changed lately. Any thread. */

@@ -54,6 +54,11 @@ final class JobScheduler {
         return next.dueNanos;
     }
 
+    /** The number of the present second, at whose beginning the jobs without work left become due. */
+    long second() {
+        return Math.floorDiv(clock.monotonicNanos() - startNanos, SECOND_NANOS);
+    }
+
     /** Lets the job that is due first stage a step. */
     void step(List<Replica> replicas) {
         next.lastDelayNanos = clock.monotonicNanos() - next.dueNanos;

@@ -32,7 +32,11 @@ final class RoundRobinJob implements Job {
             int index = (first + visited) % replicas.size();
             Replica replica = replicas.get(index);
             boolean hasWholeStep = left == rows;
-            left -= replica.isAbandoned() ? 0 : work.stage(replica, left);
+            int looked = replica.isAbandoned() ? 0 : work.stage(replica, left);
+            if (looked > 0) {
+                replica.maintenance().foundWork();
+            }
+            left -= looked;
             if (left <= 0) {
                 // A replica that got only the rest of a step begins the next one.
                 first = hasWholeStep ? index + 1 : index;

@@ -13,7 +13,8 @@ import java.util.function.Consumer;
 
 /**
  * The background jobs of a shard, and the replicas for which it does them. The {@link JobScheduler} decides their
- * order.
+ * order. Most jobs visit only the replicas that {@linkplain ReplicaMaintenance#isDue may have something due}. Those
+ * that keep time for clients look at each replica, which costs them a few comparisons.
  *
  * <p>The shard's thread; {@link #own} and {@link #delayNanos} from any.
  */
@@ -28,6 +29,12 @@ final class ShardMaintenance {
     private volatile Consumer<Key> onDamage = _ -> {};
     private volatile ExpiryListener onExpiry = ExpiryListener.NONE;
     private volatile RowListener onRows = RowListener.NONE;
+
+    /** The replicas that the jobs visit in one second, and those among which they were chosen. */
+    private List<Replica> due = List.of();
+
+    private List<Replica> dueAmong = List.of();
+    private long dueSecond = -1;
 
     ShardMaintenance(Clock clock) {
         this.clock = clock;
@@ -68,9 +75,31 @@ final class ShardMaintenance {
 
     /** Stages a step of the job that is due first. Returns the replicas that have something to write. */
     List<Replica> step() {
+        chooseDue();
+        scheduler.step(due);
+        return changed(due);
+    }
+
+    /** The replicas that the jobs visit in this second. */
+    List<Replica> due() {
+        return due;
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private void chooseDue() {
         List<Replica> owned = replicas;
-        scheduler.step(owned);
-        return changed(owned);
+        long second = scheduler.second();
+        if (second != dueSecond || owned != dueAmong) {
+            long nowNanos = clock.monotonicNanos();
+            long wallMillis = clock.wallMillis();
+            dueSecond = second;
+            dueAmong = owned;
+            // Other threads change a replica too, as by a new placement number.
+            due = owned.stream()
+                    .filter(replica -> replica.maintenance().isDue(replica.reading(), nowNanos, wallMillis)
+                            || replica.hasChanges())
+                    .toList();
+        }
     }
 
     /** Stages the whole clock of each replica. Returns the replicas that have something to write. */
@@ -93,11 +122,11 @@ final class ShardMaintenance {
             case RETIRE -> atEachReplica(replica -> replica.retire(clock.monotonicNanos(), clock.wallMillis()));
             case PRUNE -> atEachReplica(replica -> replica.prune(clock.monotonicNanos()));
             case FORGET_IDS -> atEachReplica(replica -> replica.forgetOldWrites(clock.monotonicNanos()));
-            case TIMERS -> this::runTimers;
+            case TIMERS -> atAll(this::runTimers);
             case FIND_DUE ->
-                new RoundRobinJob(
-                        DUE_MARKS, (replica, limit) -> replica.expiry().index().lookAhead(clock.wallMillis(), limit));
-            case TELL_EXPIRED -> new RoundRobinJob(EXPIRY_ROWS, this::tellExpired);
+                atAll(new RoundRobinJob(
+                        DUE_MARKS, (replica, limit) -> replica.expiry().index().lookAhead(clock.wallMillis(), limit)));
+            case TELL_EXPIRED -> atAll(new RoundRobinJob(EXPIRY_ROWS, this::tellExpired));
             case TRIM_HISTORY ->
                 new RoundRobinJob(
                         EXPIRY_ROWS, (replica, limit) -> replica.maintenance().trimHistory(limit, onDamage));
@@ -106,6 +135,11 @@ final class ShardMaintenance {
                         EXPIRY_ROWS,
                         (replica, limit) -> replica.maintenance().expire(clock.wallMillis(), limit, onDamage));
         };
+    }
+
+    /** A job that stages nothing, and looks at resting replicas too. */
+    private Job atAll(Job job) {
+        return _ -> job.step(dueAmong);
     }
 
     /** A job that does all that is due in one step. */

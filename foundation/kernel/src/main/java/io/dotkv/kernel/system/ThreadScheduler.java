@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 public final class ThreadScheduler implements Scheduler, AutoCloseable {
     private final ScheduledThreadPoolExecutor executor;
     private final UncaughtExceptionHandler uncaught;
+    private final long startNanos = System.nanoTime();
 
     /**
      * @param name the thread's name
@@ -38,6 +39,16 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     public Cancellable schedule(Runnable task, long delayNanos) {
         Future<?> future = executor.schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
         return () -> future.cancel(false);
+    }
+
+    @Override
+    public Cancellable scheduleTick(Runnable task, long periodNanos) {
+        return schedule(task, untilTickNanos(System.nanoTime() - startNanos, periodNanos));
+    }
+
+    /** More than 0, so that a task never runs twice for one tick. */
+    static long untilTickNanos(long elapsedNanos, long periodNanos) {
+        return periodNanos - Math.floorMod(elapsedNanos, periodNanos);
     }
 
     private void run(Runnable task) {

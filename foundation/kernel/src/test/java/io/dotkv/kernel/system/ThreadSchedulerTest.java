@@ -53,6 +53,13 @@ class ThreadSchedulerTest {
     }
 
     @Test
+    void ticksOfRelatedPeriodsComeTogetherWheneverTheyWereScheduled() {
+        assertThat(1_230 + ThreadScheduler.untilTickNanos(1_230, 200)).isEqualTo(1_400);
+        assertThat(1_307 + ThreadScheduler.untilTickNanos(1_307, 100)).isEqualTo(1_400);
+        assertThat(1_400 + ThreadScheduler.untilTickNanos(1_400, 100)).isEqualTo(1_500);
+    }
+
+    @Test
     void aCancelledTaskNeverRuns() throws Exception {
         CountDownLatch cancelled = new CountDownLatch(1);
         CountDownLatch done = new CountDownLatch(1);

@@ -10,8 +10,11 @@ import java.util.concurrent.TimeUnit;
  * <p>Any thread.
  */
 public final class ProcessPauses {
-    static final long BEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    static final long BEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
     static final long GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
+    /** Traffic shows as well as a heartbeat that the process runs, and is noted this often. */
+    private static final long TRAFFIC_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** For so long a connection is accepted that others began during the pause. */
     private static final long BACKLOG_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -27,28 +30,20 @@ public final class ProcessPauses {
 
     /** Returns the number of pauses so far. */
     synchronized long beat(long nowNanos) {
-        look(nowNanos);
-        beatNanos = Math.max(beatNanos, nowNanos);
-        return count;
-    }
-
-    /**
-     * Every event loop asks for every message, so it takes no lock without a pause. A pause is counted before its beat.
-     */
-    long look(long nowNanos) {
-        return nowNanos - beatNanos > GAP_NANOS ? notePause(nowNanos) : count;
-    }
-
-    private synchronized long notePause(long nowNanos) {
         long gap = nowNanos - beatNanos;
         if (gap > GAP_NANOS) {
             count++;
             // The backlog of a pause that has just ended may not be read yet.
             lastedNanos = beatNanos - endedNanos < GAP_NANOS ? Math.max(lastedNanos, gap) : gap;
             endedNanos = nowNanos;
-            beatNanos = nowNanos;
         }
+        beatNanos = Math.max(beatNanos, nowNanos);
         return count;
+    }
+
+    /** Every event loop asks for every message, so it rarely takes a lock. A pause is counted before its beat. */
+    long look(long nowNanos) {
+        return nowNanos - beatNanos > TRAFFIC_NANOS ? beat(nowNanos) : count;
     }
 
     /**

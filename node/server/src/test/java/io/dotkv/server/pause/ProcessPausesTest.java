@@ -17,6 +17,15 @@ class ProcessPausesTest {
     }
 
     @Test
+    void trafficShowsThatTheProcessRunsWhileTheHeartbeatIsLate() {
+        for (long millis = 0; millis <= 1_000; millis += 50) {
+            assertThat(pauses.look(nanos(millis))).isZero();
+        }
+        assertThat(pauses.beat(nanos(1_290))).isZero();
+        assertThat(pauses.look(nanos(1_591))).isEqualTo(1);
+    }
+
+    @Test
     void aPauseIsFoundByWhoeverComesFirstAndOnce() {
         pauses.beat(nanos(100));
         assertThat(pauses.look(nanos(5_100))).isEqualTo(1);

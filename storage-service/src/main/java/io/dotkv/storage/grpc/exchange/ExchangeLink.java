@@ -183,7 +183,13 @@ public final class ExchangeLink implements ExchangeSession.Owner {
                 open();
             }
         }
-        ports.scheduler().schedule(this::sweep, settings.timeouts().sweepEvery().toNanos());
+        boolean rests = current != null && retired.isEmpty() && current.tryRest();
+        ports.scheduler()
+                .scheduleTick(
+                        this::sweep,
+                        rests
+                                ? SilenceDetector.PROBE_NANOS
+                                : settings.timeouts().sweepEvery().toNanos());
     }
 
     /** Also what another thread has sent on a stream while it was replaced. */

@@ -167,6 +167,11 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
         }
     }
 
+    /** After a sweep: whether the next one may wait for the next probe, because no call waits and the peer answers. */
+    boolean tryRest() {
+        return !isWaiting() && silence.tryRest();
+    }
+
     /**
      * Sends the calls that the peer has not got, and those that may be done twice, on another stream, the oldest first,
      * and waits for them no longer on this one.

@@ -85,7 +85,8 @@ public record ExchangeSettings(InFlight inFlight, Batches batches, Reconnection 
      * @param longestCall the longest time a server grants to a call. Default 60 s
      * @param idle how long a pull may wait for the next message, or for the other side to take one. Default 60 s
      * @param grace how long after its deadline a call waits for an answer that may be on its way. Default 100 ms
-     * @param sweepEvery how often calls are looked through for those whose time is over. Default 50 ms
+     * @param sweepEvery how often calls are looked through for those whose time is over, while any wait.
+     *     Default 50 ms
      */
     public record Timeouts(Duration call, Duration longestCall, Duration idle, Duration grace, Duration sweepEvery) {
         public Timeouts {

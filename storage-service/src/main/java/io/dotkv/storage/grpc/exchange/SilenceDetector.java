@@ -30,6 +30,11 @@ public final class SilenceDetector {
 
     private static final long GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
+    /** The same after a rest. A peer that answers was then still heard within {@link #DOUBT_NANOS}. */
+    private static final long RESTING_GAP_NANOS = DOUBT_NANOS - PROBE_NANOS;
+
+    private boolean mayRest;
+    private boolean isResting;
     private long lookedNanos;
     private long silentSinceNanos;
     private long probedNanos;
@@ -94,8 +99,9 @@ public final class SilenceDetector {
      * @param idleNanos how long to wait with the next probe after one was answered, if that is longer than usual
      */
     Verdict look(long nowNanos, long idleNanos) {
-        boolean isIdle = idleNanos > PROBE_NANOS && heardNanos - probedNanos > 0 && nowNanos - probedNanos < idleNanos;
-        if (isIdle || nowNanos - lookedNanos > GAP_NANOS) {
+        boolean isAnswered = heardNanos - probedNanos > 0;
+        boolean isIdle = idleNanos > PROBE_NANOS && isAnswered && nowNanos - probedNanos < idleNanos;
+        if (isIdle || nowNanos - lookedNanos > (isResting ? RESTING_GAP_NANOS : GAP_NANOS)) {
             silentSinceNanos = nowNanos;
         }
         lookedNanos = nowNanos;
@@ -110,11 +116,23 @@ public final class SilenceDetector {
         } else {
             verdict = silent < LOST_NANOS ? Verdict.SILENT : Verdict.LOST;
         }
-        if (!isIdle && nowNanos - probedNanos >= PROBE_NANOS) {
+        boolean probes = !isIdle && (isResting || nowNanos - probedNanos >= PROBE_NANOS);
+        if (probes) {
             probedNanos = nowNanos;
             askForProbe();
         }
+        mayRest = isAnswered && isAlive() && (probes || isIdle);
+        isResting = false;
         return verdict;
+    }
+
+    /**
+     * Whether the next look may come as late as the next probe, and is then taken to. That holds while each probe is
+     * answered before the next, so a silence is still looked at closely before its first verdict.
+     */
+    boolean tryRest() {
+        isResting = mayRest;
+        return isResting;
     }
 
     void askForProbe() {

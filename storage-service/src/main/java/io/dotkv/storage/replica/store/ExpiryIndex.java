@@ -126,9 +126,14 @@ public final class ExpiryIndex {
         return staged.isEmpty() ? groups.lookAhead(wallMillis, first, limit) : 0;
     }
 
+    /** False if it is known to have no mark up to this time. Reads nothing. */
+    public boolean mayHaveMarkUpTo(long millis) {
+        return Arrays.compareUnsigned(first, keys.due(millis + 1, Bytes.EMPTY)) < 0;
+    }
+
     /** The first marks up to a time. The caller moves each of them. */
     public List<Mark> take(long upToMillis, int limit) {
-        if (!staged.isEmpty() || Arrays.compareUnsigned(first, keys.due(upToMillis + 1, Bytes.EMPTY)) >= 0) {
+        if (!staged.isEmpty() || !mayHaveMarkUpTo(upToMillis)) {
             return List.of();
         }
         List<Mark> due = new ArrayList<>();

@@ -75,6 +75,48 @@ class SilenceDetectorTest {
         assertThat(probes).containsExactly(0L, 1L, 2L, 3L, 4L, 5L);
     }
 
+    @Test
+    void aStreamThatRestsIsLookedAtOnlyForItsProbesAndJudgedInTheUsualTime() {
+        silence.heard(true, 1);
+        restFor(1_000, true);
+        assertThat(restFor(2_000, true)).isEqualTo(10);
+        assertThat(silence.isProbeDue()).isFalse();
+
+        restFor(550, false);
+        assertThat(silence.verdict()).isEqualTo(Verdict.ALIVE);
+        restFor(100, false);
+        assertThat(silence.verdict()).isEqualTo(Verdict.DOUBTFUL);
+        restFor(600, false);
+        assertThat(silence.verdict()).isEqualTo(Verdict.DOUBTFUL);
+        restFor(100, false);
+        assertThat(silence.verdict()).isEqualTo(Verdict.SILENT);
+    }
+
+    @Test
+    void aPauseOfThisProcessDuringARestIsNoSilence() {
+        silence.heard(true, 1);
+        restFor(1_000, true);
+        assertThat(silence.tryRest()).isTrue();
+        now += SilenceDetector.PROBE_NANOS;
+        silence.look(now, 0);
+        assertThat(silence.tryRest()).isTrue();
+
+        assertThat(silence.look(now + TimeUnit.MILLISECONDS.toNanos(410), 0)).isEqualTo(Verdict.ALIVE);
+    }
+
+    /** Looks as a stream does on which no call waits. Returns how often. */
+    private int restFor(long millis, boolean echoes) {
+        int looks = 0;
+        for (long until = now + TimeUnit.MILLISECONDS.toNanos(millis); now < until; looks++) {
+            now += silence.tryRest() ? SilenceDetector.PROBE_NANOS : LOOK;
+            silence.look(now, 0);
+            if (silence.nextProbe() != 0 && echoes) {
+                silence.heard(true, now + 1);
+            }
+        }
+        return looks;
+    }
+
     private Verdict lookFor(long millis, boolean isHeard) {
         long until = now + TimeUnit.MILLISECONDS.toNanos(millis);
         while (now < until) {

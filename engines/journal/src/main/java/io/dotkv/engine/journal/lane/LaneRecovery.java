@@ -64,7 +64,8 @@ final class LaneRecovery {
             if (damage.isPresent()) {
                 damaged.set(number);
                 LOG.error(
-                        "Acknowledged writes may be missing: {}. {} start without a vote, and catch up from other nodes.",
+                        "Acknowledged writes may be missing: {}. {} start without a vote, and catch up from other "
+                                + "nodes.",
                         damage.get(),
                         count == 1
                                 ? "All partitions"
