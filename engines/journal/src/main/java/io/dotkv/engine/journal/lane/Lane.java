@@ -36,11 +36,15 @@ final class Lane {
         this.checkpoint = checkpoint;
     }
 
-    Lock lock() {
-        return lock;
+    void lock() {
+        lock.lock();
     }
 
-    /** Where a writer encodes its batch. Under the lock. */
+    void unlock() {
+        lock.unlock();
+    }
+
+    /** Where a writer encodes its batch. Only while it holds the lock. */
     EncodedBatch buffer() {
         return buffer;
     }

@@ -101,13 +101,23 @@ final class Lanes {
             checkpoints.stalling(() -> checkpoint(due));
             sealIfFull();
         }
+        writing.readLock().lock();
+        try {
+            writeInLanes(batch, changed, sync);
+        } finally {
+            writing.readLock().unlock();
+        }
+        sealIfFull();
+    }
+
+    /** Holds the lanes until their tables have the batch, so that each gets its batches in the order of the journal. */
+    private void writeInLanes(Engine.Batch batch, BitSet changed, boolean sync) {
         List<Lane> held = new ArrayList<>(changed.cardinality());
         for (int lane = changed.nextSetBit(0); lane >= 0; lane = changed.nextSetBit(lane + 1)) {
             held.add(lanes.get(lane));
         }
-        writing.readLock().lock();
-        held.forEach(lane -> lane.lock().lock());
         EncodedBatch encoded = held.getFirst().buffer();
+        held.forEach(Lane::lock);
         try {
             encoded.encode(batch);
             commits.append(encoded, sync);
@@ -117,10 +127,8 @@ final class Lanes {
             });
         } finally {
             encoded.clear();
-            held.forEach(lane -> lane.lock().unlock());
-            writing.readLock().unlock();
+            held.forEach(Lane::unlock);
         }
-        sealIfFull();
     }
 
     private void append(MemorySegment payload, boolean sync) {
