@@ -114,8 +114,9 @@ class ClusterCommandsTest extends FakeClusterTest {
     @Test
     void aWholeClusterSaysSo() {
         assertThat(expect(0, "cluster status").out())
-                .contains("memory, sync", "1.2 MB")
+                .contains("memory, sync", "1.2 MB", "n1 is the home, which runs the Redis commands.")
                 .endsWith("All 256 partitions have 3 of 3 replicas: the cluster is whole.\n");
+        assertThat(expect(0, "cluster status -o json").out()).containsIgnoringWhitespaces("\"homes\":[\"n1\"]");
     }
 
     @Test

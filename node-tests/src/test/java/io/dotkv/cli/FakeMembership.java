@@ -108,6 +108,7 @@ final class FakeMembership {
                 .setClusterId(phase == Phase.FORMED ? clusterId : "")
                 .setAnsweredBy(node)
                 .setWantedReplicas(3)
+                .addHomes("n1")
                 .setExpect(3);
         int number = 0;
         for (String member : nodes()) {

@@ -1,5 +1,6 @@
 package io.dotkv.cluster.api;
 
+import io.dotkv.cluster.api.layout.HomeOrder;
 import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.DepartedMember;
@@ -88,6 +89,11 @@ public final class Agreement {
     /** The region in which a node counts, also one that has departed and still has a place. Empty without regions. */
     public String regionOf(NodeId node) {
         return state.regions().of(layout.numberOf(node));
+    }
+
+    /** The replicas that run the commands of a region, in their {@linkplain HomeOrder order}. Empty without a home. */
+    public List<NodeId> homeOrder(String region) {
+        return layout.named(HomeOrder.of(state.layout(), state.regions(), region));
     }
 
     /** The member's number, if it is a member. */

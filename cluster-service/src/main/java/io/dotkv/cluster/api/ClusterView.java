@@ -46,6 +46,22 @@ public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement
                 .orElse(Feature.UNKNOWN_FORMAT);
     }
 
+    /** The members that run the commands of their regions, in order of name. */
+    public List<NodeId> homes() {
+        if (agreement.isEmpty() || !Feature.HOMES.isIn(format())) {
+            return List.of();
+        }
+        Agreement agreed = agreement.get();
+        return agreed.nodes().stream()
+                .map(agreed::regionOf)
+                .distinct()
+                .flatMap(region -> agreed.homeOrder(region).stream()
+                        .limit(1)
+                        .filter(home -> agreed.regionOf(home).equals(region)))
+                .sorted()
+                .toList();
+    }
+
     /** The node numbers of the members that are alive. */
     public BitSet living() {
         BitSet living = new BitSet();

@@ -30,6 +30,7 @@ final class ViewCodec {
                 .setPhase(view.agreement().isPresent() ? Phase.FORMED : Phase.FORMING)
                 .setAnsweredBy(view.self().name())
                 .setExpect(view.expect());
+        view.homes().forEach(home -> response.addHomes(home.name()));
         Map<NodeId, Integer> held = new HashMap<>();
         view.agreement().ifPresent(agreement -> {
             response.setClusterId(agreement.clusterId())

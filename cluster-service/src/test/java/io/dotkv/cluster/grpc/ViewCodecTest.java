@@ -29,6 +29,14 @@ class ViewCodecTest {
     }
 
     @Test
+    void theHomeIsTheFirstMemberUntilItMoves() {
+        assertThat(report(RAISED).getHomesList()).containsExactly("a");
+        ClusterState moved =
+                after(RAISED, new LayoutChange.SetHome(RAISED.layout().version(), 3));
+        assertThat(report(moved).getHomesList()).containsExactly("c");
+    }
+
+    @Test
     void partitionsThatARaiseOfTheReplicasHasNotReachedAreDegraded() {
         ClusterState state = after(RAISED, join("d"));
         state = after(state, move(state.layout().version(), FIRST, 1, 2, 3, 4));

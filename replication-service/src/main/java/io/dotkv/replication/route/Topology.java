@@ -79,9 +79,7 @@ public final class Topology {
                         .map(member -> new Fallback(replica, member.fallback())))
                 .toList();
         this.homeOrder = Feature.HOMES.isIn(format)
-                ? agreement.layout().named(HomeOrder.of(agreement.state(), region)).stream()
-                        .map(replicas::get)
-                        .toList()
+                ? agreement.homeOrder(region).stream().map(replicas::get).toList()
                 : List.of();
     }
 

@@ -95,6 +95,11 @@ final class ClusterMetrics {
                 .gauge("dotkv.moves.partitions", "", "Partitions by the phase of their move.", Integer::doubleValue);
         of.part(ClusterStatistics::view)
                 .gauge(
+                        "dotkv.cluster.home",
+                        "",
+                        "1 if this node is the home, which runs the Redis commands of its region.",
+                        view -> view.homes().contains(view.self()) ? 1 : 0)
+                .gauge(
                         "dotkv.cluster.partitions_degraded",
                         "",
                         "Partitions with a replica that is not alive.",

@@ -103,11 +103,13 @@ final class ClusterStatusCommand extends ConsoleCommand {
     }
 
     private int report(DotKv db) {
-        // Both ask all members. Side by side, they wait only once for a member that hangs.
+        // The calls run side by side, so they wait only once for a member that hangs.
         CompletableFuture<SecurityStatus> security =
                 db.admin().async().security().status().toCompletableFuture();
         CompletableFuture<RegionInfo> regions =
                 db.admin().async().cluster().regions().toCompletableFuture();
+        CompletableFuture<List<String>> homes =
+                db.admin().async().cluster().homes().toCompletableFuture();
         ClusterHealth health;
         try {
             health = db.admin().cluster().health();
@@ -118,7 +120,11 @@ final class ClusterStatusCommand extends ConsoleCommand {
             tellApart(db);
             return ExitCode.REFUSED;
         }
-        show(health, new SecurityReport(result(security)), RegionOverview.withLinks(result(regions), db));
+        show(
+                health,
+                new SecurityReport(result(security)),
+                RegionOverview.withLinks(result(regions), db),
+                result(homes));
         HealthVerdict verdict = health.verdict();
         int failing = requirement == Requirement.LOCAL_QUORUM ? verdict.withoutLocalQuorum() : verdict.withoutQuorum();
         if (verdict.standing() == HealthVerdict.Standing.FORMING || failing > 0) {
@@ -155,21 +161,30 @@ final class ClusterStatusCommand extends ConsoleCommand {
                         .collect(Collectors.joining(" or ")));
     }
 
-    private void show(ClusterHealth health, SecurityReport security, RegionOverview regions) {
+    private void show(ClusterHealth health, SecurityReport security, RegionOverview regions, List<String> homes) {
         String verdict = health.verdict().text();
         switch (output.form()) {
             case RAW -> console.out().println(verdict);
-            case JSON -> console.out().println(Json.of(ClusterStatusJson.of(health, security, regions)));
+            case JSON ->
+                console.out()
+                        .println(Json.of(
+                                ClusterStatusJson.of(health, security, regions).with("homes", homes)));
             case TABLE -> {
                 if (watch) {
                     console.clearScreen();
                 }
                 new ClusterStatusTable(health.status(), security, regions).printTo(console.out());
+                homes.forEach(home -> console.out().println(sentence(home, regions.regions())));
                 unreachedMembers(health).forEach(console.out()::println);
                 health.verdict().warning().ifPresent(console.out()::println);
                 console.out().println(verdict);
             }
         }
+    }
+
+    private static String sentence(String home, RegionInfo regions) {
+        return home + " is the home" + (regions.isOn() ? " of the region " + regions.regionOf(home) : "")
+                + ", which runs the Redis commands.";
     }
 
     /** Explains the members that the table shows as up, and the verdict as down. */

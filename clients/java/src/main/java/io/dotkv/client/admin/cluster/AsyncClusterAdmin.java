@@ -64,6 +64,14 @@ public final class AsyncClusterAdmin {
                 MemberMessages::decode);
     }
 
+    /** See {@link ClusterAdmin#homes()}. */
+    public CompletionStage<List<String>> homes() {
+        return Stages.map(
+                caller.call(
+                        Call.read(ClusterServiceGrpc.getGetClusterMethod(), GetClusterRequest.getDefaultInstance())),
+                cluster -> List.copyOf(cluster.getHomesList()));
+    }
+
     /** See {@link ClusterAdmin#regions()}. */
     public CompletionStage<RegionInfo> regions() {
         return Stages.map(

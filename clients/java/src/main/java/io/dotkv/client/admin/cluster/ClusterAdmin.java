@@ -41,6 +41,14 @@ public final class ClusterAdmin {
         return Blocking.await(async.regions());
     }
 
+    /**
+     * The members that run the Redis commands of their regions, in order of name, as the first node that answers sees
+     * them. A region with more nodes than replicas has no such home.
+     */
+    public List<String> homes() {
+        return Blocking.await(async.homes());
+    }
+
     /** The lag from each region to each other, as the first node that answers knows it; empty without regions. */
     public List<RegionLink> regionLinks() {
         return Blocking.await(async.regionLinks());

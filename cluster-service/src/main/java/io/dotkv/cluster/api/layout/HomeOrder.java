@@ -1,21 +1,18 @@
-package io.dotkv.replication.route;
+package io.dotkv.cluster.api.layout;
 
-import io.dotkv.cluster.api.layout.NumberedLayout;
-import io.dotkv.cluster.api.state.ClusterState;
 import java.util.Arrays;
 import java.util.Comparator;
 
 /** The order in which replicas run the commands of a region whose partitions all have the same replicas. */
-final class HomeOrder {
+public final class HomeOrder {
 
     private HomeOrder() {}
 
     /** The numbers of those replicas: first the home, and then the others in ascending order. Empty without a home. */
-    static int[] of(ClusterState state, String region) {
-        NumberedLayout layout = state.layout();
-        int[] first = readersOf(0, state, region);
+    public static int[] of(NumberedLayout layout, Regions regions, String region) {
+        int[] first = readersOf(layout.placementOf(0), regions, region);
         for (int partition = 1; partition < layout.partitions(); partition++) {
-            if (!Arrays.equals(first, readersOf(partition, state, region))) {
+            if (!Arrays.equals(first, readersOf(layout.placementOf(partition), regions, region))) {
                 return new int[0];
             }
         }
@@ -26,9 +23,9 @@ final class HomeOrder {
                 .toArray();
     }
 
-    private static int[] readersOf(int partition, ClusterState state, String region) {
-        int[] readers = state.layout().placementOf(partition).readers();
-        int[] serving = state.regions().isOn() ? state.regions().serving(readers, region) : readers.clone();
+    private static int[] readersOf(Placement placement, Regions regions, String region) {
+        int[] readers = placement.readers();
+        int[] serving = regions.isOn() ? regions.serving(readers, region) : readers.clone();
         Arrays.sort(serving);
         return serving;
     }
