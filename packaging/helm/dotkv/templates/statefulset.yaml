@@ -120,6 +120,11 @@ spec:
             {{- if .Values.tls.authorities }}
             - name: DOTKV_CERTS
               value: /etc/dotkv/certs/$(POD_NAME)
+            {{- if (.Values.redis).enabled }}
+            # Sentinel clients are told the name of the pod, because its certificate does not have its IP address.
+            - name: DOTKV_REDIS_ADVERTISE
+              value: $(POD_NAME).{{ include "dotkv.domain" . }}:6379
+            {{- end }}
             {{- end }}
             {{- with ((.Values.resources).requests).cpu }}
             {{- $cores := divf (toString . | trimSuffix "m") (toString . | hasSuffix "m" | ternary 1000 1) }}

@@ -30,9 +30,15 @@ class DocumentsTest {
     private static final Pattern MAKE = Pattern.compile("\\bmake ([a-z][a-z-]*)");
     private static final Pattern TARGET = Pattern.compile("(?m)^([a-z][a-z -]*):");
 
-    /** Of gRPC and of the JDK. */
-    private static final Set<String> OF_OTHERS =
-            Set.of("BadRequest", "ErrorInfo", "EventSource", "OutOfMemoryError", "RetryInfo", "ServiceLoader");
+    /** Of gRPC, Lettuce and the JDK. */
+    private static final Set<String> OF_OTHERS = Set.of(
+            "BadRequest",
+            "ErrorInfo",
+            "EventSource",
+            "MasterReplica",
+            "OutOfMemoryError",
+            "RetryInfo",
+            "ServiceLoader");
 
     private static List<Path> documents() {
         return files(path -> path.toString().endsWith(".md"));

@@ -105,15 +105,34 @@ final class MonitoringTest {
     }
 
     @Test
-    void eachNodeIsItsOwnMasterAndKnowsTheOtherSentinels() {
-        assertThat(other.text("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "any"))
-                .isEqualTo("[127.0.0.1, " + nodes.node(1).redisPort() + "]");
+    void allNodesNameTheHomeAsTheMasterAndKnowTheOtherSentinels() {
+        Until.isTrue(PATIENCE, "both nodes name the home", () -> {
+            String home = client.text("INFO", "replication").replaceAll("(?s).*dotkv_home:n(\\d).*", "$1");
+            String master =
+                    "[127.0.0.1, " + nodes.node(Integer.parseInt(home) - 1).redisPort() + "]";
+            return client.text("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "any").equals(master)
+                    && other.text("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "any").equals(master);
+        });
         Until.isTrue(
                 PATIENCE,
                 "both others are known",
                 () -> client.text("SENTINEL", "MASTERS")
-                        .matches(".*name, mymaster, .*flags, master, .*num-other-sentinels, 2,.*"));
-        assertThat(client.text("SENTINEL", "SENTINELS", "any"))
-                .contains("port, " + nodes.node(2).redisPort());
+                                .matches(".*name, mymaster, .*flags, master, .*num-other-sentinels, 2,.*")
+                        && client.text("SENTINEL", "SENTINELS", "any")
+                                .contains("port, " + nodes.node(2).redisPort()));
+    }
+
+    /** The two handshakes of StackExchange.Redis. */
+    @Test
+    void theModeIsSentinelOnlyForAConnectionThatUsesTheNodeAsNothingElse() {
+        client.call("HELLO", 3, "SETNAME", "app");
+        assertThat(client.text("INFO", "server")).contains("redis_mode:standalone");
+        client.call("SENTINEL", "MASTERS");
+        assertThat(client.text("INFO", "replication")).contains("role:master");
+        assertThat(client.text("INFO", "server")).contains("redis_mode:sentinel", "server_mode:sentinel");
+
+        other.call("CLIENT", "SETNAME", "app");
+        other.call("SENTINEL", "MASTERS");
+        assertThat(other.text("INFO", "server")).contains("redis_mode:standalone", "server_mode:standalone");
     }
 }

@@ -136,25 +136,31 @@ final class TrackingTest {
     @Test
     void whenANodeEndsTrackingConnectionsAreClosedAndSentinelClientsSwitch() throws IOException {
         try (RedisNodes two = RedisNodes.start(2);
-                RespClient tracking = two.client(0);
-                RespClient target = two.client(0);
-                RespClient sentinel = two.client(0)) {
+                RespClient tracking = two.client(1);
+                RespClient target = two.client(1);
+                RespClient asking = two.client(0);
+                RespClient sentinel = two.client(1)) {
+            asking.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "shop");
+            // The confirmation shows that the other node has heard all that this one had to tell.
+            asking.call("SUBSCRIBE", "any");
             Until.isTrue(
                     Duration.ofMinutes(1),
                     "the nodes know each other",
-                    () -> sentinel.text("SENTINEL", "MASTER", "shop").contains("num-other-sentinels, 1")
+                    () -> sentinel.text("SENTINEL", "SENTINELS", "any").contains("sentinel")
                             && tracking.text("CLIENT", "TRACKING", "ON", "REDIRECT", target.text("CLIENT", "ID"))
                                     .equals("OK"));
             sentinel.call("SUBSCRIBE", "+switch-master");
+            sentinel.call("PSUBSCRIBE", "+s[l]ave");
+            String former = "127.0.0.1 " + two.node(0).redisPort();
+            String master = "127.0.0.1 " + two.node(1).redisPort();
 
-            two.node(1).close();
+            two.node(0).close();
 
             assertThat(tracking.rest()).isEmpty();
             assertThat(target.rest()).isEmpty();
             assertThat(sentinel.read())
-                    .asString()
-                    .contains("shop ")
-                    .endsWith(" 127.0.0.1 " + two.node(0).redisPort() + "]");
+                    .isEqualTo(List.of("message", "+switch-master", "shop " + former + " " + master));
+            assertThat(sentinel.read()).asString().endsWith(former + " @ shop " + master + "]");
         }
     }
 }

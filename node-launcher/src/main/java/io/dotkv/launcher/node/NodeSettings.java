@@ -10,7 +10,7 @@ import io.dotkv.discovery.Seed;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.net.HostPort;
-import io.dotkv.redis.connection.SentinelCommand;
+import io.dotkv.redis.connection.LocalSentinel;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.api.ScrubSettings;
@@ -220,7 +220,7 @@ record NodeSettings(
             boolean runsScripts,
             boolean redelivers,
             OptionalInt strictDatabase,
-            SentinelCommand.Options sentinel) {}
+            LocalSentinel.Options sentinel) {}
 
     /** Addresses of layers of this node that run in other processes. */
     record Remote(Optional<HostPort> storage, Optional<HostPort> gossip, Optional<HostPort> cluster) {}

@@ -4,7 +4,7 @@ import io.dotkv.cli.api.HostPortConverter;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.net.HostPort;
-import io.dotkv.redis.connection.SentinelCommand;
+import io.dotkv.redis.connection.LocalSentinel;
 import io.dotkv.redis.pubsub.EventLetters;
 import io.dotkv.replication.api.Consistency;
 import java.util.ArrayList;
@@ -58,7 +58,8 @@ final class RedisOptions {
             paramLabel = "HOST:PORT",
             converter = HostPortConverter.class,
             description =
-                    "Address of the Redis port that SENTINEL tells clients. Default: the one that a client has reached.")
+                    "Address of the Redis port that SENTINEL tells clients. Default: that of --redis, with the host of "
+                            + "--advertise in place of a wildcard.")
     private @Nullable HostPort advertise;
 
     @Option(
@@ -69,14 +70,14 @@ final class RedisOptions {
             description = "Names of the masters that SENTINEL MASTERS lists. Default: ${DEFAULT-VALUE}.")
     private List<String> sentinelNames = new ArrayList<>();
 
-    private SentinelCommand.Options sentinel() {
+    private LocalSentinel.Options sentinel() {
         UsageException.refuse(
                 advertise != null && (advertise.isWildcard() || advertise.port() == 0),
                 "--redis-advertise needs a host and a port that clients can reach");
         UsageException.refuse(
                 !sentinelNames.stream().allMatch(name -> name.matches("[!-~]{1,1024}")),
                 "--redis-sentinel-names takes names of printable ASCII without spaces");
-        return new SentinelCommand.Options(List.copyOf(sentinelNames), Optional.ofNullable(advertise), level);
+        return new LocalSentinel.Options(List.copyOf(sentinelNames), Optional.ofNullable(advertise), level);
     }
 
     @Option(

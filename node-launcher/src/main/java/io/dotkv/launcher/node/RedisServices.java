@@ -7,10 +7,10 @@ import io.dotkv.redis.blocking.UnconfirmedPops;
 import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.connection.CacheParameters;
 import io.dotkv.redis.connection.ConnectionCommands;
+import io.dotkv.redis.connection.LocalSentinel;
 import io.dotkv.redis.connection.NodeFacts;
 import io.dotkv.redis.connection.NumberParameter;
 import io.dotkv.redis.connection.Observation;
-import io.dotkv.redis.connection.SentinelCommand;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.database.SettingsRegister;
@@ -34,6 +34,7 @@ import io.dotkv.redis.travel.TravelPorts;
 import io.dotkv.redis.travel.TravellingScripts;
 import io.dotkv.redis.travel.grpc.GrpcProgramLines;
 import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.local.LocalClientApi;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.server.NodeServer;
@@ -65,7 +66,7 @@ final class RedisServices {
     private final NodeSettings.RedisChoice choice;
     private final NodeServer server;
     private final RedisPort port;
-    private final SentinelCommand sentinel;
+    private final LocalSentinel sentinel;
     private final SettingsRegister register;
     private final ProgramHost host;
     private final @Nullable UnconfirmedPops unconfirmed;
@@ -106,6 +107,7 @@ final class RedisServices {
                 new RedisPort.Room(databases.room(), server.unsentAnswers(), SpoolSpace.in(settings.data())));
         ScriptCommands lua = ScriptCommands.addTo(
                 commands, ScriptLimits.of(settings.memory().scriptBytes()), scripts, choice.runsScripts());
+        CommandHome home = Objects.requireNonNull(layers.replication()).home();
         NodeFacts facts = new NodeFacts(
                 settings.name().name(),
                 Objects.requireNonNullElse(Node.class.getPackage().getImplementationVersion(), "unknown"),
@@ -124,6 +126,7 @@ final class RedisServices {
                         () -> ports.security()
                                 .certificates()
                                 .map(own -> new NodeFacts.Certificate(own.serial(), own.expiresAt()))),
+                new NodeFacts.Peers(() -> home.current(choice.level()), home::responds),
                 Objects.requireNonNull(layers.replication()).admin()::regionLags);
         TravelPorts travel = travelPorts(layers, ports, lua.travelling());
         sessions.route(new ProgramTravel(travel, databases));
@@ -134,9 +137,8 @@ final class RedisServices {
 
         new PubSubCommands(layers.bus(), settings.memory().inboxBytes()).addTo(commands);
 
-        ConnectionCommands.addTo(commands, port, facts, parameters(facts, events), observation);
-        this.sentinel = new SentinelCommand(layers.bus(), facts, choice.sentinel(), ports.watches());
-        sentinel.addTo(commands);
+        this.sentinel = new LocalSentinel(layers.bus(), port, facts, choice.sentinel(), ports.watches());
+        ConnectionCommands.addTo(commands, port, facts, parameters(facts, events), observation, sentinel);
         var _ = layers.members().watch(view -> {
             observation.follow(view);
             sentinel.follow(view);

@@ -8,6 +8,8 @@ import io.dotkv.kernel.ports.Subscription;
 import io.dotkv.proto.bus.v1.Space;
 import io.grpc.BindableService;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -140,23 +142,22 @@ public final class Bus implements AutoCloseable {
      * payload in place of the messages that they miss.
      */
     public void stream(Topic topic, Bytes payload) {
-        publishHere(topic, payload);
+        var _ = local.deliver(topic, payload);
         for (BusSession session : service.sessions()) {
             session.stream(topic, payload);
         }
     }
 
-    /** Sends a message to the listeners of this node only. */
-    public void publishHere(Topic topic, Bytes payload) {
-        var _ = local.deliver(topic, payload);
+    /** By the name of each node of the region that listens here, its {@linkplain Topic#redisAddress address}. */
+    public Map<String, Optional<Bytes>> redisAddresses() {
+        return service.nearNamesIn(Space.REDIS_ADDRESS);
     }
 
-    /** The {@linkplain Topic#redisAddress addresses} of the other nodes of the region, in order. */
-    public List<Bytes> redisAddresses() {
+    /** The {@linkplain Topic#masterName names of the master} that the other nodes of the region know. */
+    public List<Bytes> masterNames() {
         return service.nearSessions()
-                .flatMap(BusSession::redisAddresses)
-                .map(Topic::name)
-                .sorted()
+                .flatMap(session -> session.namesIn(Space.MASTER_NAME))
+                .distinct()
                 .toList();
     }
 

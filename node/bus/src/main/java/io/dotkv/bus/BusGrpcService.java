@@ -2,17 +2,21 @@ package io.dotkv.bus;
 
 import com.google.common.util.concurrent.RateLimiter;
 import io.dotkv.cluster.api.Member;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.proto.bus.v1.BusServiceGrpc;
 import io.dotkv.proto.bus.v1.FindBookmarkRequest;
 import io.dotkv.proto.bus.v1.FindBookmarkResponse;
 import io.dotkv.proto.bus.v1.ListenRequest;
 import io.dotkv.proto.bus.v1.ListenResponse;
+import io.dotkv.proto.bus.v1.Space;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -56,6 +60,17 @@ final class BusGrpcService extends BusServiceGrpc.BusServiceImplBase {
     /** The sessions of the nodes of the own region. */
     Stream<BusSession> nearSessions() {
         return sessions.values().stream().filter(session -> !session.isFar());
+    }
+
+    /** For each node of the own region that has a session, one of the names in a space that it listens to. */
+    Map<String, Optional<Bytes>> nearNamesIn(Space space) {
+        Map<String, Optional<Bytes>> names = new HashMap<>();
+        sessions.forEach((sender, session) -> {
+            if (!session.isFar()) {
+                names.put(sender, session.namesIn(space).findAny());
+            }
+        });
+        return names;
     }
 
     void follow(FarMembers newest) {

@@ -169,8 +169,10 @@ final class BusSession {
         drain();
     }
 
-    Stream<Topic> redisAddresses() {
-        return interests.of(Space.REDIS_ADDRESS).keySet().stream();
+    Stream<Bytes> namesIn(Space space) {
+        return interests.of(space).keySet().stream()
+                .filter(topic -> topic.space() == space)
+                .map(Topic::name);
     }
 
     int receivers(Topic topic) {

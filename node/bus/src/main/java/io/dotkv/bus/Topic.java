@@ -24,6 +24,11 @@ public record Topic(Space space, Bytes name) {
         return new Topic(Space.REDIS_ADDRESS, Bytes.utf8(address));
     }
 
+    /** A node listens to the names by which Sentinel clients ask for the master, and so makes them known. */
+    public static Topic masterName(String name) {
+        return new Topic(Space.MASTER_NAME, Bytes.utf8(name));
+    }
+
     /** Whether blocked clients wait for it. */
     boolean isKey() {
         return space == Space.ORDINARY_KEY || space == Space.STRICT_KEY;

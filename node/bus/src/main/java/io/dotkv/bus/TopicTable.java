@@ -16,15 +16,18 @@ final class TopicTable<V> {
 
     private final Map<Topic, V> names = new ConcurrentHashMap<>();
     private final Map<Topic, V> patterns = new ConcurrentHashMap<>();
-    private final Map<Topic, V> addresses = new ConcurrentHashMap<>();
+    private final Map<Topic, V> ofSentinels = new ConcurrentHashMap<>();
 
     /** The part that has the topics of a space, among others. */
     Map<Topic, V> of(Space space) {
-        return space == Space.PATTERN ? patterns : space == Space.REDIS_ADDRESS ? addresses : names;
+        if (space == Space.REDIS_ADDRESS || space == Space.MASTER_NAME) {
+            return ofSentinels;
+        }
+        return space == Space.PATTERN ? patterns : names;
     }
 
     Stream<Topic> topics() {
-        return Stream.of(names, patterns, addresses).flatMap(part -> part.keySet().stream());
+        return Stream.of(names, patterns, ofSentinels).flatMap(part -> part.keySet().stream());
     }
 
     /** The values of all topics that a message reaches: that of its own first. */

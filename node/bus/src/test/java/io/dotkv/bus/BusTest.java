@@ -23,6 +23,7 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -182,10 +183,13 @@ final class BusTest {
     @Test
     void theRedisPortOfAFarNodeIsNotNamed() {
         var _ = subscribe(Topic.redisAddress("a:6379"));
-        assertThat(b.redisAddresses()).hasSize(1);
+        var _ = subscribe(Topic.masterName("shop"));
+        assertThat(b.redisAddresses()).containsExactly(Map.entry("a", Optional.of(Bytes.utf8("a:6379"))));
+        assertThat(b.masterNames()).containsExactly(Bytes.utf8("shop"));
         separate(false);
         assertThat(b.names(Space.REDIS_ADDRESS)).hasSize(1);
         assertThat(b.redisAddresses()).isEmpty();
+        assertThat(b.masterNames()).isEmpty();
     }
 
     @Test

@@ -33,7 +33,7 @@ record ClientCommand(RedisPort port) {
     private static final int MAX_LABEL_BYTES = 1024;
     private static final int MAX_FILTER_WORDS = 256;
 
-    Subcommands subcommands(Observation observation) {
+    Subcommands subcommands(Observation observation, SentinelCommand sentinel) {
         Subcommands all = new Subcommands("client");
         all.add("ID", 0, 0, (client, _) -> Reply.of(client.id()));
         all.add("INFO", 0, 0, (client, _) -> Reply.text(lineOf(client)));
@@ -42,7 +42,10 @@ record ClientCommand(RedisPort port) {
             client.profile().setName(label("Client names", words.getFirst()));
             return Reply.OK;
         });
-        all.add("SETINFO (LIB-NAME|LIB-VER) <value>", 2, 2, ClientCommand::setInfo);
+        all.addLater("SETINFO (LIB-NAME|LIB-VER) <value>", 2, 2, (client, words) -> {
+            setInfo(client, words);
+            return sentinel.admit(client);
+        });
         all.add("REPLY (ON|OFF|SKIP)", 1, 1, ClientCommand::reply);
         all.add("CAPA <capability> ...", 1, MAX_FILTER_WORDS, ClientCommand::capabilities);
         // The limit of a cache never closes a connection, and nothing pauses one.
@@ -76,14 +79,13 @@ record ClientCommand(RedisPort port) {
         return profile.name().isEmpty() ? Reply.NIL : Reply.text(profile.name());
     }
 
-    private static Reply setInfo(ClientConnection client, List<Bytes> words) {
+    private static void setInfo(ClientConnection client, List<Bytes> words) {
         String option = Argument.shown(words.getFirst());
         switch (Argument.option(words.getFirst())) {
             case "lib-name" -> client.profile().setLibrary(label(option, words.get(1)));
             case "lib-ver" -> client.profile().setLibraryVersion(label(option, words.get(1)));
             default -> throw new CommandException("ERR Unrecognized option '" + option + "'");
         }
-        return Reply.OK;
     }
 
     private static Reply capabilities(ClientConnection client, List<Bytes> words) {

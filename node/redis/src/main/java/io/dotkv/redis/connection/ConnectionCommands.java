@@ -51,7 +51,12 @@ public final class ConnectionCommands {
     private ConnectionCommands() {}
 
     public static void addTo(
-            CommandTable table, RedisPort port, NodeFacts node, List<ConfigParameter> ofNode, Observation observation) {
+            CommandTable table,
+            RedisPort port,
+            NodeFacts node,
+            List<ConfigParameter> ofNode,
+            Observation observation,
+            LocalSentinel local) {
         List<ConfigParameter> parameters = Stream.concat(ofNode.stream(), observation.parameters().stream())
                 .toList();
         InfoCounters counters = new InfoCounters(port.statistics(), node, observation.statistics);
@@ -63,8 +68,12 @@ public final class ConnectionCommands {
         Subcommands modules = new Subcommands("module");
         modules.add("LIST", 0, 0, (_, _) -> Reply.array(List.of()));
         TimingCommands timing = new TimingCommands(observation.slow, observation.spikes, observation.statistics);
+        SentinelCommand sentinel = new SentinelCommand(local);
         List.of(
-                        CommandSpec.local("client", -2, new ClientCommand(port).subcommands(observation), NO_SCRIPT),
+                        CommandSpec.local(
+                                "client", -2, new ClientCommand(port).subcommands(observation, sentinel), NO_SCRIPT),
+                        CommandSpec.local("sentinel", -2, sentinel.subcommands(), NO_SCRIPT),
+                        immediate("role", 1, (session, _) -> sentinel.role(clientOf(session)), NO_SCRIPT),
                         CommandSpec.local("command", -1, new CommandCommand(table)),
                         // An administrator can always take the threshold of BUSY back.
                         CommandSpec.local("config", -2, config, NO_SCRIPT, WHILE_BUSY),
@@ -107,7 +116,6 @@ public final class ConnectionCommands {
                                 new Handler.TwoWays(
                                         (_, _) -> time(Instant.now()),
                                         (_, _, keyspace) -> time(keyspace.time(Instant.now())))),
-                        immediate("role", 1, (_, _) -> role(), NO_SCRIPT),
                         immediate("cluster", -2, (_, request) -> noCluster(request), NO_SCRIPT),
                         immediate("readonly", 1, (_, _) -> Reply.OK),
                         immediate("readwrite", 1, (_, _) -> Reply.OK),
@@ -155,11 +163,6 @@ public final class ConnectionCommands {
     private static CompletionStage<Reply> time(Instant now) {
         return CompletableFuture.completedFuture(Reply.array(List.of(
                 Reply.text(Long.toString(now.getEpochSecond())), Reply.text(Integer.toString(now.getNano() / 1000)))));
-    }
-
-    /** Every node takes writes, and has no replicas in the sense of Redis. */
-    private static Reply role() {
-        return Reply.array(List.of(Reply.text("master"), Reply.of(0), Reply.array(List.of())));
     }
 
     /** {@code NO ONE} asks for what a node is already. */

@@ -4,8 +4,10 @@ import com.google.common.base.Ascii;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.port.ClientConnection;
 import io.dotkv.redis.port.RedisPort;
 import io.dotkv.redis.script.ScriptMemory;
 import io.dotkv.redis.session.ConfigParameter;
@@ -121,7 +123,7 @@ final class InfoCommand implements Handler.Local {
     private Map<String, Supplier<List<String>>> sections(
             Session session, List<Waiting> waiting, List<DatabaseSize> sizes) {
         Map<String, Supplier<List<String>>> sections = new LinkedHashMap<>();
-        sections.put("Server", this::server);
+        sections.put("Server", () -> server(session));
         sections.put("TLS", this::tls);
         sections.put("Clients", () -> clients(waiting, session.databases().arrivals()));
         sections.put("Memory", () -> memory(session));
@@ -173,7 +175,8 @@ final class InfoCommand implements Handler.Local {
                 "connected_slaves:0",
                 "master_failover_state:no-failover",
                 "master_repl_offset:0",
-                "repl_backlog_active:0"));
+                "repl_backlog_active:0",
+                "dotkv_home:" + node.peers().home().get().map(NodeId::name).orElse("")));
         List<RegionLag> lags = node.lags().get();
         for (int index = 0; index < lags.size(); index++) {
             RegionLag lag = lags.get(index);
@@ -185,15 +188,20 @@ final class InfoCommand implements Handler.Local {
         return lines;
     }
 
-    private List<String> server() {
+    /** StackExchange.Redis uses a connection as that to a sentinel only if the mode says so. */
+    private List<String> server(Session session) {
+        String mode = session.connection() instanceof ClientConnection client
+                        && client.profile().isOfSentinel()
+                ? "sentinel"
+                : "standalone";
         Duration uptime = Duration.ofNanos(System.nanoTime() - startedNanos);
         return List.of(
                 "redis_version:" + NodeFacts.REDIS_VERSION,
                 "server_name:dotkv",
                 "dotkv_version:" + node.version(),
                 "dotkv_node:" + node.name(),
-                "redis_mode:standalone",
-                "server_mode:standalone",
+                "redis_mode:" + mode,
+                "server_mode:" + mode,
                 "os:" + ProcessFigures.operatingSystem(),
                 "arch_bits:64",
                 "process_id:" + ProcessHandle.current().pid(),

@@ -1,5 +1,6 @@
 package io.dotkv.redis.connection;
 
+import io.dotkv.kernel.NodeId;
 import io.dotkv.redis.pubsub.SubscriptionCounts;
 import io.dotkv.redis.script.ScriptMemory;
 import io.dotkv.replication.api.RegionLag;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -32,6 +34,7 @@ public record NodeFacts(
         BooleanSupplier isServing,
         Keys keys,
         Parts parts,
+        Peers peers,
         Supplier<List<RegionLag>> lags) {
 
     /** The version of Redis whose commands and replies are meant. Libraries choose their commands by it. */
@@ -53,6 +56,14 @@ public record NodeFacts(
             Supplier<SubscriptionCounts> subscriptions,
             LongSupplier rejectedConnections,
             Supplier<Optional<Certificate>> certificate) {}
+
+    /**
+     * What this node knows of the members.
+     *
+     * @param home where the commands of the Redis port run now; empty without a home
+     * @param responds whether a member is reachable, and not silent
+     */
+    public record Peers(Supplier<Optional<NodeId>> home, Predicate<NodeId> responds) {}
 
     /** The one that the node shows to clients. */
     public record Certificate(String serial, Instant expiresAt) {}

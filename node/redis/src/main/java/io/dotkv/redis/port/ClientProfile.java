@@ -1,10 +1,24 @@
 package io.dotkv.redis.port;
 
 import io.dotkv.redis.session.CommandSpec;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What a client has said of itself, and which replies it wants. Threading: the loop of its connection. */
 public final class ClientProfile {
+
+    /** What StackExchange.Redis sends to a sentinel. To a server, it also sends {@code CLIENT} and {@code CONFIG}. */
+    private static final Set<String> OF_SENTINELS = Set.of(
+            "auth",
+            "hello",
+            "ping",
+            "info",
+            "role",
+            "sentinel",
+            "subscribe",
+            "psubscribe",
+            "unsubscribe",
+            "punsubscribe");
 
     private String name = "";
     private String library = "";
@@ -12,6 +26,8 @@ public final class ClientProfile {
     private String lastCommand = "NULL";
     private boolean takesRedirects;
     private long unwantedReplies;
+    private boolean hasAskedSentinel;
+    private boolean hasUsedServer;
 
     public String name() {
         return name;
@@ -51,6 +67,11 @@ public final class ClientProfile {
         return lastCommand;
     }
 
+    /** Whether the client has sent {@code SENTINEL}, and nothing that shows that it takes the node for a server. */
+    public boolean isOfSentinel() {
+        return hasAskedSentinel && !hasUsedServer;
+    }
+
     public long unwantedReplies() {
         return unwantedReplies;
     }
@@ -63,6 +84,10 @@ public final class ClientProfile {
     /** Notes a reply; whether it is to be sent. */
     boolean takes(@Nullable CommandSpec command) {
         lastCommand = command == null ? "NULL" : command.name();
+        if (!hasUsedServer) {
+            hasAskedSentinel |= lastCommand.equals("sentinel");
+            hasUsedServer = !OF_SENTINELS.contains(lastCommand);
+        }
         boolean isWanted = unwantedReplies == 0;
         unwantedReplies -= isWanted ? 0 : 1;
         return isWanted;

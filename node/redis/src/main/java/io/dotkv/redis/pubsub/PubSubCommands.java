@@ -69,6 +69,16 @@ public final class PubSubCommands {
         table.add(CommandSpec.local("pubsub", -2, this::inspect));
     }
 
+    /** Whether a connection has ever begun to subscribe. On the session's scheduler. */
+    public static boolean hasSubscribed(Session session) {
+        return session.state(Subscriber.class).isPresent();
+    }
+
+    /** Sends a message to one connection, if that listens to the channel. On the session's scheduler. */
+    public static void publishTo(Session session, Bytes channel, Bytes payload) {
+        session.state(Subscriber.class).ifPresent(subscriber -> subscriber.offer(channel, payload));
+    }
+
     private static List<Bytes> after(int words, Request request) {
         return request.words().subList(words, request.words().size());
     }

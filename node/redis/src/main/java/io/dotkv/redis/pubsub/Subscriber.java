@@ -3,6 +3,7 @@ package io.dotkv.redis.pubsub;
 import io.dotkv.bus.Bus;
 import io.dotkv.bus.Topic;
 import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Glob;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
@@ -94,6 +95,19 @@ final class Subscriber {
                 session.push(confirmation(flavor.unsubscribe, flavor, null));
             }
         });
+    }
+
+    /** Takes a message that is for this connection alone, once for each subscription that matches its channel. */
+    void offer(Bytes channel, Bytes payload) {
+        long sizeBytes = (long) channel.length() + payload.length();
+        if (of(Flavor.CHANNEL).containsKey(channel)) {
+            inbox.add(new Delivery(Flavor.CHANNEL, channel, channel, payload), sizeBytes);
+        }
+        for (Bytes pattern : of(Flavor.PATTERN).keySet()) {
+            if (Glob.matches(pattern, channel)) {
+                inbox.add(new Delivery(Flavor.PATTERN, pattern, channel, payload), sizeBytes);
+            }
+        }
     }
 
     /** Keeps messages back until the running command has been answered. */

@@ -1,11 +1,11 @@
-package io.dotkv.redis.connection;
+package io.dotkv.redis.sentinel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.bus.FarMembers;
 import io.dotkv.cluster.api.ClusterView;
-import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.layout.RegionReplicas;
+import io.dotkv.cluster.api.state.LayoutChange;
 import io.dotkv.cluster.api.state.RegionChange;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.AgreeingCluster;
@@ -30,11 +30,33 @@ final class RegionalViewTest {
     }
 
     private List<Consistency> levelsWithoutMaster(String... dead) {
-        Stream.of(dead).forEach(name -> cluster.seen(name, Health.DEAD, 0));
         ClusterView view = cluster.now();
         return Stream.of(Consistency.ONE, Consistency.LOCAL_QUORUM, Consistency.DEFAULT, Consistency.QUORUM)
-                .filter(level -> SentinelCommand.lacksMajority(view, level))
+                .filter(level -> MasterOrder.of(view, level)
+                        .lacksMajority(node -> !List.of(dead).contains(node.name())))
                 .toList();
+    }
+
+    private static List<String> orderOf(AgreeingCluster seen) {
+        return MasterOrder.of(seen.now(), Consistency.DEFAULT).members().stream()
+                .map(NodeId::name)
+                .toList();
+    }
+
+    @Test
+    void theHomeComesFirstAmongTheMembersOfTheRegion() {
+        nameRegions();
+        assertThat(orderOf(cluster)).containsExactly("eu1", "eu2", "eu3");
+        cluster.change(new LayoutChange.SetHome(cluster.state().layout().version(), 3));
+        assertThat(orderOf(cluster)).containsExactly("eu3", "eu1", "eu2");
+        assertThat(cluster.now().homes()).extracting(NodeId::name).containsExactly("eu3", "us1");
+    }
+
+    @Test
+    void withoutAHomeTheMembersComeByTheirNumbers() {
+        AgreeingCluster large = new AgreeingCluster(4, 3, "a", "b", "c", "d");
+        assertThat(orderOf(large)).containsExactly("a", "b", "c", "d");
+        assertThat(large.now().homes()).isEmpty();
     }
 
     @Test
