@@ -255,5 +255,8 @@ public final class CatchUp {
         regainsLocally = false;
         regains = false;
         loses = false;
+        if (isVoteChanging()) {
+            onChange.run();
+        }
     }
 }
