@@ -38,6 +38,8 @@ enum Fault {
     STRANGER,
     /** The journal of a real engine loses its end, which was synced. */
     LOST_JOURNAL_TAIL,
+    /** A node makes itself the home of commands, if they have one. */
+    HOME_MOVE,
     /** A member is told to leave for good. */
     LEAVE,
     /** A member is stopped, and removed by another. */

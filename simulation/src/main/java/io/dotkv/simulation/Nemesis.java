@@ -4,6 +4,7 @@ import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.state.AcceptorId;
 import io.dotkv.cluster.api.state.Acceptors;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.replication.home.LocalHome;
 import io.dotkv.simulation.machine.SimulatedDisk;
 import io.dotkv.simulation.machine.SimulatedNode;
 import java.util.List;
@@ -98,8 +99,18 @@ final class Nemesis {
             }
             case SWAPPED_ADDRESSES -> swapAddresses(node, world.anyNode(random));
             case STRANGER -> letStrangerIn(node);
+            case HOME_MOVE -> moveHome(node);
             case LEAVE -> takeOut(node, operator()::retire);
             case REMOVE -> takeOut(node, operator()::remove);
+        }
+    }
+
+    private static void moveHome(SimulatedNode node) {
+        if (node.isUp()) {
+            LocalHome home = node.replication().home();
+            node.endpoint().scheduler().execute(() -> {
+                var _ = home.take();
+            });
         }
     }
 

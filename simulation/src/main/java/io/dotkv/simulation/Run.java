@@ -62,7 +62,11 @@ public final class Run {
                         ? List.of(new RedisClients(clientPorts()), new LocalRedisClients(clientPorts()))
                         : List.of(new RedisClients(clientPorts()));
             case DATABASES -> List.of(new DatabaseClients(clientPorts()), new CacheClients(clientPorts()));
-            case JOBS -> List.of(new JobClients(clientPorts()));
+            case JOBS ->
+                List.of(new JobClients(
+                        clientPorts(),
+                        shape.losses() > 0,
+                        shape.regions().loss().isPresent()));
             case REGIONAL -> List.of(new RegionalClients(clientPorts()));
             case FEEDS ->
                 List.of(

@@ -154,7 +154,9 @@ public record RunProfile(
             }
             // From the digits that were drawn for the others: a seed keeps its meaning.
             boolean needsFiles = fault == Fault.LOST_JOURNAL_TAIL;
-            RandomSource source = fault.handsOverAnAddress() || needsFiles ? new SeededRandom(digits) : random;
+            RandomSource source = fault.handsOverAnAddress() || needsFiles || fault == Fault.HOME_MOVE
+                    ? new SeededRandom(digits)
+                    : random;
             boolean comes = source.nextInt(5) < (fault.handsOverAnAddress() ? 1 : 2);
             long eachNanos = between(source, 800, 15_000) * MILLI;
             digits = 31 * digits + eachNanos;

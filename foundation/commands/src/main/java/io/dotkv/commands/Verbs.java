@@ -73,12 +73,28 @@ public final class Verbs {
     public static final Verb DRAIN =
             Verb.inspector(".drain", 2, (_, _) -> Reply.NIL).needing(Feature.HOMES);
 
+    /**
+     * Commits the undoable writes of its holder, all in one batch. It replies nil if they were undone, and is sent with
+     * the key of the first.
+     */
+    public static final Verb COMMIT =
+            Verb.inspector(".commit", 5, (_, _) -> Reply.NIL).needing(Feature.HOMES);
+
+    /** Tells the storage that has committed a program that another replica has all of it. */
+    public static final Verb REPLICATED =
+            Verb.inspector(".replicated", 3, (_, _) -> Reply.NIL).needing(Feature.HOMES);
+
+    /** Replies with the writes of some committed programs that wait for a second replica. It does not use its key. */
+    public static final Verb UNREPLICATED =
+            Verb.inspector(".unreplicated", 2, (_, _) -> Reply.NIL).needing(Feature.HOMES);
+
     private static final LinkedHashMap<String, Verb> BY_NAME = new LinkedHashMap<>();
 
     static {
         Stream.of(
                         List.of(HOLD, HOLD_TAG, HOLD_COMMON, TRY_HOLD, RENEW, RENEW_TAG),
                         List.of(RELEASE, RELEASE_TAG, RELEASE_COMMON, CONFIRM, VERSION, REPORT_LOAD, DRAIN),
+                        List.of(COMMIT, REPLICATED, UNREPLICATED),
                         TransferVerbs.ALL,
                         KeyVerbs.ALL,
                         StringVerbs.ALL,

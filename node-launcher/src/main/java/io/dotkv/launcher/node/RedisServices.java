@@ -95,6 +95,7 @@ final class RedisServices {
                 register);
         Databases.Listeners listeners = new Databases.Listeners(events.listener(commands), lines);
         Databases databases = new Databases(api, ports.clock(), ports.random(), ofDatabases, listeners);
+        databases.home(Objects.requireNonNull(layers.replication()).home());
         this.unconfirmed = choice.redelivers() ? unconfirmedPops(layers, ports, ofDatabases, listeners) : null;
         Observation observation = new Observation(layers.bus(), settings.memory());
         LocalStorage storage = layers.storage();

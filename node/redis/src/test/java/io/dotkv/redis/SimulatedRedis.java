@@ -223,6 +223,7 @@ public final class SimulatedRedis implements AutoCloseable {
                 new SeededRandom(node),
                 new DatabaseSettings(Consistency.QUORUM, 5 * SECOND, 1 << 20, Long.MAX_VALUE, new Agreed()),
                 Databases.Listeners.of(lines)));
+        sessions.databases().home(replicas.layer(node).home());
         UnconfirmedPops pops = null;
         if (redelivers) {
             pops = new UnconfirmedPops(replicas.layer(node), sessions.databases(), time, new SeededRandom(node));

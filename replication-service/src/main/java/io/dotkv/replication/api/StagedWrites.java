@@ -14,10 +14,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of one transaction that replicas have made in memory, and that wait for {@link CommitCommands}. Any
- * thread.
+ * The changes of one transaction that replicas have made in memory, and that wait for {@link CommitCommands}.
+ *
+ * <p>Where commands have a home, they can be {@linkplain #whole whole}: one replica makes all of them, and they take
+ * effect together or not at all. That replica undoes them if their holder releases its keys without a commit, or is
+ * gone.
+ *
+ * <p>Any thread.
  */
 public final class StagedWrites {
+
+    /** The most writes that are committed as a whole. */
+    public static final int MAX_WHOLE_WRITES = 10_000;
+
+    /** The most memory that such writes take, with their commands and the rows that they replace. */
+    public static final long MAX_WHOLE_BYTES = 16 << 20;
 
     private static final long FULL_BYTES = 1 << 20;
 
@@ -32,7 +43,9 @@ public final class StagedWrites {
     private final List<Write> writes = new ArrayList<>();
     private final Map<Key, NodeId> origins = new HashMap<>();
     private final boolean isOfScript;
+    private final boolean isWhole;
     private long bytes;
+    private @Nullable NodeId givenUpAt;
     private boolean isOrdered = true;
 
     /** Those of a transaction whose commands do not depend on each other's replies. */
@@ -41,12 +54,41 @@ public final class StagedWrites {
     }
 
     public StagedWrites(boolean isOfScript) {
+        this(isOfScript, false);
+    }
+
+    private StagedWrites(boolean isOfScript, boolean isWhole) {
         this.isOfScript = isOfScript;
+        this.isWhole = isWhole;
+    }
+
+    /** After a command that has failed, the caller must not commit these. */
+    public static StagedWrites whole() {
+        return new StagedWrites(false, true);
+    }
+
+    public boolean isWhole() {
+        return isWhole;
+    }
+
+    /** The node that has all of them, if they are whole and there are any; otherwise null. */
+    public synchronized @Nullable NodeId onlyOrigin() {
+        return isWhole && !writes.isEmpty() ? writes.getFirst().origin : null;
+    }
+
+    /** The replica that has them cannot run the next command, and another one could run the whole transaction. */
+    public synchronized void giveUp() {
+        givenUpAt = onlyOrigin();
+    }
+
+    /** The node at which they were {@linkplain #giveUp given up}; null if they were not. */
+    public synchronized @Nullable NodeId givenUpAt() {
+        return givenUpAt;
     }
 
     /** Whether a command of this transaction may run again at another replica. */
     public boolean mayRepeat(Command command) {
-        return isOfScript ? command.isRepeatableInScript() : command.isRepeatable();
+        return isWhole || (isOfScript ? command.isRepeatableInScript() : command.isRepeatable());
     }
 
     /** @param isAtOnlyShard whether the cluster is one node, and that has one shard */
@@ -67,13 +109,18 @@ public final class StagedWrites {
         return List.copyOf(writes);
     }
 
-    /** Whether no later change can survive a fault without these, because one journal takes all of them in order. */
+    /**
+     * Whether no later change can survive a fault without these, because they are whole or one shard writes all of them
+     * in order.
+     */
     public synchronized boolean isOrdered() {
-        return isOrdered;
+        return isWhole || isOrdered;
     }
 
     /** Whether they are to be committed before the transaction goes on, which bounds their memory. */
     public synchronized boolean isFull() {
-        return writes.size() >= RunCommands.MAX_COMMANDS || bytes >= FULL_BYTES;
+        return isWhole
+                ? writes.size() >= MAX_WHOLE_WRITES || bytes >= MAX_WHOLE_BYTES
+                : writes.size() >= RunCommands.MAX_COMMANDS || bytes >= FULL_BYTES;
     }
 }

@@ -4,6 +4,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Failure;
@@ -20,8 +21,10 @@ import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,6 +143,7 @@ final class CommandCoordination {
                     results.add(take(call.from() + at, call.node(), executions.get(at), effects));
                 }
                 route.ran(executions.size());
+                packSpreads(effects);
                 yield CommandRoute.Next.AT_ONCE;
             }
             case Outcome.Refused<List<Execution>>(Refusal refusal) -> refused(call.node(), refusal);
@@ -153,6 +157,23 @@ final class CommandCoordination {
         spreading--;
         results.set(ended.index(), copies.map(count -> executed(ended.execution(), count)));
         return answerIfWhole(new ArrayList<>(0));
+    }
+
+    /** The same for deltas that were sent together. */
+    List<CommandEffect> spread(CommandEffect.SpreadAll ended, Result<Integer> copies) {
+        List<CommandEffect> effects = new ArrayList<>(1);
+        ended.changes().forEach(change -> effects.addAll(spread(change, copies)));
+        return effects;
+    }
+
+    /** @param effects those of the executions of one call, which either all spread or all stage */
+    private void packSpreads(List<CommandEffect> effects) {
+        if (effects.size() > 1 && effects.getFirst() instanceof CommandEffect.Spread && targets.hasHome()) {
+            List<CommandEffect.Spread> changes =
+                    effects.stream().map(CommandEffect.Spread.class::cast).toList();
+            effects.clear();
+            effects.add(new CommandEffect.SpreadAll(changes));
+        }
     }
 
     /** The next command fails, and none follows. */
@@ -227,6 +248,12 @@ final class CommandCoordination {
             return needsCatchUp(partition, node, command)
                     ? new CommandEffect.CatchUp(node, command.key(), idToAskFor(command))
                     : execute(node, route.knowsExpiry(node) ? 1 : runLength(node), false);
+        } else if (isBetterBegunElsewhere(partition)) {
+            Objects.requireNonNull(sequence.operation().staged()).giveUp();
+            fail(
+                    new Failure(
+                            Failure.Reason.REFUSED_BY_REPLICAS, subjectOfNext() + " was not done (" + trouble + ")."),
+                    0);
         } else if (route.exhausted() == CommandRoute.Next.AFTER_PAUSE) {
             NodeId origin = originOf(command);
             if (origin == null) {
@@ -244,9 +271,20 @@ final class CommandCoordination {
 
     private @Nullable NodeId replicaOf(PartitionId partition, Command command) {
         NodeId origin = originOf(command);
-        return targets.preferred(
-                partition,
-                node -> (origin == null || origin.equals(node)) && route.mayRunAt(node, () -> mayRepeat(command)));
+        Predicate<NodeId> mayRun =
+                node -> (origin == null || origin.equals(node)) && route.mayRunAt(node, () -> mayRepeat(command));
+        NodeId fit = origin == null && sequence.isWhole()
+                ? targets.preferred(partition, mayRun.and(targets::takesPrograms))
+                : null;
+        return fit != null ? fit : targets.preferred(partition, mayRun);
+    }
+
+    /** Whole writes cannot move on to another replica, but their program can run again there. */
+    private boolean isBetterBegunElsewhere(PartitionId partition) {
+        StagedWrites staged = sequence.operation().staged();
+        NodeId origin = staged == null ? null : staged.onlyOrigin();
+        return origin != null
+                && targets.preferred(partition, node -> !node.equals(origin) && targets.takesPrograms(node)) != null;
     }
 
     private boolean mayRepeat(Command command) {
@@ -257,26 +295,32 @@ final class CommandCoordination {
     /** A transaction stays with the replica that has its staged changes of a key, so that it reads its own writes. */
     private @Nullable NodeId originOf(Command command) {
         StagedWrites staged = sequence.operation().staged();
-        return staged == null ? null : staged.originOf(command.key());
+        return staged == null ? null : staged.isWhole() ? staged.onlyOrigin() : staged.originOf(command.key());
+    }
+
+    private boolean hasWritten(Key key) {
+        StagedWrites staged = sequence.operation().staged();
+        return staged != null && staged.originOf(key) != null;
     }
 
     private boolean needsCatchUp(PartitionId partition, NodeId node, Command command) {
         return !command.isLatchOperation()
                 && (targets.mayLag(partition, node) || isRetryAt(node, command))
-                && originOf(command) == null;
+                && !hasWritten(command.key());
     }
 
     /** Whether a writing command is known to have been sent before, and perhaps to another replica than this one. */
     private boolean isRetryAt(NodeId node, Command command) {
         return (sequence.operation().isRetry() || route.mayHaveRunBeside(node))
                 && command.verb().writes()
-                && !targets.isSingleNode();
+                && !targets.isSingleNode()
+                && !sequence.isWhole();
     }
 
     /** Empty if the next command can have no earlier attempt. */
     private String idToAskFor(Command command) {
         boolean mayHaveRun = sequence.operation().mayBeRetry() || route.doubtful() > 0;
-        return mayHaveRun && command.verb().writes()
+        return mayHaveRun && command.verb().writes() && !sequence.isWhole()
                 ? sequence.operation().id().plus(results.size()).toString()
                 : "";
     }

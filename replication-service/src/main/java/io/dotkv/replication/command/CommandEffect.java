@@ -46,6 +46,9 @@ sealed interface CommandEffect {
     /** Send a change that is durable at its origin to the other replicas. */
     record Spread(int index, NodeId origin, Execution execution) implements CommandEffect, RunningCoordination.Call {}
 
+    /** Send the changes of one call to each other replica together. */
+    record SpreadAll(List<Spread> changes) implements CommandEffect, RunningCoordination.Call {}
+
     /** Keep a change that is not durable yet for the commit of its transaction. */
     record Stage(StagedWrites.Write write) implements CommandEffect {}
 

@@ -41,6 +41,7 @@ public final class CommandRequests {
 
     private final RequestPorts port;
     private final LagCheck lag;
+    private final StrayLatches strays = new StrayLatches();
     private final SequenceRunner runner;
 
     public CommandRequests(RequestPorts port, LagCheck.OwnLag ownLag) {
@@ -50,7 +51,6 @@ public final class CommandRequests {
     private CommandRequests(RequestPorts port, LagCheck lag) {
         this.port = port;
         this.lag = lag;
-        StrayLatches strays = new StrayLatches();
         this.runner = sequence -> PendingCommands.start(sequence, port, lag, strays);
     }
 
@@ -89,10 +89,18 @@ public final class CommandRequests {
                 asked.mayBeRetry(),
                 asked.isRetry(),
                 asked.deadlineNanos());
-        if (topology == null || !isShared || commands.size() == 1) {
+        if (topology == null || !isShared) {
             return runner.run(new CommandSequence(operation, 1));
         }
         TopologyTargets targets = new TopologyTargets(topology, operation.level(), lag);
+        if (operation.holder() != 0
+                && !port.admission().isClosed()
+                && !strays.areHeldBy(operation.holder())
+                && DirectStep.isPossible(operation, targets)) {
+            return DirectStep.start(operation, targets, port.timers(), runner);
+        } else if (commands.size() == 1) {
+            return runner.run(new CommandSequence(operation, 1));
+        }
         return commands.getFirst().isLatchOperation() ? onLatches(operation, targets) : onKeys(operation, targets);
     }
 
@@ -118,6 +126,9 @@ public final class CommandRequests {
     }
 
     public CompletionStage<Result<Integer>> commit(CommitCommands commit) {
+        if (commit.staged().isWhole()) {
+            return WholeCommit.start(commit, port, lag);
+        }
         TopologyTargets targets =
                 new TopologyTargets(Objects.requireNonNull(port.topology().get()), commit.level(), lag);
         List<StagedWrites.Write> writes = commit.staged().all();
@@ -155,7 +166,7 @@ public final class CommandRequests {
      */
     private CompletionStage<Result<List<Result<Executed>>>> onLatches(RunCommands operation, TopologyTargets targets) {
         List<Command> commands = operation.commands();
-        if (targets.isSingleNode()) {
+        if (targets.isSingleNode() || targets.hasHome()) {
             return runner.run(new CommandSequence(operation, commands.size()));
         }
         List<NodeId> firsts = List.copyOf(Lists.transform(commands, command -> targets.firstOf(command.key())));
@@ -178,9 +189,12 @@ public final class CommandRequests {
                                 .orElse(held.getLast()))));
     }
 
-    /** The latches of a split cost a round trip, which two commands do not win back. */
+    /**
+     * A home runs the commands together. Elsewhere the latches of a split cost a round trip, which two commands do not
+     * win back.
+     */
     private CompletionStage<Result<List<Result<Executed>>>> onKeys(RunCommands operation, TopologyTargets targets) {
-        List<TopologyTargets.Shard> shards = targets.isSingleShard() || operation.mayBeRetry()
+        List<TopologyTargets.Shard> shards = targets.hasHome() || targets.isSingleShard() || operation.mayBeRetry()
                 ? List.of()
                 : CommandSplit.placesOfFirst(operation.commands(), targets::shardOf);
         return shards.size() > 2 && !shards.stream().allMatch(shards.getFirst()::equals)

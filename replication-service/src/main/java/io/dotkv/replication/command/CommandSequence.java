@@ -23,6 +23,12 @@ record CommandSequence(RunCommands operation, int required, List<StagedWrites.Wr
         return operation.staged() != null && confirmed.isEmpty();
     }
 
+    /** Whether the changes are staged at one replica, which can undo them. */
+    boolean isWhole() {
+        StagedWrites staged = operation.staged();
+        return staged != null && staged.isWhole();
+    }
+
     /**
      * Whether it keeps or finishes what a program has begun. A refusal would cost the program its latches or its
      * changes.

@@ -33,6 +33,12 @@ interface CommandTargets {
     /** Whether commands at this replica get no name. Nobody may retry them. */
     boolean runsWithoutNames(NodeId node);
 
+    /** Whether a replica is not silent, and has not just failed to run a program to its end. */
+    boolean takesPrograms(NodeId node);
+
+    /** Whether all partitions have the same replicas, which can take the changes of several keys in one call. */
+    boolean hasHome();
+
     /** Whether the cluster has one node, so that a change is sent nowhere. */
     boolean isSingleNode();
 }

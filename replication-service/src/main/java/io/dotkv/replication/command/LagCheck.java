@@ -37,6 +37,7 @@ public final class LagCheck {
 
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int LOOKS = 8;
+    private static final long AVOIDED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Tells whether the own replica of a partition may lack acknowledged writes. */
     public interface OwnLag {
@@ -51,12 +52,25 @@ public final class LagCheck {
 
     private final Set<Check> running = ConcurrentHashMap.newKeySet();
 
+    /** When a program was last given up at a replica. */
+    private final Map<NodeId, Long> givenUpNanos = new ConcurrentHashMap<>();
+
     /** @param isLocal whether the node is compared with the others of its region only */
     private record Check(NodeId node, boolean isLocal) {}
 
     public LagCheck(RequestPorts port, OwnLag own) {
         this.port = port;
         this.own = own;
+    }
+
+    /** A replica could not run a program to its end, as when it lacks elements. The next programs begin at others. */
+    void avoid(NodeId node) {
+        givenUpNanos.put(node, port.clock().monotonicNanos());
+    }
+
+    boolean avoids(NodeId node) {
+        Long givenUp = givenUpNanos.get(node);
+        return givenUp != null && port.clock().monotonicNanos() - givenUp < AVOIDED_NANOS;
     }
 
     boolean mayLag(Topology topology, PartitionId partition, ReplicaClient replica, Consistency level) {

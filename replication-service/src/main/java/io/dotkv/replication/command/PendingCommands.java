@@ -13,6 +13,7 @@ import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.coordinate.Copies;
 import io.dotkv.replication.coordinate.ExpiryCatchUp;
 import io.dotkv.replication.coordinate.KeyCatchUp;
+import io.dotkv.replication.coordinate.PackedSpread;
 import io.dotkv.replication.coordinate.PendingSpread;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.coordinate.RunningCoordination;
@@ -22,8 +23,10 @@ import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -108,11 +111,20 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             case CommandEffect.CatchUpExpiry call -> catchUpExpiry(call);
             case CommandEffect.Pause(long nanos) -> pause(nanos);
             case CommandEffect.Spread spread -> spread(spread);
+            case CommandEffect.SpreadAll spread -> spread(spread);
             case CommandEffect.Stage(StagedWrites.Write write) ->
                 Objects.requireNonNull(operation.staged()).add(write, targets.isSingleShard());
-            case CommandEffect.Answer(List<Result<Executed>> results) ->
-                reply(result, new Result.Done<>(results), sizeBytes);
+            case CommandEffect.Answer(List<Result<Executed>> results) -> answer(results);
         }
+    }
+
+    private void answer(List<Result<Executed>> results) {
+        StagedWrites staged = operation.staged();
+        NodeId givenUpAt = staged == null ? null : staged.givenUpAt();
+        if (givenUpAt != null) {
+            targets.lag().avoid(givenUpAt);
+        }
+        reply(result, new Result.Done<>(results), sizeBytes);
     }
 
     @Override
@@ -181,7 +193,8 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                         sequence.isDeferred(),
                         topology.isLocal(operation.level()),
                         call.hasAsked(),
-                        !call.knowsExpiry() && !targets.isSingleNode()),
+                        !call.knowsExpiry() && !targets.isSingleNode(),
+                        sequence.isWhole()),
                 operation.deadlineNanos(),
                 spreadsEarly(call) ? staged -> spreadEarly(call, staged) : null);
         if (operation.holder() != 0 && !targets.isSingleNode()) {
@@ -313,5 +326,28 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             new PendingSpread(requestOf(change.index(), change.execution()), targets.topology(), this, onEnd)
                     .startDurable(change.origin(), change.execution().fence());
         }
+    }
+
+    private void spread(CommandEffect.SpreadAll all) {
+        CommandEffect.Spread first = all.changes().getFirst();
+        List<PackedWrites.Write> writes = new ArrayList<>(all.changes().size());
+        long fence = 0;
+        for (CommandEffect.Spread change : all.changes()) {
+            Execution execution = change.execution();
+            writes.add(new PackedWrites.Write(Objects.requireNonNull(execution.delta()), execution.requestId()));
+            fence = Math.max(fence, execution.fence());
+        }
+        new PackedSpread(
+                        PackedWrites.joining(writes),
+                        operation.level(),
+                        operation.deadlineNanos(),
+                        () -> "The command",
+                        this)
+                .start(
+                        targets.topology(),
+                        first.origin(),
+                        fence,
+                        () -> {},
+                        copies -> ended(() -> coordination.spread(all, copies)));
     }
 }

@@ -29,6 +29,11 @@ final class StrayLatches {
 
     private final LinkedHashMap<Held, SortedSet<NodeId>> places = new LinkedHashMap<>();
 
+    /** Whether a holder may have any. */
+    synchronized boolean areHeldBy(long holder) {
+        return !places.isEmpty() && places.sequencedKeySet().stream().anyMatch(held -> held.holder == holder);
+    }
+
     /** Notes a call of a holder to a node. Returns the releases among its commands that other nodes need too. */
     synchronized SortedMap<NodeId, List<Command>> sent(
             long holder, List<Command> commands, NodeId node, Function<Key, NodeId> firstOf) {

@@ -70,6 +70,16 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
     }
 
     @Override
+    public boolean takesPrograms(NodeId node) {
+        return !lag.avoids(node) && !topology.replica(node).isSilent();
+    }
+
+    @Override
+    public boolean hasHome() {
+        return !topology.homeOrder(level).isEmpty();
+    }
+
+    @Override
     public boolean isSingleNode() {
         return topology.all().size() == 1;
     }

@@ -28,8 +28,6 @@ import java.util.Optional;
  */
 final class DeltaSpread {
 
-    private static final int NO_ORIGIN = -1;
-
     private final SpreadRequest request;
     private final Candidates candidates;
     private final AckTracker acks;
@@ -66,12 +64,17 @@ final class DeltaSpread {
 
     /** Begins while the replica that made the delta is making it durable. That replica's answer is {@link #applied}. */
     List<SpreadEffect> start(int origin, long reachable) {
+        return begin(1L << origin, reachable);
+    }
+
+    /** @param left the replicas that have the delta on its way already */
+    private List<SpreadEffect> begin(long left, long reachable) {
         Delta delta = request.write().delta();
         List<SpreadEffect> effects = new ArrayList<>(candidates.count());
         asked = reachable;
         long crossing = 0;
         for (int replica = 0; replica < candidates.count(); replica++) {
-            if (replica == origin || acks.isDone(replica)) {
+            if ((left >>> replica & 1) != 0 || acks.isDone(replica)) {
                 continue;
             }
             // Also if it cannot be reached from here: its relay may reach it, and the write counts for the lag.
@@ -103,21 +106,28 @@ final class DeltaSpread {
 
     /** Begins where an earlier round has ended. Its confirmations count if their nodes still have a replica. */
     List<SpreadEffect> resume(Progress earlier) {
+        return resume(earlier, List.of());
+    }
+
+    /** The same when these nodes were just sent the delta. They get it again only if the level is not reached yet. */
+    List<SpreadEffect> resume(Progress earlier, List<NodeId> sentTo) {
         fence = earlier.fence;
         isDoubtful = earlier.isDoubtful;
+        long left = 0;
         for (int replica = 0; replica < candidates.count(); replica++) {
             if (earlier.confirmed.contains(candidates.nodes().get(replica))) {
                 acks.done(replica);
             }
+            left |= sentTo.contains(candidates.nodes().get(replica)) ? 1L << replica : 0;
         }
-        return start(NO_ORIGIN, candidates.reachable());
+        return begin(acks.state() == State.SATISFIED ? left : 0, candidates.reachable());
     }
 
     /** Begins the round that follows an {@link SpreadEffect.AskAgain}. */
     List<SpreadEffect> askAgain(long doubtedFence) {
         fence = Math.max(fence, doubtedFence);
         isAskedAgain = true;
-        return start(NO_ORIGIN, candidates.reachable());
+        return begin(0, candidates.reachable());
     }
 
     Progress progress() {

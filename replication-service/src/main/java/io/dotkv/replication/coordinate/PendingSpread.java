@@ -1,16 +1,21 @@
 package io.dotkv.replication.coordinate;
 
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
+import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.Requests;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +32,8 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
     private final SpreadRequest request;
     private final WriteTargets targets;
     private final DeltaSpread spread;
-    private final Consumer<Result<Copies>> onEnd;
+    /** Is also told the last round. */
+    private final BiConsumer<Result<Copies>, PendingSpread> onEnd;
 
     /** Replicas take the delta until then, even if the client has less time. */
     private final long untilNanos;
@@ -42,11 +48,19 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
     /** @param onEnd is told once, on any thread */
     PendingSpread(
             SpreadRequest request, WriteTargets targets, RunningCoordination<?> owner, Consumer<Result<Copies>> onEnd) {
+        this(request, targets, owner, (result, _) -> onEnd.accept(result));
+    }
+
+    private PendingSpread(
+            SpreadRequest request,
+            WriteTargets targets,
+            RunningCoordination<?> owner,
+            BiConsumer<Result<Copies>, PendingSpread> onEnd) {
         super(owner);
         this.request = request;
         this.targets = targets;
         this.onEnd = onEnd;
-        long far = targets.far();
+        long far = request.packed() == null ? targets.far() : 0;
         this.ended = far == 0 ? null : new CompletableFuture<>();
         this.spread = new DeltaSpread(
                 request,
@@ -61,15 +75,38 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
     /** @param topology one that was known before the delta was confirmed anywhere */
     public PendingSpread(
             SpreadRequest request, Topology topology, RunningCoordination<?> owner, Consumer<Result<Copies>> onEnd) {
-        this(
-                request,
-                WriteTargets.of(
-                        topology,
-                        request.write().delta().key(),
-                        request.level(),
-                        request.onFailure() == SpreadRequest.OnFailure.USE_FALLBACKS),
-                owner,
-                onEnd);
+        this(request, targetsOf(request, topology), owner, onEnd);
+    }
+
+    /** For packed writes, under a topology with a home. They are given up when there is none any more. */
+    static PendingSpread ofPacked(
+            SpreadRequest request,
+            Topology topology,
+            RunningCoordination<?> owner,
+            BiConsumer<Result<Copies>, PendingSpread> onEnd) {
+        return new PendingSpread(request, targetsOf(request, topology), owner, onEnd);
+    }
+
+    private static WriteTargets targetsOf(SpreadRequest request, Topology topology) {
+        Key key = request.write().delta().key();
+        return request.packed() != null
+                ? WriteTargets.ofHome(topology, key, request.level())
+                : WriteTargets.of(
+                        topology, key, request.level(), request.onFailure() == SpreadRequest.OnFailure.USE_FALLBACKS);
+    }
+
+    Topology topology() {
+        return targets.topology();
+    }
+
+    private synchronized DeltaSpread.Progress progress() {
+        return spread.progress();
+    }
+
+    /** Begins for one of the writes that a packed round has brought to the replicas of the home. */
+    void startAfter(PendingSpread packed) {
+        DeltaSpread.Progress progress = packed.progress();
+        decide(() -> spread.resume(progress, packed.targets.candidates().nodes()));
     }
 
     /** See {@link DeltaSpread#start}. */
@@ -137,7 +174,15 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
     }
 
     private void apply(int replica, Delta delta) {
-        targets.replicas().get(replica).apply(callOf(delta), outcome -> applied(replica, outcome));
+        ReplicaClient client = targets.replicas().get(replica);
+        PackedWrites packed = request.packed();
+        if (packed == null) {
+            client.apply(callOf(delta), outcome -> applied(replica, outcome));
+        } else {
+            client.applyAll(
+                    new Requests.ApplyAll(targets.topology().placement(), packed, untilNanos),
+                    outcome -> applied(replica, outcome));
+        }
     }
 
     private Requests.Apply callOf(Delta delta) {
@@ -167,7 +212,7 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
                 || isGivenUp
                 || port.admission().isClosed()
                 || request.deadlineNanos() - port.clock().monotonicNanos() <= 2 * pauseNanos) {
-            onEnd.accept(result);
+            onEnd.accept(result, this);
             closed();
         } else {
             failure = result;
@@ -182,10 +227,7 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
             endOrPause(Objects.requireNonNull(failure));
             return;
         }
-        DeltaSpread.Progress progress;
-        synchronized (this) {
-            progress = spread.progress();
-        }
+        DeltaSpread.Progress progress = progress();
         beginRound(round -> round.resume(progress));
     }
 
@@ -194,7 +236,16 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
     }
 
     private void beginRound(Function<DeltaSpread, List<SpreadEffect>> first) {
-        PendingSpread round = new PendingSpread(request, newest(), this, onEnd);
+        Topology topology = newest();
+        if (request.packed() != null && topology.homeOrder(request.level()).isEmpty()) {
+            onEnd.accept(
+                    new Result.Unknown<>(new Failure(
+                            Failure.Reason.LAYOUT_CHANGED, request.subject().get() + " has lost its home.")),
+                    this);
+            closed();
+            return;
+        }
+        PendingSpread round = new PendingSpread(request, targetsOf(request, topology), this, onEnd);
         round.decide(() -> first.apply(round.spread));
         next = round;
         if (isGivenUp) {

@@ -1,13 +1,17 @@
 package io.dotkv.replication.coordinate;
 
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.StampedWrite;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A write that has its dots, and is to reach a consistency level.
  *
  * @param subject names the write in messages
+ * @param packed the writes that go to the replicas of the home together, of which {@code write} is the first; null for
+ *     one write
  */
 public record SpreadRequest(
         StampedWrite write,
@@ -15,7 +19,19 @@ public record SpreadRequest(
         String requestId,
         long deadlineNanos,
         OnFailure onFailure,
-        Supplier<String> subject) {
+        Supplier<String> subject,
+        @Nullable PackedWrites packed) {
+
+    /** Of one write. */
+    public SpreadRequest(
+            StampedWrite write,
+            Consistency level,
+            String requestId,
+            long deadlineNanos,
+            OnFailure onFailure,
+            Supplier<String> subject) {
+        this(write, level, requestId, deadlineNanos, onFailure, subject, null);
+    }
 
     /** What happens if too few replicas confirm the write. A newer layout always causes another round. */
     public enum OnFailure {

@@ -1,5 +1,6 @@
 package io.dotkv.replication.coordinate;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -30,6 +31,20 @@ record WriteTargets(
                     fallbacks, fallback -> fallback.keeper().node()));
         }
         return new WriteTargets(topology, partition, Arrays.asList(replicas), fallbacks, candidates);
+    }
+
+    /**
+     * The replicas of the home, which have all partitions and are called directly. The key is that of the first write.
+     */
+    static WriteTargets ofHome(Topology topology, Key key, Consistency level) {
+        List<ReplicaClient> replicas = topology.homeOrder(level);
+        long reachable = 0;
+        for (int replica = 0; replica < replicas.size(); replica++) {
+            reachable |= replicas.get(replica).isReachable() ? 1L << replica : 0;
+        }
+        Candidates candidates = new Candidates(
+                Lists.transform(replicas, ReplicaClient::node), reachable, PackedSpread.levelAtHome(topology, level));
+        return new WriteTargets(topology, topology.partitionOf(key), replicas, Map.of(), candidates);
     }
 
     /** The replicas in other regions, a bit for each. */

@@ -16,6 +16,7 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.ScrubJob;
 import io.dotkv.replication.api.ScrubListener;
 import io.dotkv.replication.api.ScrubReport;
+import io.dotkv.replication.command.ProgramResend;
 import io.dotkv.replication.converge.Convergence;
 import io.dotkv.replication.converge.RowRepairer;
 import io.dotkv.replication.coordinate.PendingWrite;
@@ -69,6 +70,7 @@ final class OwnStorage implements RowCheck.Mender {
     private final RebalanceWork rebalance;
     private final Handoff handoff;
     private final HintedHandoff hints;
+    private final ProgramResend programs;
     private @Nullable Topology topology;
     private boolean reachable = true;
     private boolean ticking;
@@ -89,6 +91,7 @@ final class OwnStorage implements RowCheck.Mender {
         this.retirements = new RetirementWork(cluster, ports);
         this.rebalance = new RebalanceWork(cluster, ports);
         this.hints = new HintedHandoff(storage, cluster, ports);
+        this.programs = new ProgramResend(ports.clock());
         this.handoff = new Handoff(storage, ports, done -> carryOut(bootstrap.handedOver(done, nowNanos())));
     }
 
@@ -268,6 +271,9 @@ final class OwnStorage implements RowCheck.Mender {
         }
         reachable = reachableNow;
         if (bootstrap.isAssigned()) {
+            if (topology != null) {
+                programs.tick(topology);
+            }
             convergence.tick();
             repairer.tick();
             scrubber.tick();

@@ -235,7 +235,14 @@ public final class ReplicaClient {
     }
 
     public void apply(Requests.Apply request, Consumer<Outcome<Confirmation>> taker) {
-        long size = bytesOf(request.delta());
+        sendDeltas(request, bytesOf(request.delta()), taker);
+    }
+
+    public void applyAll(Requests.ApplyAll request, Consumer<Outcome<Confirmation>> taker) {
+        sendDeltas(request, request.writes().weightBytes(), taker);
+    }
+
+    private void sendDeltas(StorageCall<Confirmation> request, long size, Consumer<Outcome<Confirmation>> taker) {
         if (enter(size)) {
             appliesBegun.incrementAndGet();
             finish("apply", request, size, outcome -> {

@@ -71,6 +71,16 @@ class CommandCoordinationTest {
 
     private final CommandTargets targets = new CommandTargets() {
         @Override
+        public boolean takesPrograms(NodeId node) {
+            return true;
+        }
+
+        @Override
+        public boolean hasHome() {
+            return false;
+        }
+
+        @Override
         public PartitionId partitionOf(Key key) {
             return new PartitionId(key.bytes().array()[0] - 'a');
         }

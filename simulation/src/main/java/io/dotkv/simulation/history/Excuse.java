@@ -27,7 +27,7 @@ public enum Excuse {
     AWAITS_HANDOVER(false),
     /** A write had not left its region when that was given up. */
     REGION_GIVEN_UP(false),
-    /** The transaction that finishes a job in database 0 has had an unknown outcome. */
+    /** A transaction or script of database 0 has had an unknown outcome where commands have no home. */
     PARTIAL_TRANSACTION(false),
     /** A node still had a connection to a process that had ended in a cut. */
     DEAD_CONNECTION(false);

@@ -73,6 +73,8 @@ final class AttemptRecorder {
         return outcome -> {
             if (outcome instanceof Outcome.Done && call instanceof Requests.Apply apply) {
                 stored(apply.requestId(), apply.delta());
+            } else if (outcome instanceof Outcome.Done && call instanceof Requests.ApplyAll apply) {
+                apply.writes().all().forEach(write -> stored(write.requestId(), write.delta()));
             } else if (outcome instanceof Outcome.Done && call instanceof Requests.Absorb(PullMessage message)) {
                 absorbed(message);
             }

@@ -53,6 +53,14 @@ final class SimulatedStorage implements Storage {
                         "apply " + TraceText.of(it.delta()),
                         it,
                         there -> new Requests.Apply(it.placement(), it.delta(), it.requestId(), there));
+            case Requests.ApplyAll it ->
+                send(
+                        "apply "
+                                + it.writes().all().stream()
+                                        .map(write -> TraceText.of(write.delta()))
+                                        .toList(),
+                        it,
+                        there -> new Requests.ApplyAll(it.placement(), it.writes(), there));
             case Requests.Paxos it -> it.answeredBy(paxos(it.call()));
             case Requests.Execute it -> it.answeredBy(execute(it));
             case Requests.Scan it ->

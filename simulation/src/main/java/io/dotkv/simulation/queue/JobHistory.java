@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -54,11 +55,12 @@ public final class JobHistory implements CommandHistory {
     /** The jobs that workers have got, and are going to finish. */
     private final Queue<TrackedJob> held = new ArrayDeque<>();
 
-    public JobHistory(Settings settings, History history) {
+    /** @param isWhole whether each program is whole or absent in the end; it is asked then */
+    public JobHistory(Settings settings, History history, BooleanSupplier isWhole) {
         this.settings = settings;
         this.history = history;
         this.queue = new JobQueue(settings.prefix);
-        this.ledger = new JobLedger(queue, settings.isAtomic, history.excuses());
+        this.ledger = new JobLedger(queue, settings.isAtomic, isWhole, history.excuses());
         queue.sharedKeys().forEach(key -> history.commanded(Key.of(key)));
     }
 
@@ -149,7 +151,7 @@ public final class JobHistory implements CommandHistory {
     }
 
     /** With a request that is no command on one key, a transaction stages its changes as a script does. */
-    private static List<String> transaction(List<String> lines, RandomSource random) {
+    static List<String> transaction(List<String> lines, RandomSource random) {
         List<String> all = new ArrayList<>(List.of("MULTI"));
         all.addAll(lines);
         all.addAll(random.nextInt(2) == 0 ? List.of("UNWATCH", "EXEC") : List.of("EXEC"));

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  * <li>An acknowledged job has its data, and is waiting, active or done, unless a {@code BRPOP} has sent it to a worker.
  * An acknowledged finish stays. <li>No job appears that nobody has added, and none is done that nobody has finished.
+ * <li>With a home, each program is whole or absent in the end.
  * <li>If programs are atomic, each is seen whole or not at all. A job is then taken again only after a reaper has put
  * it back.
  * </ul>
@@ -22,11 +24,13 @@ final class JobLedger {
 
     private final String prefix;
     private final boolean isAtomic;
+    private final BooleanSupplier isWhole;
     private final Excuses excuses;
     private final Map<String, TrackedJob> jobs = new LinkedHashMap<>();
     private @Nullable String violation;
 
-    JobLedger(JobQueue queue, boolean isAtomic, Excuses excuses) {
+    JobLedger(JobQueue queue, boolean isAtomic, BooleanSupplier isWhole, Excuses excuses) {
+        this.isWhole = () -> isAtomic || isWhole.getAsBoolean();
         this.prefix = queue.prefix();
         this.isAtomic = isAtomic;
         this.excuses = excuses;
@@ -65,8 +69,8 @@ final class JobLedger {
                     job.name,
                     "is done, but nobody has finished it: " + seen);
             require(
-                    !isAtomic
-                            || (seen.copies() <= 1
+                    !isWhole.getAsBoolean()
+                            || ((!isAtomic || seen.copies() <= 1)
                                     && (seen.hasData() == seen.isKept() || job.isPopped())
                                     && seen.hasResult() == seen.isDone()),
                     job.name,
@@ -85,7 +89,7 @@ final class JobLedger {
         if (job.adding.wasAcknowledgedBefore(beganNanos)) {
             require(seen.hasData(), job.name, "has lost its data: " + seen);
             boolean isKept = seen.isKept() || job.isPopped();
-            if (!isKept && !isAtomic && job.mayBeFinishedInPart) {
+            if (!isKept && !isWhole.getAsBoolean() && job.mayBeFinishedInPart) {
                 excuses.use(Excuse.PARTIAL_TRANSACTION, prefix + job.name);
             } else {
                 require(isKept, job.name, "is lost: " + seen);

@@ -47,6 +47,11 @@ record JobQueue(String prefix) {
                 "ZADD " + done() + " 1 " + job, "HSET " + hashOf(job) + " " + RESULT + " ok", "DEL " + lockOf(job));
     }
 
+    /** The commands that add a member to each shared key, for a prefix whose keys are sets. */
+    List<String> marking(String member) {
+        return sharedKeys().stream().map(key -> "SADD " + key + " " + member).toList();
+    }
+
     /** The command that removes a job from the list of active jobs. */
     String deactivating(String job) {
         return "LREM " + active() + " 1 " + job;

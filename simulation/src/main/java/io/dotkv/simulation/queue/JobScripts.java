@@ -34,6 +34,8 @@ public final class JobScripts {
         POP,
         /** Finishes this job if it is still active. Replies 1 if so, and otherwise 0. */
         FINISH,
+        /** Adds its argument to each of the keys of the queue, as to a set. */
+        MARK,
         /** Puts the oldest active jobs back if they have no lock. It ignores its argument. */
         REAP;
 
@@ -73,6 +75,7 @@ public final class JobScripts {
             case POP -> run.pop(words.getLast());
             case FINISH -> run.finish(words.getLast());
             case REAP -> run.reap();
+            case MARK -> run.callAll(run.queue.marking(words.getLast()), Reply.OK);
         };
     }
 

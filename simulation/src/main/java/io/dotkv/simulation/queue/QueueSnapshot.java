@@ -65,7 +65,7 @@ record QueueSnapshot(List<String> listed, List<String> done, Map<String, Hash> h
         return new QueueSnapshot(listed, done, hashes);
     }
 
-    private static List<String> elements(Iterator<String> words) {
+    static List<String> elements(Iterator<String> words) {
         List<String> elements = new ArrayList<>();
         for (int left = Integer.parseInt(words.next()); left > 0; left--) {
             elements.add(words.next());

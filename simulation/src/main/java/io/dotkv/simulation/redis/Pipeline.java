@@ -12,9 +12,18 @@ import java.util.stream.Stream;
  * @param lines each with its words between spaces
  * @param ended is told once what became of them
  * @param left is told of the replies when they leave their node, whether or not they arrive
+ * @param faulted is told when the node answers one of its requests with the error of a fault
  */
 public record Pipeline(
-        int database, List<String> lines, Consumer<PipelineAnswer> ended, Consumer<PipelineAnswer> left) {
+        int database,
+        List<String> lines,
+        Consumer<PipelineAnswer> ended,
+        Consumer<PipelineAnswer> left,
+        Runnable faulted) {
+
+    public Pipeline(int database, List<String> lines, Consumer<PipelineAnswer> ended, Consumer<PipelineAnswer> left) {
+        this(database, lines, ended, left, () -> {});
+    }
 
     public Pipeline(int database, List<String> lines, Consumer<PipelineAnswer> ended) {
         this(database, lines, ended, _ -> {});

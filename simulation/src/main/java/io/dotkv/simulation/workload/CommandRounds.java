@@ -190,4 +190,9 @@ final class CommandRounds {
     static CompletableFuture<Void> all(Stream<CompletableFuture<?>> stages) {
         return CompletableFuture.allOf(stages.toArray(CompletableFuture<?>[]::new));
     }
+
+    /** See {@link RedisSessions#alwaysHadHome}. */
+    boolean alwaysHadHome() {
+        return sessions.alwaysHadHome();
+    }
 }

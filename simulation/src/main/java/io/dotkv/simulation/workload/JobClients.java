@@ -2,15 +2,18 @@ package io.dotkv.simulation.workload;
 
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.queue.JobHistory;
+import io.dotkv.simulation.queue.MarkHistory;
 import io.dotkv.simulation.redis.CommandHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
- * Clients of job queues. During the faults, two queues in database 0 must lose no job: one whose keys have a
- * {@code {tag}}, and one whose keys have none. A queue in database 1 must also be atomic. So must a last queue in
- * database 0, which is used without faults, and in one region if there are regions.
+ * Clients of job queues. During the faults, two queues in database 0 must lose no job: one whose keys have a {@code
+ * {tag}}, and one whose keys have none. With a home, their programs and those of a {@link MarkHistory} must be whole. A
+ * queue in database 1 must also be atomic. So must a last queue in database 0, which is used without faults, and in one
+ * region if there are regions.
  */
 public final class JobClients implements CheckedClients {
 
@@ -24,12 +27,20 @@ public final class JobClients implements CheckedClients {
     private final CommandRounds rounds;
     private final List<CommandHistory> available;
     private final CommandHistory strict;
+    private final CommandHistory marks;
+    private final BooleanSupplier areProgramsWhole;
     private final List<CompletableFuture<?>> clients = new ArrayList<>();
     private boolean isOver;
 
-    public JobClients(ClientPorts ports) {
+    /**
+     * @param losesDisks whether what a replica has stored can be lost
+     * @param losesRegion whether all replicas of a region can be lost, after others have got a part of a program
+     */
+    public JobClients(ClientPorts ports, boolean losesDisks, boolean losesRegion) {
         this.ports = ports;
         this.rounds = new CommandRounds(ports);
+        this.areProgramsWhole = () -> rounds.alwaysHadHome() && !losesRegion;
+        this.marks = new MarkHistory(ports.history(), areProgramsWhole, () -> rounds.alwaysHadHome() && !losesDisks);
         // Workers block only on a short queue, so most runs add few jobs at once.
         int mostAtOnce = ports.random().nextInt(4) == 0 ? MANY : 2;
         this.available = List.of(queue(0, "{mail}", false, mostAtOnce), queue(0, "mail:", false, mostAtOnce));
@@ -37,7 +48,8 @@ public final class JobClients implements CheckedClients {
     }
 
     private CommandHistory queue(int database, String prefix, boolean isAtomic, int mostAtOnce) {
-        return new JobHistory(new JobHistory.Settings(database, prefix, isAtomic, mostAtOnce), ports.history());
+        return new JobHistory(
+                new JobHistory.Settings(database, prefix, isAtomic, mostAtOnce), ports.history(), areProgramsWhole);
     }
 
     @Override
@@ -46,6 +58,7 @@ public final class JobClients implements CheckedClients {
         for (int client = 0; client < CLIENTS_OF_QUEUE; client++) {
             available.forEach(queue -> clients.add(rounds.work(queue, thinkMillis, () -> !isOver)));
             clients.add(rounds.work(strict, 2 * thinkMillis, () -> !isOver));
+            clients.add(rounds.work(marks, thinkMillis, () -> !isOver));
         }
     }
 
@@ -65,6 +78,10 @@ public final class JobClients implements CheckedClients {
                 .thenCompose(_ -> CommandRounds.all(available.stream()
                         .map(queue -> rounds.check(
                                 queue, "JobsSurvive", "Database 0 loses no acknowledged job, and invents none."))))
+                .thenCompose(_ -> rounds.check(
+                        marks,
+                        "ProgramsAreWhole",
+                        "With a home, a transaction or script is whole or absent, and a pipeline leaves a prefix."))
                 .thenCompose(_ -> rounds.check(
                         strict, "StrictJobsMoveAtomically", "Database 1 loses no job, and moves each atomically."))
                 .thenCompose(_ -> near.workCalmly(calm, CALM_CLIENTS, CALLS_OF_CALM_CLIENT))

@@ -4,6 +4,7 @@ import io.dotkv.bus.PeerBookmarks;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.trace.TraceContext;
+import io.dotkv.redis.ErrorCodes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.blocking.WakeUps;
@@ -50,6 +51,7 @@ final class RedisSessions {
     private final Map<NodeId, Port> byNode = new TreeMap<>();
 
     private Predicate<NodeId> isUsed = _ -> true;
+    private boolean alwaysHadHome = true;
 
     private record Port(NodeProcess process, Sessions sessions, ProgramHost host) {}
 
@@ -62,10 +64,30 @@ final class RedisSessions {
         isUsed = nodes::contains;
     }
 
+    /** Whether each node of the formed cluster has known a home whenever a pipeline began or ended. */
+    boolean alwaysHadHome() {
+        return alwaysHadHome;
+    }
+
+    private void lookForHome() {
+        for (SimulatedNode node : ports.nodes()) {
+            if (alwaysHadHome
+                    && node.isUp()
+                    && node.isMember()
+                    && node.replication().layoutVersion() > 0) {
+                alwaysHadHome = node.replication()
+                        .home()
+                        .current(ports.place().levelAt(node))
+                        .isPresent();
+            }
+        }
+    }
+
     /** Sends a pipeline to a random node, on a new connection. */
     void send(ClientPorts from, Pipeline pipeline, Consumer<PipelineAnswer> taker) {
         String what = "database " + pipeline.database() + " " + pipeline.lines();
         from.call(what, 3 * OPERATION_NANOS, (node, _) -> run(node, pipeline), replies -> {
+            lookForHome();
             PipelineAnswer answer = replies.map(PipelineAnswer::of).orElse(PipelineAnswer.NONE);
             ports.world().trace().event("redis", what + " answers " + answer);
             if (answer.words().stream()
@@ -80,8 +102,9 @@ final class RedisSessions {
         if (!isUsed.test(node.id())) {
             return CompletableFuture.completedFuture(List.of(new Reply.Failed(Errors.NOT_APPLIED)));
         }
+        lookForHome();
         List<Request> requests = pipeline.requests();
-        Replies replies = new Replies(requests.size());
+        Replies replies = new Replies(requests.size(), pipeline.faulted());
         var _ = replies.all.thenAccept(all -> pipeline.left().accept(PipelineAnswer.of(all)));
         Session session = portOf(node).sessions.open(replies, node.endpoint().scheduler(), ANYBODY);
         requests.forEach(session::submit);
@@ -99,6 +122,7 @@ final class RedisSessions {
                     ports.random().fork(),
                     new DatabaseSettings(ports.place().levelAt(node), OPERATION_NANOS, 1 << 20, Long.MAX_VALUE),
                     Databases.Listeners.of(lines)));
+            sessions.databases().home(node.replication().home());
             DataCommands.addTo(
                     sessions, lines, PeerBookmarks.NONE, ports.world().profile()::replicas);
             JobScripts.addTo(sessions.commands());
@@ -126,13 +150,19 @@ final class RedisSessions {
         private final List<Reply> sent = new ArrayList<>();
         private final int expected;
 
-        Replies(int expected) {
+        private final Runnable onFault;
+
+        Replies(int expected, Runnable onFault) {
+            this.onFault = onFault;
             this.expected = expected;
         }
 
         @Override
         public void send(Reply reply, @Nullable CommandSpec command) {
             sent.add(reply);
+            if (ErrorCodes.isFault(reply)) {
+                onFault.run();
+            }
         }
 
         @Override

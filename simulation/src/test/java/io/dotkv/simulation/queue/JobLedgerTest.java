@@ -33,9 +33,11 @@ class JobLedgerTest {
             false, added halfScript,      0 0 0 j1 nil nil,       is lost
             false, added halfTransaction, 0 0 0 j1 nil nil,       excused
             true,  added halfTransaction, 0 0 0 j1 nil nil,       is lost
+        false, home added halfTransaction, 0 0 0 j1 nil nil,  is lost
+        false, home unknown,          0 0 0 j1 nil nil,       a part of a program
             """)
     void aJobIsJudgedByWhatItsClientsWereTold(boolean isAtomic, String events, String answer, String verdict) {
-        JobLedger ledger = new JobLedger(new JobQueue("q:"), isAtomic, excuses);
+        JobLedger ledger = new JobLedger(new JobQueue("q:"), isAtomic, () -> events.contains("home"), excuses);
         List<TrackedJob> jobs = List.of(ledger.newJob());
         List.of(events.split(" ", -1)).forEach(event -> tell(jobs.getFirst(), event));
         QueueSnapshot snapshot =
@@ -57,6 +59,7 @@ class JobLedgerTest {
                 job.adding.notApplied();
             }
             case "taken" -> job.takes++;
+            case "home" -> {}
             case "finished" -> acknowledge(job.finishing);
             case "halfScript" -> job.finishing.sent();
             case "halfTransaction" -> {

@@ -19,9 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param delta its change, which is to be sent to the other replicas once it is durable there; null if it made none
  * @param requestId to be sent with the change
  * @param fence as that of a {@link Confirmation}
+ * @param undoBytes about how much memory the replica holds to undo the change
  */
 public record Execution(
-        Reply reply, Executed.Effect effect, @Nullable Delta delta, String requestId, long fence) {
+        Reply reply, Executed.Effect effect, @Nullable Delta delta, String requestId, long fence, long undoBytes) {
+
+    /** One that cannot be undone. */
+    public Execution(Reply reply, Executed.Effect effect, @Nullable Delta delta, String requestId, long fence) {
+        this(reply, effect, delta, requestId, fence, 0);
+    }
 
     public static Execution unchanged(Reply reply) {
         return new Execution(reply, Executed.Effect.NONE, null, "", 0);
@@ -54,15 +60,19 @@ public record Execution(
     /** The same with another reply. */
     @SuppressWarnings("ReferenceEquality")
     public Execution replying(Reply other) {
-        return other == reply ? this : new Execution(other, effect, delta, requestId, fence);
+        return other == reply ? this : new Execution(other, effect, delta, requestId, fence, undoBytes);
+    }
+
+    public Execution undoable(long bytes) {
+        return new Execution(reply, effect, delta, requestId, fence, bytes);
     }
 
     public Execution durable(long fenceThen) {
         return new Execution(reply, effect, delta, requestId, fenceThen);
     }
 
-    /** About how much memory it holds. */
+    /** About how much memory it holds, here and at its replica. */
     public long weightBytes() {
-        return Reply.weightBytes(reply) + (delta == null ? 0 : delta.weightBytes());
+        return Reply.weightBytes(reply) + undoBytes + (delta == null ? 0 : delta.weightBytes());
     }
 }

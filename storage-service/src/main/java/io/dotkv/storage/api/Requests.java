@@ -115,6 +115,13 @@ public final class Requests {
             implements StorageCall.Timed<Confirmation> {}
 
     /**
+     * Applies the writes of a program or a pipeline, all in one batch or none. The fence is the highest of their
+     * partitions.
+     */
+    public record ApplyAll(long placement, PackedWrites writes, long deadlineNanos)
+            implements StorageCall.Timed<Confirmation> {}
+
+    /**
      * Reads a page of rows in byte order of the key. It skips reserved keys, unless the prefix is reserved.
      *
      * @param placement 0 for a look at this storage alone, which votes for nothing
@@ -343,6 +350,8 @@ public final class Requests {
          * @param isLocal whether the commands need only see the writes of the replica's own region
          * @param hasAsked see {@link Ranking#hasAsked}
          * @param doubtsDeadlines as for a {@link Mutate}
+         * @param isUndoable whether the deferred changes of the holder count only after a
+         *     {@link ProgramCommands#commit}. Without one they are undone. They get no names
          */
         public record Mode(
                 Retries retries,
@@ -350,10 +359,12 @@ public final class Requests {
                 boolean isDeferred,
                 boolean isLocal,
                 boolean hasAsked,
-                boolean doubtsDeadlines) {
+                boolean doubtsDeadlines,
+                boolean isUndoable) {
+
             /** For commands that no quorum was asked for. */
             public Mode(Retries retries, boolean acceptsLag, boolean isDeferred, boolean isLocal) {
-                this(retries, acceptsLag, isDeferred, isLocal, false, false);
+                this(retries, acceptsLag, isDeferred, isLocal, false, false, false);
             }
 
             /** For commands that are ordered with those of all regions. */
@@ -362,7 +373,7 @@ public final class Requests {
             }
 
             public boolean isNamed() {
-                return retries != Retries.NONE;
+                return retries != Retries.NONE && !isUndoable;
             }
 
             public boolean isRemembered() {

@@ -36,6 +36,7 @@ public sealed interface StorageCall<R>
     sealed interface Timed<R> extends StorageCall<R>
             permits Requests.Read,
                     Requests.Apply,
+                    Requests.ApplyAll,
                     Requests.FindWrite,
                     Requests.Scan,
                     Requests.Digest,

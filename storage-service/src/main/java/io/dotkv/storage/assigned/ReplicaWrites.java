@@ -13,6 +13,8 @@ import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.feed.HistoryRecord;
 import io.dotkv.storage.collection.Latches;
+import io.dotkv.storage.program.StagedProgram;
+import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
@@ -48,8 +50,12 @@ public final class ReplicaWrites {
 
     private final Quarantine quarantine;
     private final Clock clock;
+    private final StagedPrograms programs;
+    private final PackedApply.Shared packed;
 
-    public ReplicaWrites(Quarantine quarantine, Clock clock) {
+    public ReplicaWrites(Quarantine quarantine, Clock clock, StagedPrograms programs) {
+        this.programs = programs;
+        this.packed = new PackedApply.Shared(programs, quarantine);
         this.clock = clock;
         this.quarantine = quarantine;
     }
@@ -66,12 +72,20 @@ public final class ReplicaWrites {
                                 taken -> apply(taken, request),
                                 change -> submit(
                                         found,
-                                        (shard, call) -> shard.submitWrite(call.announcing(delta.key())
+                                        (shard, call) -> shard.submitWrite(call.after(
+                                                        () -> programs.undecided(delta.key()),
+                                                        shard,
+                                                        request.deadlineNanos())
+                                                .announcing(delta.key())
                                                 .ofElements(delta.parts().size())),
                                         delta.weightBytes(),
                                         change))
                         .thenApply(outcome ->
                                 outcome.map(replica -> new Confirmation(state.placement(), replica.fence())));
+    }
+
+    public CompletionStage<Outcome<Confirmation>> applyAll(StorageState state, Requests.ApplyAll request) {
+        return PackedApply.start(state, request, packed);
     }
 
     /** Submits a change, and again for as long as a transaction uses a key for which it has news of another region. */
@@ -190,8 +204,31 @@ public final class ReplicaWrites {
                             () -> beganNanos,
                             deltas,
                             change,
-                            each -> submit(lookup, Shard::submit, size, isCopied, each))
+                            each -> submit(
+                                    lookup,
+                                    (shard, call) -> shard.submit(call.after(
+                                            () -> openProgramOf(message), shard, beganNanos + MESSAGE_NANOS)),
+                                    size,
+                                    isCopied,
+                                    each))
                     .thenAccept(this::taken);
+        }
+
+        /** A range also changes the rows that it does not name. */
+        private @Nullable StagedProgram openProgramOf(PullMessage message) {
+            Replica replica = state.replicaOf(message.partition());
+            if (replica == null
+                    || !replica.rollbackLog().hasOpenPrograms()
+                    || !(message instanceof PullMessage.Rows rows)) {
+                return null;
+            }
+            return rows.whole().isPresent()
+                    ? programs.undecidedAt(replica)
+                    : rows.deltas().stream()
+                            .map(delta -> programs.undecided(delta.key()))
+                            .filter(Objects::nonNull)
+                            .findFirst()
+                            .orElse(null);
         }
 
         private void taken(Outcome<Integer> part) {
@@ -229,7 +266,8 @@ public final class ReplicaWrites {
                 new Delta(request.key(), request.row().leaves(), request.row().context(), List.of());
         return submit(
                         state.find(row.key(), request.placement(), Vote.NONE),
-                        Shard::submit,
+                        (shard, call) -> shard.submit(
+                                call.after(() -> programs.undecided(row.key()), shard, request.deadlineNanos())),
                         row.weightBytes(),
                         found -> mend(found, row, request))
                 .whenComplete((outcome, failure) -> {
@@ -250,8 +288,7 @@ public final class ReplicaWrites {
     }
 
     /** Why a delta is not taken when its turn has come, or null when it is. */
-    private static @Nullable Refusal refusal(
-            StorageState.Found found, Delta delta, long placement, long deadlineNanos) {
+    static @Nullable Refusal refusal(StorageState.Found found, Delta delta, long placement, long deadlineNanos) {
         if (placement < found.replica().placement()) {
             return found.state().stale(placement, found.replica().placement());
         }

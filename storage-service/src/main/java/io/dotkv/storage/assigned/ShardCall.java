@@ -5,12 +5,15 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.engine.DamagedDataException;
+import io.dotkv.storage.program.StagedProgram;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.shard.Shard;
 import io.dotkv.storage.shard.Task;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A task of a shard with an answer. */
@@ -26,7 +29,10 @@ public final class ShardCall<T> implements Task {
     private boolean isLong;
     private boolean mayOvertake = true;
     private @Nullable Key announcedKey;
+    private @Nullable Wait wait;
     private @Nullable CompletableFuture<Outcome<Boolean>> written;
+
+    private record Wait(Supplier<@Nullable StagedProgram> program, Shard shard, long deadlineNanos) {}
 
     /** What is done. */
     public interface Body<T> {
@@ -85,6 +91,22 @@ public final class ShardCall<T> implements Task {
         return mayOvertake;
     }
 
+    /** The same for a change that is queued again at this shard for as long as a program is in its way. */
+    ShardCall<T> after(Supplier<@Nullable StagedProgram> program, Shard shard, long deadlineNanos) {
+        wait = new Wait(program, shard, deadlineNanos);
+        return this;
+    }
+
+    private boolean waits(Wait terms) {
+        StagedProgram program = terms.program.get();
+        if (program != null && terms.shard.isExpired(terms.deadlineNanos)) {
+            answer.complete(Outcome.refused(state.expired()));
+        } else if (program != null) {
+            program.await(() -> terms.shard.submit(this));
+        }
+        return program != null;
+    }
+
     /** The same for a write that other replicas may acknowledge first. */
     ShardCall<T> announcing(Key key) {
         announcedKey = key;
@@ -140,6 +162,9 @@ public final class ShardCall<T> implements Task {
 
     @Override
     public @Nullable Replica stage() {
+        if (wait != null && waits(wait)) {
+            return null;
+        }
         try {
             Outcome<T> staged = body.run();
             if (replica != null && staged instanceof Outcome.Done<T>) {

@@ -221,6 +221,13 @@ public final class StorageState {
                         + " and is still catching up");
     }
 
+    public Refusal awaitsProgram(PartitionId partition) {
+        return refuse(
+                Refusal.Reason.EXPIRED,
+                "node " + assignment.node() + " has a script or transaction in partition " + partition
+                        + " that has not ended, or that no other replica has yet");
+    }
+
     public Refusal retired() {
         return refuse(
                 Refusal.Reason.RETIRED,

@@ -33,6 +33,7 @@ import io.dotkv.storage.api.engine.Room;
 import io.dotkv.storage.replica.retry.OwnAttempt;
 import io.dotkv.storage.replica.store.ExpiryIndex;
 import io.dotkv.storage.replica.write.HotRows;
+import io.dotkv.storage.replica.write.RollbackLog;
 import io.dotkv.storage.replica.write.RowSummary;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.List;
@@ -123,6 +124,12 @@ public final class CommandRunner {
     /** Whether the next batch changes the key. */
     public boolean isStaged(Key key) {
         return ports.rows().staging().keys().contains(key);
+    }
+
+    /** The next command belongs to a program. What earlier changes call for is staged before, and is no part of it. */
+    public void beginUndoable(RollbackLog.Writer program, Actor own) {
+        sweep.cancelClearedShares(own);
+        ports.rows().staging().rollbackLog().beginWrite(program);
     }
 
     /**

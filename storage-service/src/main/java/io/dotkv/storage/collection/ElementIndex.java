@@ -252,6 +252,12 @@ final class ElementIndex {
         header.cleared = cleared;
     }
 
+    /** Clear marks are taken back, and only these are left. */
+    void unclear(DotSet marks) {
+        recount();
+        header.cleared = marks;
+    }
+
     void recount() {
         forgetElements();
         header.rows = 0;

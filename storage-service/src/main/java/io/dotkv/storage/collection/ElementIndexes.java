@@ -165,6 +165,19 @@ public final class ElementIndexes implements Staging.Listener {
         step();
     }
 
+    /** A row is about to get an earlier state back. That of a control row can lack a clear mark. */
+    public void restoring(Key key, Row earlier) {
+        ElementRows collection = ElementRows.of(key);
+        if (collection != null && collection.isControl(key)) {
+            ElementIndex index = of(collection);
+            DotSet marks = LargeCollections.cleared(earlier);
+            if (!marks.containsAll(index.cleared())) {
+                index.unclear(marks);
+                mark(due, index, true);
+            }
+        }
+    }
+
     private void noteContinued(Key key, List<Leaf> deleted, List<Leaf> present) {
         for (Leaf share : deleted) {
             if (present.stream().anyMatch(later -> Cancels.continues(later, share)) && Cancels.isShare(share)) {

@@ -131,6 +131,9 @@ public final class ExpirySweep {
             if (spent >= limit) {
                 index.putBack(mark);
                 break;
+            } else if (rows.staging().rollbackLog().covers(mark.key())) {
+                index.putBack(mark);
+                continue;
             }
             spent++;
             long againMillis;

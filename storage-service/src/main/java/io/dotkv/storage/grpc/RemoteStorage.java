@@ -89,6 +89,8 @@ public final class RemoteStorage implements Storage {
             case Requests.Apply it ->
                 it.answeredBy(
                         links.sendDelta(it.delta().key(), PendingCall.apply(it)).answer());
+            case Requests.ApplyAll it ->
+                it.answeredBy(links.sendPacked(PendingCall.applyAll(it)).answer());
             case Requests.Paxos it ->
                 it.answeredBy(links.send(it.call().key(), PendingCall.paxos(it.call()))
                         .answer());

@@ -37,10 +37,13 @@ import io.dotkv.storage.hint.HintStore;
 import io.dotkv.storage.identity.IdentityStore;
 import io.dotkv.storage.ports.StoragePorts;
 import io.dotkv.storage.ports.Workers;
+import io.dotkv.storage.program.ExportCheck;
+import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.shard.ChangeSignal;
 import io.dotkv.storage.shard.EngineHealth;
+import io.dotkv.storage.shard.JointRounds;
 import io.dotkv.storage.shard.Shard;
 import io.dotkv.storage.shard.ShardDriver;
 import io.dotkv.storage.strict.calls.PaxosCalls;
@@ -71,6 +74,9 @@ public final class LocalStorage implements Storage {
     private final StoragePorts environment;
     private final EngineHealth engineHealth;
     private final List<Shard> shards = new ArrayList<>();
+    private final JointRounds rounds;
+    private final StagedPrograms programs;
+    private final MutateTask.Shared mutations;
     private final PossibleLoss loss;
     private final AssignedReplicas assigned;
     private final ReplicaWrites writes;
@@ -114,6 +120,10 @@ public final class LocalStorage implements Storage {
         }
         this.readers =
                 new ReadWorkers(environment.workers().readers(settings.threads().readers()));
+        this.rounds = new JointRounds(shards, settings.shards(), engineHealth);
+        this.programs = new StagedPrograms(
+                engine, engineHealth, rounds, environment.workers().timer());
+        this.mutations = new MutateTask.Shared(quarantine, programs);
         this.loss = new PossibleLoss(engine);
         ReplicaOpener opener = new ReplicaOpener(engine, settings, environment.random(), identities.isAccepted(), loss);
         this.assigned = new AssignedReplicas(
@@ -122,17 +132,18 @@ public final class LocalStorage implements Storage {
                 opener,
                 shards,
                 loss);
-        this.writes = new ReplicaWrites(quarantine, environment.clock());
+        this.writes = new ReplicaWrites(quarantine, environment.clock(), programs);
         this.copies = new CopyGate(environment.clock(), environment.workers().timer());
         this.hints = new HintStore(engine, engineHealth, settings.maxHintBytes());
         this.hintCalls = new HintCalls(hints, engineHealth, environment.clock());
-        this.rowReads = new RowReads(readers, quarantine, closed::get);
+        this.rowReads = new RowReads(readers, quarantine, programs, closed::get);
         this.snapshotReads = new SnapshotReads(engine, readers, environment, quarantine, opener.released());
         this.paxos = new PaxosCalls(this::read, quarantine, opener.released()::contains);
         this.room = new RoomCheck(engine);
         this.caches =
                 new Caches(engine, environment.clock(), settings.replicas().summaryBytes());
-        this.commands = new CommandCalls(quarantine, room::isLeft, caches, environment.clock());
+        this.commands = new CommandCalls(quarantine, room::isLeft, caches, environment.clock(), programs);
+        programs.start();
         shards.forEach(Shard::start);
         this.periodic = new PeriodicWork(environment, engineHealth, assigned, loss, readers);
         periodic.start(settings, room);
@@ -151,6 +162,11 @@ public final class LocalStorage implements Storage {
                 copies.request();
                 caches.wrote(it.delta());
                 yield it.answeredBy(unlessClosed(state -> writes.apply(state, it)));
+            }
+            case Requests.ApplyAll it -> {
+                copies.request();
+                it.writes().all().forEach(write -> caches.wrote(write.delta()));
+                yield it.answeredBy(unlessClosed(state -> writes.applyAll(state, it)));
             }
             case Requests.Paxos it -> {
                 copies.request();
@@ -248,7 +264,7 @@ public final class LocalStorage implements Storage {
                     listener.ended(Outcome.refused(full));
                 } else {
                     caches.wrote(request.key(), request.mutation().sizeBytes());
-                    found.shard().submitWrite(new MutateTask(found, actor, quarantine, request, listener));
+                    found.shard().submitWrite(new MutateTask(found, actor, mutations, request, listener));
                 }
             }
         }
@@ -268,7 +284,19 @@ public final class LocalStorage implements Storage {
         });
     }
 
+    /** A page that may show a program which is undone is left out, and its consumer asks again. */
     private CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
+        return answer(state -> {
+            ExportCheck check = exportCheck(state);
+            return readChanges(request)
+                    .thenCompose(outcome -> check.heldBack(request.positions().keySet(), false)
+                            .thenApply(held -> outcome.map(pages -> pages.stream()
+                                    .filter(page -> !held.contains(page.partition()))
+                                    .toList())));
+        });
+    }
+
+    private CompletionStage<Outcome<List<FeedPage>>> readChanges(Requests.Changes request) {
         return byReader(state -> state.actor() == null
                 ? Outcome.refused(state.withoutBoot())
                 : FeedReads.read(
@@ -282,7 +310,11 @@ public final class LocalStorage implements Storage {
     @Override
     public CompletionStage<Outcome<Integer>> pull(
             Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
-        return answer(state -> snapshotReads.pull(state, request, copies.sending(request, taker)));
+        return answer(state -> snapshotReads.pull(state, request, exportCheck(state), copies.sending(request, taker)));
+    }
+
+    private ExportCheck exportCheck(StorageState state) {
+        return new ExportCheck(programs, state::partitionOf, environment.clock());
     }
 
     private CompletionStage<Outcome<StorageDescription>> describe() {
@@ -364,7 +396,9 @@ public final class LocalStorage implements Storage {
     }
 
     private int queued() {
-        return readers.queued() + shards.stream().mapToInt(Shard::queued).sum();
+        return readers.queued()
+                + rounds.queued()
+                + shards.stream().mapToInt(Shard::queued).sum();
     }
 
     @Override
@@ -390,9 +424,10 @@ public final class LocalStorage implements Storage {
         periodic.stop();
         assigned.close();
         boolean written = true;
-        for (Shard shard : shards) {
+        for (Shard shard : rounds.close()) {
             written &= shard.stop();
         }
+        programs.close();
         if (readers.stop()) {
             snapshotReads.stop();
         }

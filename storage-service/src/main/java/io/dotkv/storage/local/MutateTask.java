@@ -21,6 +21,8 @@ import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.collection.LargeUpdates;
 import io.dotkv.storage.collection.NotServedException;
+import io.dotkv.storage.program.StagedProgram;
+import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.retry.WriteRecord;
@@ -41,6 +43,7 @@ final class MutateTask implements Task {
     private final Shard shard;
     private final Actor actor;
     private final Quarantine quarantine;
+    private final StagedPrograms programs;
     private final Requests.Mutate request;
     private final MutationListener listener;
     private @Nullable StampedWrite stamped;
@@ -53,18 +56,18 @@ final class MutateTask implements Task {
      */
     private boolean durableFirst;
 
+    /** What all tasks of a storage use. */
+    record Shared(Quarantine quarantine, StagedPrograms programs) {}
+
     /** @param actor who writes here */
     MutateTask(
-            StorageState.Found found,
-            Actor actor,
-            Quarantine quarantine,
-            Requests.Mutate request,
-            MutationListener listener) {
+            StorageState.Found found, Actor actor, Shared shared, Requests.Mutate request, MutationListener listener) {
         this.state = found.state();
         this.replica = found.replica();
         this.shard = found.shard();
         this.actor = actor;
-        this.quarantine = quarantine;
+        this.quarantine = shared.quarantine;
+        this.programs = shared.programs;
         this.request = request;
         this.listener = listener;
     }
@@ -85,6 +88,11 @@ final class MutateTask implements Task {
             Refusal refusal = check();
             if (refusal != null) {
                 return refused(refusal);
+            }
+            StagedProgram program = programs.blocking(request.key(), 0, true);
+            if (program != null) {
+                program.await(() -> shard.submit(this));
+                return null;
             }
             WriteId name = WriteId.of(request.requestId(), request.key());
             WriteRecord.Try known;

@@ -153,6 +153,8 @@ final class RoomCheck {
     private static boolean takes(Level level, StorageState state, StorageCall<?> call) {
         if (call instanceof Requests.Apply apply) {
             return takes(level, state, apply.delta());
+        } else if (call instanceof Requests.ApplyAll apply) {
+            return apply.writes().all().stream().allMatch(write -> takes(level, state, write.delta()));
         } else if (call instanceof Requests.Paxos paxos) {
             return takes(level, state, paxos.call());
         } else if (call instanceof Requests.Absorb absorb && absorb.message() instanceof PullMessage.Rows rows) {

@@ -7,6 +7,8 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.assigned.StorageState;
+import io.dotkv.storage.program.StagedProgram;
+import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import java.util.concurrent.CompletableFuture;
@@ -18,27 +20,50 @@ import org.jspecify.annotations.Nullable;
 final class RowReads {
     private final ReadWorkers readers;
     private final Quarantine quarantine;
+    private final StagedPrograms programs;
     private final BooleanSupplier isClosed;
 
-    RowReads(ReadWorkers readers, Quarantine quarantine, BooleanSupplier isClosed) {
+    RowReads(ReadWorkers readers, Quarantine quarantine, StagedPrograms programs, BooleanSupplier isClosed) {
+        this.programs = programs;
         this.readers = readers;
         this.quarantine = quarantine;
         this.isClosed = isClosed;
     }
 
     CompletionStage<Outcome<Row>> read(StorageState state, Requests.Read request) {
+        long undone = programs.undone();
         return switch (state.find(request.key(), request.placement(), Vote.needed(request.isLocal()))) {
             case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
             case StorageState.Found found -> {
                 Outcome<Row> cached = readNow(found, request, true);
                 yield cached != null
-                        ? CompletableFuture.completedFuture(cached)
+                        ? exported(cached, undone, state, request)
                         : readers.answer(() -> {
-                            Outcome<Row> read = readNow(found, request, false);
-                            return read != null ? read : Outcome.refused(state.expired());
-                        });
+                                    Outcome<Row> read = readNow(found, request, false);
+                                    return read != null ? read : Outcome.<Row>refused(state.expired());
+                                })
+                                .thenCompose(read -> exported(read, undone, state, request));
             }
         };
+    }
+
+    /**
+     * A repair would carry a part of a program to another replica, so such a row is read again when the program is
+     * over.
+     *
+     * @param undone how many programs had been undone before the read
+     */
+    private CompletionStage<Outcome<Row>> exported(
+            Outcome<Row> read, long undone, StorageState state, Requests.Read request) {
+        StagedProgram program = programs.showing(request.key());
+        if (!(read instanceof Outcome.Done) || (program == null && programs.undone() == undone)) {
+            return CompletableFuture.completedFuture(read);
+        } else if (program == null) {
+            return read(state, request);
+        }
+        CompletableFuture<Boolean> woken = new CompletableFuture<>();
+        program.await(() -> woken.complete(true));
+        return woken.thenCompose(_ -> read(state, request));
     }
 
     private @Nullable Outcome<Row> readNow(StorageState.Found found, Requests.Read request, boolean cachedOnly) {

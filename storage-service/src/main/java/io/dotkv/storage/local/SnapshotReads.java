@@ -19,6 +19,7 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.assigned.ShardCall;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.ports.StoragePorts;
+import io.dotkv.storage.program.ExportCheck;
 import io.dotkv.storage.replica.PullAnswer;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
@@ -32,12 +33,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -210,7 +213,10 @@ final class SnapshotReads {
     }
 
     CompletionStage<Outcome<Integer>> pull(
-            StorageState state, Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
+            StorageState state,
+            Requests.Pull request,
+            ExportCheck check,
+            Function<PullMessage, CompletionStage<?>> taker) {
         if (request.placement() < state.placement()) {
             return refused(state.stale(request.placement()));
         }
@@ -233,20 +239,32 @@ final class SnapshotReads {
                 }
             }
         }
+
+        Set<PartitionId> read =
+                clocks.keySet().stream().map(Replica::partition).collect(Collectors.toCollection(TreeSet::new));
         return limited(
                 state,
                 request.far().isPresent() ? farPulls : pulls,
                 "too many replicas pull from this node at once",
-                () -> withSnapshots(state, List.copyOf(clocks.keySet()), frozen -> {
-                    PullSession session = new PullSession(
-                            unavailable,
-                            answers(state, frozen, clocks, request),
-                            taker,
-                            readers,
-                            new PullSession.Patience(timer, TAKER_NANOS));
-                    sessions.add(session);
-                    return session.run().whenComplete((done, failure) -> sessions.remove(session));
-                }));
+                () -> withSnapshots(
+                        state,
+                        List.copyOf(clocks.keySet()),
+                        frozen -> check.heldBack(read, !request.isOfBackup()).thenCompose(held -> {
+                            clocks.keySet().removeIf(replica -> held.contains(replica.partition()));
+                            held.forEach(partition -> unavailable.add(
+                                    new PullMessage.Unavailable(partition, state.awaitsProgram(partition))));
+                            return send(unavailable, answers(state, frozen, clocks, request), taker);
+                        })));
+    }
+
+    private CompletionStage<Outcome<Integer>> send(
+            List<PullMessage> first,
+            List<Supplier<PullAnswer>> answers,
+            Function<PullMessage, CompletionStage<?>> taker) {
+        PullSession session =
+                new PullSession(first, answers, taker, readers, new PullSession.Patience(timer, TAKER_NANOS));
+        sessions.add(session);
+        return session.run().whenComplete((done, failure) -> sessions.remove(session));
     }
 
     private boolean lacksMuch(PartitionClock theirs, Replica replica) {

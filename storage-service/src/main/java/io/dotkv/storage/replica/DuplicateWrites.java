@@ -35,7 +35,9 @@ final class DuplicateWrites {
     void settle(Actor own, long wallMillis) {
         rows.writes().unsettled().forEach((key, names) -> {
             try {
-                settle(own, wallMillis, key, names);
+                if (!rows.staging().rollbackLog().covers(key)) {
+                    settle(own, wallMillis, key, names);
+                }
             } catch (DamagedRowException | DamagedDataException e) {
                 // The reader of the row is told, and the engine has noted its damage.
             }

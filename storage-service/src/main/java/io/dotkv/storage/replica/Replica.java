@@ -29,6 +29,7 @@ import io.dotkv.storage.replica.store.RetiredActors;
 import io.dotkv.storage.replica.write.ChangeNotices;
 import io.dotkv.storage.replica.write.HotRowTable;
 import io.dotkv.storage.replica.write.HotRows;
+import io.dotkv.storage.replica.write.RollbackLog;
 import io.dotkv.storage.replica.write.RowChange;
 import io.dotkv.storage.replica.write.RowWriter;
 import io.dotkv.storage.replica.write.SiblingCount;
@@ -76,6 +77,7 @@ public final class Replica {
     private final ReplicaMemory memory;
     private final CommandRunner commands;
     private final ReadView readers;
+    private final Rollback rollback;
     private volatile boolean abandoned;
     private volatile boolean forgotten;
     private volatile boolean clearable;
@@ -123,7 +125,18 @@ public final class Replica {
         this.localWrites = new LocalWrites(collections, settings.keyLimits());
         this.parts = new DurableParts(
                 rows, expiry, new DurableParts.RareParts(indexes, answers, rows.writeIds(), retired, formats, life));
+        this.rollback = new Rollback(rows, indexes, engine);
         this.readers = new ReadView(engine, store, present());
+    }
+
+    /** Undoes the programs that an earlier process has left open, before anybody uses the replica. */
+    void recover(Engine engine) {
+        if (rollback.recover()) {
+            Engine.Batch batch = new Engine.Batch();
+            flush(batch);
+            engine.write(batch, true);
+            written();
+        }
     }
 
     public ReplicaSettings settings() {
@@ -145,7 +158,7 @@ public final class Replica {
      * a lie.
      */
     public boolean abandon() {
-        if (rows.staging().isEmpty()) {
+        if (isAtRest()) {
             // In this order: who still reads the rows finds out that they may be gone.
             forgotten = true;
             readers.show(ReplicaView.NOTHING);
@@ -154,6 +167,10 @@ public final class Replica {
             memory.forgetRows();
         }
         return abandoned;
+    }
+
+    private boolean isAtRest() {
+        return rows.staging().isEmpty() && !rollbackLog().hasOpenPrograms();
     }
 
     /** Whether its rows may be gone. Whoever has read some has learned nothing from it. Any thread. */
@@ -170,7 +187,7 @@ public final class Replica {
      * Takes no change from now on, and does not vote; false while one is staged. Others can still pull from it.
      */
     public boolean release() {
-        if (rows.staging().isEmpty() && !abandoned) {
+        if (isAtRest() && !abandoned) {
             abandoned = true;
             readers.show(present().withoutVote());
             memory.forgetRows();
@@ -308,6 +325,14 @@ public final class Replica {
     /** Runs the commands of clients. */
     public CommandRunner commands() {
         return commands;
+    }
+
+    public RollbackLog rollbackLog() {
+        return rows.staging().rollbackLog();
+    }
+
+    public Rollback rollback() {
+        return rollback;
     }
 
     /** What other replicas send. */

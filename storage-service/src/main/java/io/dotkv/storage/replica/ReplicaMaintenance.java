@@ -161,7 +161,7 @@ public final class ReplicaMaintenance {
      */
     public void retire(long nowNanos, long wallMillis) {
         Agreed now = agreed;
-        if (rows.staging().isEmpty()) {
+        if (isAtRest()) {
             retirement.retire(now.retirements(), now.own(), nowNanos, wallMillis);
         }
     }
@@ -211,7 +211,7 @@ public final class ReplicaMaintenance {
      */
     public int trimHistory(int limit, Consumer<Key> onDamage) {
         Actor own = sweepingActor();
-        return own != null && rows.staging().isEmpty()
+        return own != null && isAtRest()
                 ? sweeps.history.sweep(own, events -> peers.confirmed(events).containsAll(events), limit, onDamage)
                 : 0;
     }
@@ -233,6 +233,10 @@ public final class ReplicaMaintenance {
                 known.untilMillis() > everywhere ? peers.passedMillis(wallMillis, rows.clock(), known::areOutside) : 0,
                 known);
         return sweeps.expiry.sweep(own, wallMillis, passed, limit, onDamage);
+    }
+
+    private boolean isAtRest() {
+        return rows.staging().isEmpty() && !rows.staging().rollbackLog().hasOpenPrograms();
     }
 
     /** Who issues the events of a sweep; null while this replica must not sweep. */

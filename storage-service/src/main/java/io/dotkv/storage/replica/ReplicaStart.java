@@ -48,6 +48,7 @@ public record ReplicaStart(
         } else if ((isAccepted && !mark.isLeftOut()) || mark.hasLostJournal() || found.hasLostPower()) {
             batch.delete(store.keys().catchingUp());
         }
+        replica.recover(engine);
         return replica;
     }
 

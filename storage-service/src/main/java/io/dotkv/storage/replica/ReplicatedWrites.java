@@ -80,6 +80,19 @@ public final class ReplicatedWrites {
         return apply(write, WriteId.of(requestId, write.key()));
     }
 
+    /** Whether {@link #applyWhole} is sure to take all of a write. */
+    public boolean admitsWhole(Delta write) throws DamagedRowException {
+        for (Delta part : write.parts()) {
+            if (!admitsWhole(part)) {
+                return false;
+            }
+        }
+        return !retirement.areRetired(write.events())
+                && rows.admits(write)
+                && write.history().map(rows::admits).orElse(true)
+                && (!retirement.showsRetired(write) || hasApplied(write));
+    }
+
     /** Nothing tells whether such a write of a retired actor was applied or discarded, so it is not confirmed. */
     private int applyWithoutName(Delta write) throws DamagedRowException {
         if (retirement.areRetired(write.events())) {

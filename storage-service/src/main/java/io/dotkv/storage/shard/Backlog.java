@@ -16,7 +16,7 @@ import java.util.Set;
  */
 final class Backlog {
 
-    private static final int BATCH_TASKS = 512;
+    static final int BATCH_TASKS = 512;
 
     private final TaskQueue queue;
     private final Deque<Task> taken = new ArrayDeque<>(BATCH_TASKS);

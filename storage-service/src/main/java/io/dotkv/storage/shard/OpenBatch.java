@@ -26,6 +26,15 @@ final class OpenBatch {
     private final boolean syncs;
     private final PendingKeys pending;
     private final Set<Replica> changed = new LinkedHashSet<>();
+
+    /**
+     * The replicas with changes that can be undone, which the batch leaves out. Writing them early costs entries of the
+     * rollback log.
+     */
+    private final Set<Replica> alone = new LinkedHashSet<>();
+
+    private Engine.Batch entries = new Engine.Batch();
+    private long aloneBytes;
     private volatile RowListener listener = RowListener.NONE;
     private long bytes;
     private boolean hasDeferred;
@@ -55,6 +64,40 @@ final class OpenBatch {
         hasDeferred = true;
     }
 
+    void deferAlone(Replica replica) {
+        alone.add(replica);
+        aloneBytes += replica.takeNewBytes();
+        if (aloneBytes >= Shard.BATCH_BYTES) {
+            addDeferredAlone();
+        }
+    }
+
+    void addDeferredAlone() {
+        for (Replica replica : alone) {
+            if (replica.hasChanges()) {
+                defer(replica, 0);
+            }
+        }
+        bytes += aloneBytes;
+        aloneBytes = 0;
+        alone.clear();
+    }
+
+    void put(byte[] key, byte[] value) {
+        entries.put(key, value);
+    }
+
+    /** Writes the changes of another shard with its own. That shard's keys stay pending. */
+    void takeOver(OpenBatch other) {
+        if (!other.equals(this)) {
+            changed.addAll(other.changed);
+            other.entries.applyTo(entries);
+            hasDeferred |= other.hasDeferred;
+            isLogAhead |= other.isLogAhead;
+            other.clear();
+        }
+    }
+
     boolean hasDeferred() {
         return hasDeferred;
     }
@@ -69,7 +112,7 @@ final class OpenBatch {
      * @param isPromised whether somebody is told that the changes, or earlier ones, are durable
      */
     boolean write(boolean isPromised) {
-        Engine.Batch batch = new Engine.Batch();
+        Engine.Batch batch = entries;
         List<Replica> flushed = new ArrayList<>(changed.size());
         boolean isSynced = (isPromised || hasDeferred) && syncs;
         for (Replica replica : changed) {
@@ -112,6 +155,7 @@ final class OpenBatch {
     /** Is empty while batches of other replicas are made and written, and then has its changes again. */
     void setAside(Runnable otherBatches) {
         List<Replica> kept = List.copyOf(changed);
+        Engine.Batch keptEntries = entries;
         long keptBytes = bytes;
         boolean hadDeferred = hasDeferred;
         clear();
@@ -119,6 +163,7 @@ final class OpenBatch {
             pending.setAside(otherBatches);
         } finally {
             changed.addAll(kept);
+            entries = keptEntries;
             bytes += keptBytes;
             hasDeferred |= hadDeferred;
         }
@@ -132,6 +177,7 @@ final class OpenBatch {
 
     private void clear() {
         changed.clear();
+        entries = new Engine.Batch();
         bytes = 0;
         hasDeferred = false;
     }

@@ -17,10 +17,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The single writer for the replicas of some partitions. It takes what waits in its bounded queue, computes it against
@@ -39,12 +42,15 @@ public final class Shard {
     /** A small change of a large row holds the whole row; a batch ends when its rows have so many bytes. */
     static final long BATCH_BYTES = 8 << 20;
 
+    private static final long STOPPED_NAP_NANOS = 1_000_000;
+
     private final EngineHealth engineHealth;
     private final Clock clock;
     private final ShardDriver driver;
     private final HybridClock hybridClock;
     private final ShardMaintenance upkeep;
     private final TaskQueue queue;
+    private final IntSupplier queued;
     private final Backlog backlog;
     private final Yielding yielding;
     private final PendingKeys pending = new PendingKeys();
@@ -57,6 +63,15 @@ public final class Shard {
     private volatile boolean stopping;
     private volatile boolean finished;
 
+    private @Nullable JointRounds rounds;
+    private volatile JointRounds.Part part = JointRounds.Part.NONE;
+
+    /** The shards of the joint round that it leads. */
+    private List<Shard> led = List.of();
+
+    /** Whether it has had no turn of its own since the last joint round. */
+    private boolean hasJoined;
+
     public Shard(Engine engine, ShardSettings settings, EngineHealth engineHealth, Clock clock, ShardDriver driver) {
         this.engineHealth = engineHealth;
         this.clock = clock;
@@ -64,6 +79,7 @@ public final class Shard {
         this.hybridClock = new HybridClock(settings.maxClockAhead().toMillis());
         this.upkeep = new ShardMaintenance(clock);
         this.queue = new TaskQueue(settings);
+        this.queued = queue::size;
         this.backlog = new Backlog(queue);
         this.yielding = new Yielding(clock, this::pause);
         this.batch = new OpenBatch(engine, settings.sync(), pending);
@@ -106,9 +122,7 @@ public final class Shard {
     /** Queues a write, which is refused as well while the engine is stalled. */
     public void submitWrite(Task task) {
         if (engineHealth.shedsWrites()) {
-            task.refused(
-                    Refusal.Reason.OVERLOADED,
-                    "the engine is stalled and takes no writes until earlier writes are flushed");
+            TaskNews.shed(task);
         } else {
             submit(task);
         }
@@ -116,14 +130,14 @@ public final class Shard {
 
     /** Queues a task. It is refused when the queue is full, the shard is stopping, or the engine has failed. */
     public void submit(Task submitted) {
-        Task task = TracedTask.of(submitted, queue);
+        Task task = TracedTask.of(submitted, queued);
         String failure = engineHealth.failure();
         if (failure != null) {
             task.refused(Refusal.Reason.ENGINE_FAILED, failure);
         } else if (stopping) {
             TaskNews.stop(task);
         } else if (!offer(task)) {
-            task.refused(Refusal.Reason.OVERLOADED, "too many requests are queued");
+            TaskNews.overflow(task);
         } else {
             if (finished) {
                 abandonQueue();
@@ -170,12 +184,29 @@ public final class Shard {
 
     /** Whether no round is to follow: the shard is stopping and nothing waits, or the engine has failed. */
     public boolean isOver() {
-        return engineHealth.failure() != null || (stopping && !hasWork());
+        return engineHealth.failure() != null || (stopping && !hasWork() && part == JointRounds.Part.NONE);
     }
 
-    /** Whether a task waits. */
+    /** Whether a task waits that it can begin, or a joint round does. */
     public boolean hasWork() {
-        return !backlog.isEmpty();
+        JointRounds.Part now = part;
+        return now == JointRounds.Part.CALLED || (now != JointRounds.Part.STOPPED && !backlog.isEmpty());
+    }
+
+    void takePartIn(JointRounds joint) {
+        rounds = joint;
+    }
+
+    void play(JointRounds.Part next) {
+        part = next;
+    }
+
+    boolean leads() {
+        return part == JointRounds.Part.LEADING;
+    }
+
+    void wake() {
+        driver.wake();
     }
 
     /** Whether a write of this key may wait here that readers do not see yet. Any thread. */
@@ -201,6 +232,16 @@ public final class Shard {
         batch.defer(replica, heldBytes);
     }
 
+    /** The same for a change that can be undone. Other batches leave it out, unless they have its replica. */
+    public void deferAlone(Replica replica) {
+        batch.deferAlone(replica);
+    }
+
+    /** The running task writes an entry that belongs to no replica. Tasks only. */
+    public void alsoPut(byte[] key, byte[] value) {
+        batch.put(key, value);
+    }
+
     /** How many tasks wait. Any thread. */
     public int queued() {
         return queue.size();
@@ -208,7 +249,62 @@ public final class Shard {
 
     /** Takes what waits and computes it; whether something was staged, which is then to be committed. */
     public boolean compute() {
-        return compute(backlog.next());
+        JointRounds.Part now = part;
+        if (now == JointRounds.Part.STOPPED) {
+            return false;
+        }
+        hasJoined = now == JointRounds.Part.CALLED && !(hasJoined && !backlog.isEmpty());
+        return hasJoined ? join(Objects.requireNonNull(rounds)) : compute(backlog.next());
+    }
+
+    /** Stops for a joint round, and computes its tasks if all other members have stopped. */
+    private boolean join(JointRounds joint) {
+        led = joint.arrive(this);
+        if (led.isEmpty()) {
+            return false;
+        }
+        begun = new ArrayList<>();
+        try {
+            for (int left = Backlog.BATCH_TASKS; left > 0 && !isAnyFull(); left--) {
+                Task task = joint.next();
+                if (task == null) {
+                    break;
+                }
+                stage(task);
+            }
+            tellStaged();
+        } catch (RuntimeException | Error e) {
+            fail(e);
+            return false;
+        }
+        if (begun.isEmpty() && !isAnyFull()) {
+            endJointRound();
+            return false;
+        }
+        led.forEach(member -> batch.takeOver(member.batch));
+        return true;
+    }
+
+    private boolean isAnyFull() {
+        for (Shard member : led) {
+            if (member.batch.isFull()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void endJointRound() {
+        if (!led.isEmpty()) {
+            led = List.of();
+            Objects.requireNonNull(rounds).end();
+        }
+    }
+
+    private void tellStaged() {
+        if (isAnyBegun(Task::tellsWhenStaged)) {
+            TaskNews.deliver(driver, begun, Task::staged);
+        }
     }
 
     private boolean compute(Deque<Task> taken) {
@@ -220,9 +316,7 @@ public final class Shard {
                 stage(task);
                 staysOpen &= task.leavesBatchOpen();
             }
-            if (isAnyBegun(Task::tellsWhenStaged)) {
-                TaskNews.deliver(driver, begun, Task::staged);
-            }
+            tellStaged();
         } catch (RuntimeException | Error e) {
             fail(e);
         }
@@ -241,7 +335,10 @@ public final class Shard {
 
     /** In the middle of a task, runs and writes tasks of other partitions, which cannot see what it has staged. */
     private void pause(Task running) {
-        if (!hasWork() || !driver.mayCommitHere() || running.partitions().isEmpty()) {
+        if (leads()
+                || backlog.isEmpty()
+                || !driver.mayCommitHere()
+                || running.partitions().isEmpty()) {
             return;
         }
         Deque<Task> others = backlog.overtaking(batch.partitionsWith(running.partitions()));
@@ -286,6 +383,8 @@ public final class Shard {
             fail(e);
             return;
         }
+        led.forEach(member -> member.pending.written());
+        endJointRound();
         TaskNews.deliver(driver, begun, Task::durable);
         onChange.run();
         onCommit.accept(begun.size());
@@ -297,6 +396,7 @@ public final class Shard {
         EngineException failure = failureOf(e);
         engineHealth.fail(failure);
         batch.fail();
+        endJointRound();
         TaskNews.deliver(driver, begun, task -> task.failed(String.valueOf(failure.getMessage())));
         TaskNews.stopAll(backlog.clear());
         begun = List.of();
@@ -319,7 +419,8 @@ public final class Shard {
 
     /** In how many nanoseconds upkeep is due; 0 or less when it is. */
     public long untilUpkeepNanos() {
-        return upkeep.dueNanos() - clock.monotonicNanos();
+        long nanos = upkeep.dueNanos() - clock.monotonicNanos();
+        return part == JointRounds.Part.STOPPED ? Math.max(nanos, STOPPED_NAP_NANOS) : nanos;
     }
 
     /** See {@link JobScheduler#delayNanos}. Any thread. */
@@ -329,6 +430,9 @@ public final class Shard {
 
     /** Gives the jobs that are due a step each, in a batch of its own. */
     public void upkeepIfDue() {
+        if (part == JointRounds.Part.STOPPED) {
+            return;
+        }
         long nowNanos = clock.monotonicNanos();
         boolean hasSynced = false;
         // Tasks wait for one sync of new events at most. The jobs that are left come first next time.
@@ -341,6 +445,7 @@ public final class Shard {
     private boolean writeUpkeep(Supplier<List<Replica>> stage) {
         try {
             // Upkeep reads stored rows, so it begins with nothing staged.
+            batch.addDeferredAlone();
             boolean isChanged = batch.write(false);
             boolean hasEvents = false;
             for (Replica replica : stage.get()) {
@@ -378,6 +483,9 @@ public final class Shard {
 
     private void end() {
         finished = true;
+        if (rounds != null) {
+            rounds.close();
+        }
         TaskNews.stopAll(backlog.clear());
         abandonQueue();
     }

@@ -36,6 +36,16 @@ final class TaskNews {
         task.refused(Refusal.Reason.STOPPING, "the storage is stopping");
     }
 
+    static void shed(Task task) {
+        task.refused(
+                Refusal.Reason.OVERLOADED,
+                "the engine is stalled and takes no writes until earlier writes are flushed");
+    }
+
+    static void overflow(Task task) {
+        task.refused(Refusal.Reason.OVERLOADED, "too many requests are queued");
+    }
+
     static void stopAll(List<Task> tasks) {
         tell(tasks, TaskNews::stop);
     }

@@ -6,6 +6,7 @@ import io.dotkv.kernel.trace.Span;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.replica.Replica;
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The task of a sampled request. It records the time in the queue, of computing its batch, and of writing it. */
@@ -22,9 +23,9 @@ final class TracedTask implements Task {
     }
 
     /** The task itself unless the current span is recorded. */
-    static Task of(Task task, TaskQueue queue) {
+    static Task of(Task task, IntSupplier queued) {
         Span span = Span.current();
-        return span.isRecording() ? new TracedTask(task, span, queue.size()) : task;
+        return span.isRecording() ? new TracedTask(task, span, queued.getAsInt()) : task;
     }
 
     private void begin(String name) {

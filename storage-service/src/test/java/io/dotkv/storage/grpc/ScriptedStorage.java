@@ -86,6 +86,7 @@ class ScriptedStorage implements Storage {
             case Requests.Execute it -> throw new UnsupportedOperationException("no script has commands");
             case Requests.Read it -> it.answeredBy(read(it));
             case Requests.Apply it -> it.answeredBy(apply(it));
+            case Requests.ApplyAll it -> it.answeredBy(noted(it, Outcome.done(new Confirmation(it.placement(), 0))));
             case Requests.Paxos _ -> throw new UnsupportedOperationException();
             case Requests.Assume it -> it.answeredBy(noted(it.assignment(), assumed));
             case Requests.DueGroups it -> it.answeredBy(completedFuture(Outcome.done(List.of())));

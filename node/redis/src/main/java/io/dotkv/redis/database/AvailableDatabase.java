@@ -5,6 +5,7 @@ import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.replication.api.RunCommands;
+import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.storage.api.strict.KeySpace;
 import java.util.List;
 import java.util.SortedMap;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** A database of ordinary keys, by {@link RunCommands}. */
 final class AvailableDatabase implements Database {
 
-    /** The most groups whose latches a program takes. With more it is not isolated. */
+    /** The most groups whose latches a program takes if commands have no home. With more it is not isolated. */
     static final int MAX_LATCHED_GROUPS = 256;
 
     private static final int MAX_RUNS = 32;
@@ -48,7 +49,7 @@ final class AvailableDatabase implements Database {
     @Override
     public CompletionStage<Reply> run(Requester caller, Scope scope, KeyProgram program) {
         SortedMap<Bytes, Bytes> groups = scope.groups();
-        if (scope.isSeparable() ? groups.size() > 1 || scope.keys().size() == 1 : groups.size() > MAX_LATCHED_GROUPS) {
+        if (scope.isSeparable() ? groups.size() > 1 || scope.keys().size() == 1 : groups.size() > maxGroups()) {
             long millis = scope.isSeparable() || scope.instantMillis() != 0
                     ? scope.instantMillis()
                     : databases.clock().wallMillis();
@@ -61,10 +62,14 @@ final class AvailableDatabase implements Database {
     @Override
     public boolean latches(Requester caller, Scope scope) {
         return !scope.isSeparable()
-                && (scope.keys().size() <= MAX_LATCHED_GROUPS || scope.groups().size() <= MAX_LATCHED_GROUPS);
+                && (scope.keys().size() <= MAX_LATCHED_GROUPS || scope.groups().size() <= maxGroups());
     }
 
-    /** A run that gives way in a deadlock has changed nothing. The next one also latches the keys that it has met. */
+    private int maxGroups() {
+        return databases.hasHome() ? StagedWrites.MAX_WHOLE_WRITES : MAX_LATCHED_GROUPS;
+    }
+
+    /** A run that gives way has changed nothing. The next one also latches the keys that it has met. */
     private CompletionStage<Reply> runLatched(
             Requester caller, Scope scope, SortedMap<Bytes, Bytes> groups, KeyProgram program, int runsLeft) {
         LatchedRun run = new LatchedRun(databases, number, caller, scope, entangled);
@@ -75,7 +80,7 @@ final class AvailableDatabase implements Database {
             entangled.gaveWay(databases.clock().monotonicNanos());
             SortedMap<Bytes, Bytes> more = new TreeMap<>(groups);
             run.keys().forEach(key -> more.putIfAbsent(KeySpace.groupOf(key.bytes()), key.bytes()));
-            return runLatched(caller, scope, more.size() > MAX_LATCHED_GROUPS ? groups : more, program, runsLeft - 1);
+            return runLatched(caller, scope, more.size() > maxGroups() ? groups : more, program, runsLeft - 1);
         });
     }
 

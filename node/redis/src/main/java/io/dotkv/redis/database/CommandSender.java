@@ -50,7 +50,7 @@ record CommandSender(Databases databases, int database, Requester caller, long h
                 new CommitCommands(
                         staged, databases.settings().level(), holder, instantMillis, databases.deadlineNanos()),
                 result -> onEnd.accept(
-                        result instanceof Result.Failed<Integer> failed
+                        result instanceof Result.Failed<Integer> failed && !staged.isWhole()
                                 ? new Result.Unknown<>(failed.failure())
                                 : result));
     }

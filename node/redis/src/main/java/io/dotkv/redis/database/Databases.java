@@ -14,6 +14,7 @@ import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.UpgradeGate;
@@ -36,6 +37,7 @@ public final class Databases {
     private final List<Database> all;
     private final ByteBudget room;
     private final Listeners listeners;
+    private volatile @Nullable CommandHome home;
 
     /** Who hears of changes. */
     public record Listeners(ChangeListener changes, Arrivals arrivals) {
@@ -154,6 +156,17 @@ public final class Databases {
     /** What a command would do if its key were absent. Nothing is read or stored. */
     public Executed tryOnAbsentKey(Command command) {
         return new MemoryValue().run(command, clock.wallMillis(), new CommandId(1, 1), settings.maxValueBytes());
+    }
+
+    /** Sets who knows whether commands have a home. Without it, they have none. */
+    public void home(CommandHome known) {
+        home = known;
+    }
+
+    /** Whether commands have a home now, which keeps programs whole. */
+    public boolean hasHome() {
+        CommandHome known = home;
+        return known != null && known.current(settings.level()).isPresent();
     }
 
     public Arrivals arrivals() {

@@ -34,7 +34,13 @@ class DirectKeyspace implements Keyspace {
 
     /** Runs a program. Its reply does not say that nothing was applied if something was. */
     CompletionStage<Reply> carryOut(Requester caller, KeyProgram program) {
-        return caller.guard(() -> program.run(this)).thenApply(reply -> mayHaveChanged ? Errors.partly(reply) : reply);
+        return caller.guard(() -> program.run(this))
+                .thenApply(reply -> mayHaveChanged && !isUndoable() ? Errors.partly(reply) : reply);
+    }
+
+    /** Whether a fault takes back all that its commands have done. */
+    boolean isUndoable() {
+        return false;
     }
 
     @Override

@@ -63,7 +63,11 @@ final class LatchedRun {
                 && scope.writes()
                 && (scope.keys().isEmpty() || (!script.isEmpty() && entangled.contains(script, beganNanos)));
         this.run = new ProgramRun(
-                new RunTerms(scope.mode(), takesTurns, entangled.hasRecentDeadlock(beganNanos), scope.instantMillis()),
+                new RunTerms(
+                        databases.hasHome() ? RunTerms.CommitMode.WHOLE : scope.mode(),
+                        takesTurns,
+                        entangled.hasRecentDeadlock(beganNanos),
+                        scope.instantMillis()),
                 new Facts());
     }
 
@@ -258,6 +262,13 @@ final class LatchedRun {
         @Override
         CompletionStage<List<Executed>> start(List<Command> commands, @Nullable String origin) {
             return ask(new ProgramStep.Run(commands, origin));
+        }
+
+        @Override
+        boolean isUndoable() {
+            synchronized (LatchedRun.this) {
+                return run.isUndoable();
+            }
         }
 
         @Override

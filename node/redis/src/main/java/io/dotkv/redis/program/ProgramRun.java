@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * their changes. The run waits for disks and other replicas once, at its end, and keeps its latches until then. The
  * {@linkplain PostponedRemovals removals} of a script come after that, with a wait of their own.
  *
+ * <p>A {@linkplain CommitMode#WHOLE whole} run postpones nothing. Its first fault fails all further steps, and it ends
+ * without a commit, which undoes its changes. Until it commits, it can therefore give way as if it had not written.
+ *
  * <p>The run takes one {@link ProgramStep} at a time, and turns it into an agenda of tasks. It does these in order
  * until one has an effect, and goes on when the shell tells the result. The step ends when its agenda is empty, or at
  * the first error. After each event the shell sets its alarm to {@link #alarmNanos}.
@@ -78,11 +81,14 @@ public final class ProgramRun {
 
     private boolean hasMetFault;
 
+    /** Whether something was committed, or the program has gone on to act outside the run. */
+    private boolean hasSettled;
+
     public ProgramRun(RunTerms terms, RunFacts facts) {
         this.terms = terms;
         this.facts = facts;
         this.latches = new HeldLatches(facts, terms.expectsDeadlock());
-        this.unsettled = new UnsettledChanges(terms.mode() == CommitMode.SCRIPT);
+        this.unsettled = new UnsettledChanges(terms.mode());
         this.instantMillis = terms.instantMillis();
     }
 
@@ -125,13 +131,14 @@ public final class ProgramRun {
 
     private void settleMidway() {
         latches.written();
+        hasSettled = true;
         doNext(Task.COMMIT, Task.ANNOUNCE);
         removeNext(removals.takeAll());
     }
 
     /** A script that a fault has ended may not have put its elements elsewhere, so they stay where they are. */
     private void finish(Reply reply) {
-        if (latches.hasGivenWay()) {
+        if (latches.hasGivenWay() || (isWhole() && isFaultOfNode(reply))) {
             return;
         }
         doNext(Task.COMMIT, Task.ANNOUNCE);
@@ -140,6 +147,15 @@ public final class ProgramRun {
         } else if (!(hasMetFault && ErrorCodes.isFault(reply))) {
             removeNext(removals.takeAll());
         }
+    }
+
+    /** A script can end with an error of its own that has such a code. The errors of a node end with their reason. */
+    private static boolean isFaultOfNode(Reply reply) {
+        return ErrorCodes.isFault(reply) && ((Reply.Failed) reply).text().endsWith(")");
+    }
+
+    private boolean isWhole() {
+        return terms.mode() == CommitMode.WHOLE;
     }
 
     /** Removals are staged once they cannot survive a fault without the other changes. */
@@ -192,7 +208,13 @@ public final class ProgramRun {
             case PLAN -> stage(List.of(Removal.planOf(run().commands().getFirst())), true);
             case SEND -> stage(run().commands(), writes(run().commands()));
             case REMOVE -> stage(removals.due(), true);
-            case COMMIT -> unsettled.commit(instantMillis);
+            case COMMIT -> {
+                ProgramEffect commit = unsettled.commit(instantMillis);
+                if (commit != null && isWhole()) {
+                    latches.written();
+                }
+                yield commit;
+            }
             case ANNOUNCE -> unsettled.announce(removals);
             case REQUIRE_HELD -> {
                 latches.requireHeld();
@@ -231,7 +253,7 @@ public final class ProgramRun {
     }
 
     private void addKeys(List<Command> commands, long nowNanos) {
-        latches.addKeys(commands, writes(commands), nowNanos);
+        latches.addKeys(commands, !isWhole() && writes(commands), nowNanos);
         doNext(Task.HOLD, commands.size() == 1 && postpones(commands.getFirst()) ? Task.PLAN : Task.SEND);
     }
 
@@ -254,7 +276,7 @@ public final class ProgramRun {
 
     /** All commands of a program take place at one instant. The replica's clock is that of single commands too. */
     private ProgramEffect stage(List<Command> commands, boolean writes) {
-        if (writes) {
+        if (writes && !isWhole()) {
             latches.written();
         }
         if (instantMillis == 0) {
@@ -296,7 +318,19 @@ public final class ProgramRun {
         for (int at = 0; at < results.size(); at++) {
             unsettled.executed(run.commands().get(at), results.get(at), run.origin());
             hasMetFault |= ErrorCodes.isFault(results.get(at).reply());
+            if (hasMetFault && isWhole()) {
+                throw new CommandException(
+                        undone(((Reply.Failed) results.get(at).reply()).text()));
+            }
         }
+    }
+
+    /** A write with an unknown outcome is undone with the others. */
+    private static String undone(String fault) {
+        return fault.startsWith(ErrorCodes.UNKNOWN)
+                ? ErrorCodes.NOT_APPLIED + " A replica has not answered a write, so the writes were undone. "
+                        + fault.substring(Math.max(0, fault.lastIndexOf('(')))
+                : fault;
     }
 
     /** A removal that is too large for a plan runs as any other command. */
@@ -321,6 +355,7 @@ public final class ProgramRun {
     /** @param copies the least number of replicas that have confirmed one of the changes */
     public List<ProgramEffect> committed(int copies, long nowNanos) {
         unsettled.committed(copies);
+        hasSettled = true;
         return proceed(nowNanos);
     }
 
@@ -337,7 +372,7 @@ public final class ProgramRun {
     public List<ProgramEffect> failed(String error) {
         latches.endWait();
         agenda.clear();
-        whyUnsettled = task == Task.COMMIT || task == Task.REMOVE ? error : whyUnsettled;
+        whyUnsettled = task == Task.COMMIT || task == Task.REMOVE || isWhole() ? error : whyUnsettled;
         hasMetFault |= step instanceof ProgramStep.Run;
         return endStep(new ProgramEffect.Fail(error));
     }
@@ -384,9 +419,17 @@ public final class ProgramRun {
         latches.endAt(LISTING_NANOS, "ERR a script or transaction that lists keys has at most 30 s: use SCAN");
     }
 
-    /** Whether a deadlock has ended the program before it had written, so that it can run again. */
+    /**
+     * Whether a deadlock, or a replica that cannot go on, has ended the program without a change, so that it can run
+     * again.
+     */
     public boolean hasGivenWay() {
-        return latches.hasGivenWay();
+        return latches.hasGivenWay() || (!hasSettled && unsettled.staged().givenUpAt() != null);
+    }
+
+    /** Whether a fault takes back all that the commands have done so far. */
+    public boolean isUndoable() {
+        return isWhole() && !hasSettled;
     }
 
     /** Those that commands have latched. */

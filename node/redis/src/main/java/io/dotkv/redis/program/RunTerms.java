@@ -16,6 +16,11 @@ public record RunTerms(CommitMode mode, boolean takesTurns, boolean expectsDeadl
         /** Together, at the end. */
         TRANSACTION,
         /** Together, at the end, and the removals after all others. */
-        SCRIPT
+        SCRIPT,
+
+        /**
+         * Where commands have a home: the changes take effect together at the end, and a fault before that undoes them.
+         */
+        WHOLE
     }
 }

@@ -5,6 +5,7 @@ import io.dotkv.commands.Executed;
 import io.dotkv.commands.Removal;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Key;
+import io.dotkv.redis.program.RunTerms.CommitMode;
 import io.dotkv.replication.api.StagedWrites;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,7 +18,7 @@ final class UnsettledChanges {
 
     private static final long MAX_HELD_BYTES = 1 << 20;
 
-    private final boolean isOfScript;
+    private final CommitMode mode;
 
     /** The keys with staged changes other than postponed removals. */
     private final Set<Key> written = new HashSet<>();
@@ -31,9 +32,13 @@ final class UnsettledChanges {
     /** A postponed removal, and the index of its announcement. */
     private record Planned(int index, Key key, Removal removal) {}
 
-    UnsettledChanges(boolean isOfScript) {
-        this.isOfScript = isOfScript;
-        this.staged = new StagedWrites(isOfScript);
+    UnsettledChanges(CommitMode mode) {
+        this.mode = mode;
+        this.staged = stagedFor(mode);
+    }
+
+    private static StagedWrites stagedFor(CommitMode mode) {
+        return mode == CommitMode.WHOLE ? StagedWrites.whole() : new StagedWrites(mode == CommitMode.SCRIPT);
     }
 
     StagedWrites staged() {
@@ -41,7 +46,7 @@ final class UnsettledChanges {
     }
 
     boolean hasRoomForAnnouncements() {
-        return heldBytes < MAX_HELD_BYTES;
+        return heldBytes < (staged.isWhole() ? StagedWrites.MAX_WHOLE_BYTES : MAX_HELD_BYTES);
     }
 
     /** Whether a change of one of these keys could survive a fault without the staged change of another key. */
@@ -91,7 +96,7 @@ final class UnsettledChanges {
             return null;
         }
         ProgramEffect commit = new ProgramEffect.Commit(staged, instantMillis);
-        staged = new StagedWrites(isOfScript);
+        staged = stagedFor(mode);
         return commit;
     }
 

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 
 /**
  * One {@code EXEC}. A transaction is one program in the database of its keys. Without watched keys, one over several
- * groups or several available databases runs as a pipeline instead. On the session's scheduler.
+ * available databases runs as a pipeline instead. So does one over several groups, unless it writes and commands have a
+ * home. On the session's scheduler.
  */
 final class TransactionRun {
     private static final String DISCARDED = "EXECABORT Transaction discarded because ";
@@ -86,6 +87,7 @@ final class TransactionRun {
         if (used.size() > 1
                 || (!database.isStrict()
                         && watched.keys().isEmpty()
+                        && !(scope.writes() && session.databases().hasHome())
                         && scope.groups().size() > 1)) {
             session.databases().requireOpen(session.caller(), database.number());
             long millis = session.databases().clock().wallMillis();

@@ -20,6 +20,7 @@ import io.dotkv.storage.cache.Caches;
 import io.dotkv.storage.collection.CommandRunner;
 import io.dotkv.storage.collection.Latches;
 import io.dotkv.storage.collection.NotServedException;
+import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import java.util.ArrayList;
@@ -41,15 +42,29 @@ public final class CommandCalls {
     private final Clock clock;
     private final MemberLoads loads = new MemberLoads();
 
-    public CommandCalls(Quarantine quarantine, BooleanSupplier hasRoom, Caches caches, Clock clock) {
-        this.shared = new CommandTask.Shared(quarantine, new RecentExecutions(), caches, new HomeDrain(clock));
+    public CommandCalls(
+            Quarantine quarantine, BooleanSupplier hasRoom, Caches caches, Clock clock, StagedPrograms programs) {
+        this.shared =
+                new CommandTask.Shared(quarantine, new RecentExecutions(), caches, new HomeDrain(clock), programs);
         this.clock = clock;
         this.hasRoom = hasRoom;
     }
 
     public CompletionStage<Outcome<List<Execution>>> call(StorageState state, Requests.Execute request) {
         Command first = request.commands().getFirst();
-        if (first.verb().equals(Verbs.REPORT_LOAD)) {
+        shared.programs().called(request);
+        if (first.verb().equals(Verbs.COMMIT)) {
+            return shared.drain().refuses(state, request)
+                    ? CompletableFuture.completedFuture(Outcome.refused(state.homeMoves()))
+                    : CommitTask.start(state, request, shared);
+        } else if (first.verb().equals(Verbs.REPLICATED)) {
+            shared.programs().replicated(first);
+            return CompletableFuture.completedFuture(replying(Reply.OK));
+        } else if (first.verb().equals(Verbs.UNREPLICATED)) {
+            return CompletableFuture.completedFuture(replying(Reply.array(shared.programs().unreplicated().stream()
+                    .map(writes -> Reply.of(writes.encode()))
+                    .toList())));
+        } else if (first.verb().equals(Verbs.REPORT_LOAD)) {
             return CompletableFuture.completedFuture(replying(reportLoad(first)));
         } else if (first.verb().equals(Verbs.DRAIN)) {
             return request.placement() < state.placement()
@@ -58,7 +73,8 @@ public final class CommandCalls {
                             .drain(state, request.placement())
                             .thenApply(isDrained -> replying(Reply.of(isDrained)));
         }
-        List<Execution> done = shared.drain().refuses(state, request) ? List.of() : runAtOnce(state, request);
+        List<Execution> done =
+                shared.drain().refuses(state, request) || writes(request) ? List.of() : runAtOnce(state, request);
         // A drain that has begun in between may not have seen the latches that were just taken.
         if (shared.drain().refuses(state, request)) {
             return CompletableFuture.completedFuture(Outcome.refused(state.homeMoves()));
@@ -72,10 +88,20 @@ public final class CommandCalls {
             case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
             case StorageState.Found found -> {
                 CommandTask task = new CommandTask(found, request, shared, hasRoom.getAsBoolean());
-                found.shard().submitWrite(task);
+                task.submit();
                 yield task.answer();
             }
         };
+    }
+
+    /** The reads before a write go to the shard with it, so that they cost no call of their own. */
+    private static boolean writes(Requests.Execute request) {
+        for (int at = 0; at < request.commands().size(); at++) {
+            if (request.commands().get(at).verb().writes()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private Reply reportLoad(Command report) {
@@ -143,8 +169,7 @@ public final class CommandCalls {
 
     /* Other replicas may have acknowledged a write that waits in the shard. A holder announces a write before it
      * releases the key. */
-    private static @Nullable Reply readAtOnce(
-            StorageState state, Requests.Execute request, Command command, CommandId id) {
+    private @Nullable Reply readAtOnce(StorageState state, Requests.Execute request, Command command, CommandId id) {
         if (request.holder() != 0
                 || needsShard(command)
                 || !(state.find(
@@ -159,6 +184,7 @@ public final class CommandCalls {
         try {
             Row row = runner.latches().blocks(command.key(), 0)
                             || runner.claims().has(command.key())
+                            || shared.programs().undecided(command.key()) != null
                             || found.shard().mayHaveWriteOf(command.key())
                     ? null
                     : found.replica().read(command.key(), true);

@@ -25,22 +25,29 @@ import io.dotkv.storage.collection.Claims;
 import io.dotkv.storage.collection.CommandRunner;
 import io.dotkv.storage.collection.Latches;
 import io.dotkv.storage.collection.NotServedException;
+import io.dotkv.storage.program.StagedProgram;
+import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.ExpiryIndex;
+import io.dotkv.storage.shard.JointRounds;
 import io.dotkv.storage.shard.Shard;
 import io.dotkv.storage.shard.Task;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shard task for commands. It runs the first ones of a request, up to one that belongs to another shard or cannot
- * run. If the very first waits for a latch, the task is queued again when that may be free.
+ * The shard task for commands. It runs the first ones of a request, up to one that cannot run. If they belong to
+ * several shards, it runs in a {@linkplain JointRounds joint round}, so they take effect together. If the very first
+ * waits for a latch, the task is queued again when that may be free.
  *
  * <p>It answers when all that the commands have seen and done is durable. A deferred request does not wait for the
  * changes of its own holder.
@@ -53,6 +60,7 @@ final class CommandTask implements Task {
     private final StorageState.Found first;
     private final Requests.Execute request;
     private final Shared shared;
+    private final Collection<Shard> shards;
     private final boolean mayAdd;
     private final CompletableFuture<Outcome<List<Execution>>> answer = new CompletableFuture<>();
     private final List<Execution> done = new ArrayList<>();
@@ -63,13 +71,45 @@ final class CommandTask implements Task {
     private @Nullable Latches awaited;
 
     /** What all tasks of a storage use. */
-    record Shared(Quarantine quarantine, RecentExecutions recent, Caches caches, HomeDrain drain) {}
+    record Shared(
+            Quarantine quarantine, RecentExecutions recent, Caches caches, HomeDrain drain, StagedPrograms programs) {}
 
     CommandTask(StorageState.Found first, Requests.Execute request, Shared shared, boolean mayAdd) {
         this.first = first;
         this.request = request;
         this.shared = shared;
         this.mayAdd = mayAdd;
+        this.shards = shardsOfCommands();
+    }
+
+    /** A long command stays with its own shard, where it lets other tasks pass. */
+    private Collection<Shard> shardsOfCommands() {
+        if (request.commands().size() == 1 || first.state().shardCount() == 1 || isLong()) {
+            return List.of(first.shard());
+        }
+        Set<Shard> used = new LinkedHashSet<>();
+        used.add(first.shard());
+        for (Command command : request.commands()) {
+            if (!command.isLatchOperation()
+                    && first.state().find(first.state().partitionOf(command.key()))
+                            instanceof StorageState.Found found) {
+                used.add(found.shard());
+            }
+        }
+        return used;
+    }
+
+    void submit() {
+        shared.programs.rounds().submit(this, shards);
+    }
+
+    /** A task that has waited is not refused for a stalled engine. */
+    private void resume() {
+        if (shards.size() == 1) {
+            first.shard().submit(this);
+        } else {
+            submit();
+        }
     }
 
     CompletionStage<Outcome<List<Execution>>> answer() {
@@ -132,12 +172,12 @@ final class CommandTask implements Task {
                                     request.placement(),
                                     Vote.needed(request.mode().isLocal()))
                             instanceof StorageState.Found found)
-                    || !(command.isLatchOperation() || found.shard().equals(first.shard()))) {
+                    || !(command.isLatchOperation() || shards.contains(found.shard()))) {
                 refusal = state.stale(request.placement());
                 break;
             }
             int before = done.size();
-            refusal = run(command, found.replica(), own);
+            refusal = run(command, found, own);
             if (done.size() == before) {
                 break;
             }
@@ -146,26 +186,40 @@ final class CommandTask implements Task {
         }
         if (done.isEmpty() && refusal != null) {
             answer.complete(Outcome.refused(refusal));
-        } else if (done.isEmpty() && waitsForClaims(request.commands().getFirst())) {
-            first.replica()
-                    .commands()
-                    .claims()
-                    .await(
-                            request.commands().getFirst().key(),
-                            () -> first.shard().submit(this));
         } else if (done.isEmpty()) {
-            awaited = first.replica().commands().latches();
-            awaited.await(
-                    request.commands().getFirst().key(), () -> first.shard().submit(this));
+            awaitKeyOf(request.commands().getFirst());
         } else if (!awaitsBatch) {
             answerDone();
         }
         return awaitsBatch ? first.replica() : null;
     }
 
-    private boolean waitsForClaims(Command command) {
-        return !command.isLatchOperation()
-                && first.replica().commands().claims().block(command);
+    private void awaitKeyOf(Command command) {
+        CommandRunner runner = first.replica().commands();
+        Key key = command.key();
+        StagedProgram program = command.isLatchOperation() ? null : blocking(command);
+        if (!command.isLatchOperation() && waitsForClaims(command, runner.claims())) {
+            runner.claims().await(key, this::resume);
+        } else if (program != null && (!runner.latches().blocks(key, request.holder()) || Claim.isEndedBy(command))) {
+            program.await(this::resume);
+        } else {
+            awaited = runner.latches();
+            awaited.await(key, this::resume);
+        }
+    }
+
+    /** The end of a claim changes the key, and would have to wait for a program that may in turn wait for it. */
+    private boolean waitsForClaims(Command command, Claims claims) {
+        return isUndoable(command) ? claims.has(command.key()) : claims.block(command);
+    }
+
+    private boolean isUndoable(Command command) {
+        return request.mode().isUndoable() && command.verb().writes();
+    }
+
+    private @Nullable StagedProgram blocking(Command command) {
+        boolean writes = command.verb().writes();
+        return shared.programs.blocking(command.key(), !writes || isUndoable(command) ? request.holder() : 0, writes);
     }
 
     private void endWait() {
@@ -191,7 +245,8 @@ final class CommandTask implements Task {
     }
 
     /** Adds the execution of a command to those that are done, unless the command is refused or waits for a latch. */
-    private @Nullable Refusal run(Command command, Replica replica, Actor own) {
+    private @Nullable Refusal run(Command command, StorageState.Found found, Actor own) {
+        Replica replica = found.replica();
         StorageState state = first.state();
         if (replica.isAbandoned()) {
             return state.notHeld(replica.partition());
@@ -205,7 +260,7 @@ final class CommandTask implements Task {
                     ? onLatch(command, replica)
                     : command.verb().equals(Verbs.CONFIRM)
                             ? confirm(command, replica, own)
-                            : onKey(command, replica, own);
+                            : onKey(command, found, own);
             if (execution != null) {
                 done.add(execution);
                 replicas.add(replica);
@@ -241,27 +296,29 @@ final class CommandTask implements Task {
         return Execution.unchanged(Reply.of(first.state().shardCount()));
     }
 
-    private @Nullable Execution onKey(Command command, Replica replica, Actor own) {
-        Shard shard = first.shard();
+    private @Nullable Execution onKey(Command command, StorageState.Found found, Actor own) {
+        Replica replica = found.replica();
+        Shard shard = found.shard();
+        boolean isBlocked = blocking(command) != null;
         Key key = command.key();
         CommandRunner runner = replica.commands();
         Latches latches = runner.latches();
         Claims claims = runner.claims();
         // An eviction never waits for a latch, because the holder may be waiting for the eviction.
         if (command.verb().equals(ObjectVerbs.EVICT)
-                && (latches.isHeld(key) || claims.has(key) || !shared.caches.isVictim(key))) {
+                && (isBlocked || latches.isHeld(key) || claims.has(key) || !shared.caches.isVictim(key))) {
             return Execution.unchanged(Reply.of(false));
         }
         // The end of a claim never waits for a latch either: the holder cannot have seen the claimed elements.
         long heldNanos = request.holder() != 0
                 ? latches.take(key, request.holder(), shard.clock().monotonicNanos())
                 : latches.isHeld(key) && !Claim.isEndedBy(command) ? Latches.TAKEN : 0;
-        if (heldNanos == Latches.TAKEN || claims.block(command)) {
+        if (heldNanos == Latches.TAKEN || isBlocked || waitsForClaims(command, claims)) {
             return null;
         }
         boolean defers = request.mode().isDeferred() && (!runner.isStaged(key) || latches.isWritten(key));
         try {
-            Execution execution = execute(command, replica, own, heldNanos);
+            Execution execution = execute(command, found, own, heldNanos);
             if (execution.delta() != null
                     && (request.holder() != 0
                             || request.mode().isNamed()
@@ -279,7 +336,9 @@ final class CommandTask implements Task {
             claims.ran(command, execution.reply(), shard.clock().monotonicNanos());
             return execution;
         } finally {
-            if (runner.awaitsBatch(key) && defers) {
+            if (runner.awaitsBatch(key) && defers && request.mode().isUndoable()) {
+                shard.deferAlone(replica);
+            } else if (runner.awaitsBatch(key) && defers) {
                 shard.defer(replica, command.sizeBytes());
             } else if (runner.awaitsBatch(key)) {
                 awaitsBatch = true;
@@ -288,8 +347,9 @@ final class CommandTask implements Task {
         }
     }
 
-    private Execution execute(Command command, Replica replica, Actor own, long heldNanos) {
-        Shard shard = first.shard();
+    private Execution execute(Command command, StorageState.Found found, Actor own, long heldNanos) {
+        Replica replica = found.replica();
+        Shard shard = found.shard();
         CommandRunner runner = replica.commands();
         CommandId id = request.id().plus(done.size());
         // Only a client that chooses ids can use one twice, so other commands are spared the hashing.
@@ -302,17 +362,17 @@ final class CommandTask implements Task {
         }
         long wallMillis = shard.clock().wallMillis();
         shard.allowPauses(replica);
-        Execution execution = runInCache(
-                runner,
-                runner.claims().prepare(command),
-                new CommandRunner.Attempt(
-                        id,
-                        request.mode(),
-                        own,
-                        shard::nextTime,
-                        instantOf(request, wallMillis, TimeUnit.NANOSECONDS.toMillis(heldNanos)),
-                        wallMillis,
-                        mayAdd && shared.caches.admits(command.key())));
+        CommandRunner.Attempt attempt = new CommandRunner.Attempt(
+                id,
+                request.mode(),
+                own,
+                shard::nextTime,
+                instantOf(request, wallMillis, TimeUnit.NANOSECONDS.toMillis(heldNanos)),
+                wallMillis,
+                mayAdd && shared.caches.admits(command.key()));
+        Command prepared = runner.claims().prepare(command);
+        Execution execution =
+                isUndoable(command) ? runUndoably(found, prepared, attempt) : runInCache(runner, prepared, attempt);
         execution = execution.replying(runner.claims().corrected(command, execution.reply()));
         if (execution.delta() != null && request.mode().isRemembered()) {
             shared.recent.add(id, command, new RecentExecutions.Remembered(execution, digest));
@@ -334,6 +394,32 @@ final class CommandTask implements Task {
                     "its request id belongs to another write of the key");
         }
         return earlier.execution();
+    }
+
+    private Execution runUndoably(StorageState.Found found, Command command, CommandRunner.Attempt attempt) {
+        StagedProgram program = shared.programs.openFor(request.holder());
+        if (!shared.programs.hasRoomFor(program)) {
+            throw new NotServedException(Refusal.Reason.OVERLOADED, "scripts and transactions hold too much memory");
+        }
+        Replica replica = found.replica();
+        replica.commands().beginUndoable(program, attempt.own());
+        Execution execution = null;
+        long undoBytes;
+        try {
+            execution = runInCache(replica.commands(), command, attempt);
+        } finally {
+            undoBytes = replica.rollbackLog().endWrite();
+            if (undoBytes > 0) {
+                shared.programs.wrote(
+                        program,
+                        command.key(),
+                        execution == null ? null : execution.delta(),
+                        undoBytes,
+                        found.replica(),
+                        found.shard());
+            }
+        }
+        return undoBytes == 0 ? execution : execution.undoable(undoBytes);
     }
 
     /** Runs a command under the limit of its database, if that has one. */

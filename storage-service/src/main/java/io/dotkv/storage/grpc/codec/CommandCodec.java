@@ -39,6 +39,7 @@ public final class CommandCodec {
                 .setLocal(request.mode().isLocal())
                 .setHasAsked(request.mode().hasAsked())
                 .setDoubtsDeadlines(request.mode().doubtsDeadlines())
+                .setUndoable(request.mode().isUndoable())
                 .setTakesPayloadArguments(true)
                 .setTimeoutMicros(TimeLimits.microsLeft(request.deadlineNanos(), nowNanos));
         for (Command command : request.commands()) {
@@ -66,7 +67,8 @@ public final class CommandCodec {
                         request.getDeferred(),
                         request.getLocal(),
                         request.getHasAsked(),
-                        request.getDoubtsDeadlines()),
+                        request.getDoubtsDeadlines(),
+                        request.getUndoable()),
                 deadlineNanos);
     }
 
@@ -93,6 +95,7 @@ public final class CommandCodec {
                 encoded.setDelta(AlgebraCodec.encode(
                                 PayloadArguments.leaveOut(execution.delta(), arguments, encoded::addPayloadArguments)))
                         .setRequestId(execution.requestId())
+                        .setUndoBytes(execution.undoBytes())
                         .setDeleted(execution.effect() == Executed.Effect.DELETED);
             }
         }
@@ -123,7 +126,13 @@ public final class CommandCodec {
             throw new MalformedException("the change of a command has no event");
         }
         Executed.Effect effect = execution.getDeleted() ? Executed.Effect.DELETED : Executed.Effect.CHANGED;
-        return new Execution(reply, effect, delta, execution.getRequestId(), execution.getFence());
+        return new Execution(
+                reply,
+                effect,
+                delta,
+                execution.getRequestId(),
+                execution.getFence(),
+                Math.clamp(execution.getUndoBytes(), 0, Integer.MAX_VALUE));
     }
 
     private static CommandReply encode(Reply reply) {

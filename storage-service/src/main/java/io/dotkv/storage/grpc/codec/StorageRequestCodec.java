@@ -10,6 +10,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Update;
+import io.dotkv.proto.storage.v1.ApplyAllRequest;
 import io.dotkv.proto.storage.v1.ApplyRequest;
 import io.dotkv.proto.storage.v1.AssumeRequest;
 import io.dotkv.proto.storage.v1.FindWriteRequest;
@@ -20,6 +21,7 @@ import io.dotkv.proto.storage.v1.ScanRequest;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.Mutation;
+import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.api.ReleasedPartition;
@@ -171,6 +173,21 @@ public final class StorageRequestCodec {
                 placement(request.getPlacement()),
                 AlgebraCodec.decode(request.getDelta()),
                 requestId(request.getRequestId(), request.getRequestIdBytes()),
+                deadlineNanos);
+    }
+
+    public static ApplyAllRequest encode(Requests.ApplyAll request, long nowNanos) {
+        return ApplyAllRequest.newBuilder()
+                .setPlacement(request.placement())
+                .setWrites(AlgebraCodec.encode(request.writes().encode()))
+                .setTimeoutMicros(TimeLimits.microsLeft(request.deadlineNanos(), nowNanos))
+                .build();
+    }
+
+    public static Requests.ApplyAll decode(ApplyAllRequest request, long deadlineNanos) throws MalformedException {
+        return new Requests.ApplyAll(
+                placement(request.getPlacement()),
+                PackedWrites.decode(AlgebraCodec.decode(request.getWrites())),
                 deadlineNanos);
     }
 

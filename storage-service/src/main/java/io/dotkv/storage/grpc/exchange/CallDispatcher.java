@@ -80,6 +80,11 @@ final class CallDispatcher {
                                     call.getApply(),
                                     limits.deadline(call.getApply().getTimeoutMicros(), now)))
                             .whenComplete(answer::ofApply);
+                case APPLY_ALL ->
+                    storage.call(StorageRequestCodec.decode(
+                                    call.getApplyAll(),
+                                    limits.deadline(call.getApplyAll().getTimeoutMicros(), now)))
+                            .whenComplete(answer::ofApply);
                 case PAXOS ->
                     storage.call(new Requests.Paxos(PaxosCodec.decode(
                                     call.getPaxos(),

@@ -49,6 +49,13 @@ record CallForm<Q, T>(
             _ -> true,
             new Packing<>(CallForm::pack, null, done -> done));
 
+    static final CallForm<Requests.ApplyAll, Confirmation> APPLY_ALL = new CallForm<>(
+            (call, apply, now) -> call.setApplyAll(StorageRequestCodec.encode(apply, now)),
+            Reply.AnswerCase.DURABLE,
+            (reply, _) -> StorageAnswerCodec.decode(reply.getDurable()),
+            _ -> true,
+            null);
+
     static final CallForm<Requests.Execute, List<Execution>> EXECUTE = new CallForm<>(
             (call, execute, now) -> call.setExecute(CommandCodec.encode(execute, now)),
             Reply.AnswerCase.EXECUTED,

@@ -65,6 +65,12 @@ public final class ExchangeLinks {
         return call;
     }
 
+    /** Sends a call with the deltas of several partitions, and returns it. All such calls arrive in order. */
+    public <C extends PendingCall> C sendPacked(C call) {
+        links.getFirst().send(call);
+        return call;
+    }
+
     /** Sends a call that brings these commands, and returns it. */
     public <C extends PendingCall> C sendCommands(List<Command> commands, C call) {
         int stream = streamOf(commands.getFirst().key());

@@ -67,6 +67,10 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         return new SingleCall<>(CallForm.APPLY, request, request.deadlineNanos());
     }
 
+    public static SingleCall<?, Confirmation> applyAll(Requests.ApplyAll request) {
+        return new SingleCall<>(CallForm.APPLY_ALL, request, request.deadlineNanos());
+    }
+
     public static SingleCall<?, PaxosReply> paxos(PaxosCall request) {
         return new SingleCall<>(CallForm.PAXOS, request, request.deadlineNanos());
     }

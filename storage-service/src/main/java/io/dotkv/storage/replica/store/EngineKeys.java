@@ -38,6 +38,8 @@ import java.util.Arrays;
  * 18 the same key, order    digest of the name of an element of a large sorted set or list
  * 19 the same key, digest   mark of an element of a large collection that was filled again after a delete
  * 20 the same key, more     what is derived from the consumer groups of a stream
+ * 21 key                    a row as it was before an open program, see RollbackLog
+ * 253 (partition 65,535)    slot: the writes of a program that waits for a second replica
  * 254 (partition 65,535)    node, id: a write that is kept for a replica on another node
  * 255 (partition 65,535)    id of the storage
  * </pre>
@@ -61,6 +63,7 @@ public final class EngineKeys extends RebuildKeys {
     private static final byte ELEMENT_ORDER = 18;
     private static final byte ELEMENT_DIGESTS = 19;
     private static final byte STREAM_GROUPS = 20;
+    private static final byte UNDO = 21;
     private static final int LOG_BYTES = HEADER + 16;
 
     public EngineKeys(PartitionId partition) {
@@ -197,6 +200,15 @@ public final class EngineKeys extends RebuildKeys {
     /** What the counts and the lists of the consumer groups of a stream begin with. */
     public byte[] streamGroups(Key control) {
         return place(STREAM_GROUPS, control.bytes().array());
+    }
+
+    /** Where a row is kept as it was before an open program. */
+    public byte[] undo(Bytes key) {
+        return place(UNDO, key.length()).put(key.array()).array();
+    }
+
+    public byte[] undoEnd() {
+        return place((byte) (UNDO + 1), 0).array();
     }
 
     public byte[] resume() {

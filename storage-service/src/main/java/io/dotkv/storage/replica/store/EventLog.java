@@ -6,6 +6,8 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.View;
 import java.util.Collection;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The clock of a replica and its log: for each recent event, the key that it changed.
@@ -37,6 +39,7 @@ public final class EventLog {
     private boolean checkpointDue;
     private long sinceCheckpoint;
     private int checkpointEvents = CHECKPOINT_EVENTS;
+    private Supplier<@Nullable Dot> firstKept = () -> null;
 
     public EventLog(PartitionStore store, View view, long retention) {
         this.retention = retention;
@@ -108,9 +111,21 @@ public final class EventLog {
         return !clock.wholeBoots().equals(recordsGone);
     }
 
+    /** Sets who names an event whose record stays, with those of its actor's later events. Null stands for none. */
+    public void keepFrom(Supplier<@Nullable Dot> first) {
+        firstKept = first;
+    }
+
+    /** Takes events out of the clock and the log with the next batch, as if they had never been applied. */
+    public void forget(DotSet events) {
+        clock = clock.minus(events);
+        leaving = leaving.union(events);
+        checkpointDue = true;
+    }
+
     /** Drops the records of these events with the next batch. */
     public void prune(DotSet confirmed) {
-        DotSet news = recorded(confirmed);
+        DotSet news = firstKept.get() == null ? recorded(confirmed) : DotSet.EMPTY;
         if (!news.isEmpty()) {
             leaving = leaving.union(news);
             pruned = pruned.union(news);
@@ -180,6 +195,10 @@ public final class EventLog {
 
     private void prune(Engine.Batch batch, EngineKeys keys, Actor actor) {
         long last = clock.highest(actor) - retention - extraRetention;
+        Dot kept = firstKept.get();
+        if (kept != null && kept.actor().equals(actor)) {
+            last = Math.min(last, kept.counter() - 1);
+        }
         if (last < 1) {
             return;
         }

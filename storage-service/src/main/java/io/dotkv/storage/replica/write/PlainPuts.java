@@ -44,10 +44,13 @@ public final class PlainPuts {
 
     /**
      * Whether the stored row and the clock are the whole state of a key. They are not if the open batch has changed the
-     * key, or while the replica has received only a part of a full answer to a pull.
+     * key, or while the replica has received only a part of a full answer to a pull. A write that can be undone needs
+     * the old row.
      */
     private boolean isSettled(Key key) {
-        return !staging.changes(key) && rows.answers().areNone();
+        return !staging.changes(key)
+                && rows.answers().areNone()
+                && !staging.rollbackLog().isRecording();
     }
 
     /**

@@ -78,6 +78,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         this.writeIds = new WriteIds(writes, store.unnamed(engine));
         this.plainPuts = new PlainPuts(this, recent);
         store.forEachResidual(engine, recent::residualCame);
+        log.keepFrom(staging.rollbackLog()::firstEvent);
     }
 
     /** The clock as of the last staged change. */
@@ -389,6 +390,11 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         enterClock(delta);
         writes.unsettle(delta.key());
         staging.replaceDamaged(delta.key(), isMarked, new Row(delta.leaves(), delta.context()).strip(clock()));
+    }
+
+    /** Stages an earlier state of a row in place of the present one, which is damaged. */
+    public void restoreDamaged(Key key, Row earlier) {
+        staging.replaceDamaged(key, store.isMarkedResidual(engine, key), earlier);
     }
 
     private void enterClock(Delta delta) {

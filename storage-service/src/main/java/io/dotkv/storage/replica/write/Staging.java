@@ -35,6 +35,7 @@ public final class Staging {
     private final ChangedKeys changedKeys = new ChangedKeys();
     private final RowSummaries summaries = new RowSummaries();
     private final WatchStamps stamps = new WatchStamps();
+    private final RollbackLog rollbackLog = new RollbackLog();
 
     /** Each batch has a map of its own, since readers may still look into that of the last. */
     private Map<Key, RowChange> changes = Map.of();
@@ -91,7 +92,11 @@ public final class Staging {
     }
 
     public boolean isEmpty() {
-        return changes.isEmpty() && events.isEmpty() && named.isEmpty() && restated.isEmpty();
+        return changes.isEmpty()
+                && events.isEmpty()
+                && named.isEmpty()
+                && restated.isEmpty()
+                && !rollbackLog.hasEnded();
     }
 
     /** The row that a key will have, or null when it is not changed. */
@@ -125,6 +130,11 @@ public final class Staging {
         return stamps;
     }
 
+    /** It sees each event and each change of a row. */
+    public RollbackLog rollbackLog() {
+        return rollbackLog;
+    }
+
     public int eventCount() {
         return events.size();
     }
@@ -136,6 +146,7 @@ public final class Staging {
     void event(Dot dot, Key key, @Nullable WriteId name, @Nullable AttemptFacts facts) {
         events.add(new Event(dot, key, name, facts));
         stamps.written(key);
+        rollbackLog.event(dot, key);
     }
 
     /** The name of an event that has a record without one. */
@@ -150,6 +161,7 @@ public final class Staging {
 
     /** Changes a row that is at present so, in the engine or here. */
     public void change(Key key, Row present, Row after) {
+        rollbackLog.changing(key, present, after);
         RowChange earlier = changes.get(key);
         if (earlier != null || !after.equals(present)) {
             preview.changing(key, present, null, after);
@@ -170,6 +182,7 @@ public final class Staging {
      */
     void overwrite(Key key, @Nullable RowSummary old, Row after) {
         Row before = old != null && old.dot() == null ? Row.EMPTY : null;
+        rollbackLog.changing(key, null, after);
         preview.changing(key, before, old, after);
         put(key, new RowChange(before, old, false, after), false, 0);
         listener.changed(key, before, after);
@@ -177,6 +190,7 @@ public final class Staging {
 
     /** Replaces a row that is not changed yet and cannot be read, but may be marked for a residual context. */
     void replaceDamaged(Key key, boolean isMarked, Row after) {
+        rollbackLog.changing(key, null, after);
         put(key, new RowChange(null, null, isMarked, after), isMarked, 0);
         listener.changed(key, null, after);
     }
@@ -287,6 +301,7 @@ public final class Staging {
             expiries.move(key, 0, ExpiryIndex.RESTATE);
         }
         expiries.addTo(batch);
+        rollbackLog.addTo(batch, keys);
         for (Event event : events) {
             addRecord(batch, keys, event);
         }

@@ -1,0 +1,119 @@
+package io.dotkv.replication.command;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.ProgramCommands;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the programs again that the own storage has committed, and whose coordinators have not brought them to a second
+ * replica: after a restart, a cut, or the end of a coordinator. Until then the storage holds their rows back.
+ *
+ * <p>A program is released without a second replica if there is none that could take all of it, or if a replica refuses
+ * it for good. Pulls then spread it by partition.
+ *
+ * <p>{@link #tick} from one thread; answers come on any.
+ */
+public final class ProgramResend {
+    private static final Logger LOG = LoggerFactory.getLogger(ProgramResend.class);
+    private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final Clock clock;
+    private final AtomicBoolean isRunning = new AtomicBoolean();
+
+    public ProgramResend(Clock clock) {
+        this.clock = clock;
+    }
+
+    /** Called several times a second. */
+    public void tick(Topology topology) {
+        ReplicaClient own = topology.all().getFirst();
+        if (!own.isOwn() || !topology.supports(Feature.HOMES) || !isRunning.compareAndSet(false, true)) {
+            return;
+        }
+        own.execute(callOf(ProgramCommands.LIST_UNREPLICATED, topology), outcome -> {
+            List<CompletableFuture<Boolean>> sent = new ArrayList<>(0);
+            if (outcome instanceof Outcome.Done<List<Execution>>(List<Execution> done)
+                    && done.getFirst().reply() instanceof Reply.Items listed) {
+                listed.items().forEach(program -> sent.add(send(program, own, topology)));
+            }
+            var _ = CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new))
+                    .thenRun(() -> isRunning.set(false));
+        });
+    }
+
+    private CompletableFuture<Boolean> send(Reply program, ReplicaClient own, Topology topology) {
+        try {
+            PackedWrites writes =
+                    PackedWrites.decode(program instanceof Reply.Bulk(Bytes encoded) ? encoded : Bytes.EMPTY);
+            return mayRelease(writes, topology).whenComplete((isReleased, _) -> {
+                if (isReleased) {
+                    own.execute(callOf(ProgramCommands.replicated(writes.first().delta()), topology), _ -> {});
+                }
+            });
+        } catch (MalformedException e) {
+            LOG.error("The own storage has listed an unreadable script or transaction: {}", e.getMessage());
+            return CompletableFuture.completedFuture(false);
+        }
+    }
+
+    private CompletableFuture<Boolean> mayRelease(PackedWrites writes, Topology topology) {
+        List<ReplicaClient> others = topology.homeOrder(Consistency.DEFAULT).stream()
+                .filter(replica -> !replica.isOwn())
+                .toList();
+        Requests.ApplyAll call =
+                new Requests.ApplyAll(topology.placement(), writes, clock.monotonicNanos() + CALL_NANOS);
+        CompletableFuture<Boolean> mayRelease = new CompletableFuture<>();
+        CompletionStage<Boolean> isHopeless = CompletableFuture.completedFuture(others.isEmpty());
+        for (ReplicaClient other : others) {
+            CompletableFuture<Outcome<Confirmation>> answer = new CompletableFuture<>();
+            other.applyAll(call, outcome -> {
+                if (outcome instanceof Outcome.Done) {
+                    mayRelease.complete(true);
+                }
+                answer.complete(outcome);
+            });
+            isHopeless = isHopeless.thenCombine(answer, (before, outcome) -> before || isRetired(outcome));
+        }
+        var _ = isHopeless.thenAccept(mayRelease::complete);
+        return mayRelease;
+    }
+
+    /** Actors are retired when all replicas have the same events, and a leaf of one can only come by a pull. */
+    private static boolean isRetired(Outcome<Confirmation> outcome) {
+        return outcome instanceof Outcome.Refused<Confirmation>(Refusal refusal)
+                && refusal.reason() == Refusal.Reason.RETIRED;
+    }
+
+    private Requests.Execute callOf(Command command, Topology topology) {
+        return new Requests.Execute(
+                topology.placement(),
+                List.of(command),
+                new CommandId(1, 1),
+                0,
+                0,
+                new Requests.Execute.Mode(Requests.Execute.Retries.NONE, false, false),
+                clock.monotonicNanos() + CALL_NANOS);
+    }
+}

@@ -1,0 +1,130 @@
+package io.dotkv.replication.coordinate;
+
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.StagedWrites;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.StampedWrite;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings the writes of a program or a pipeline to their level, once they are durable at the replica that made them.
+ * Each replica of the home gets all of them in one call, and stores them in one batch.
+ *
+ * <p>A partition can have further replicas: in other regions, or because it moves. These get their writes one by one,
+ * after the replicas of the home have confirmed. So do all replicas if there is no home, or one call would be too
+ * large.
+ *
+ * @param subject names the writes in messages
+ * @param owner the admitted request, which watches the deadline
+ */
+public record PackedSpread(
+        PackedWrites writes,
+        Consistency level,
+        long deadlineNanos,
+        Supplier<String> subject,
+        RunningCoordination<?> owner) {
+    private static final long MAX_PACKED_BYTES = 2 * StagedWrites.MAX_WHOLE_BYTES;
+
+    /** The level among the replicas of the home. Which of them are in the own zone is left to the single writes. */
+    static Consistency levelAtHome(Topology topology, Consistency level) {
+        return isOfZone(topology, level) ? Consistency.ONE : level.in(topology.hasRegions());
+    }
+
+    private static boolean isOfZone(Topology topology, Consistency level) {
+        return level == Consistency.LOCAL_QUORUM && !topology.hasRegions();
+    }
+
+    private boolean isPackedUnder(Topology topology) {
+        return !topology.homeOrder(level).isEmpty() && writes.weightBytes() <= MAX_PACKED_BYTES;
+    }
+
+    /** Whether the level needs a second replica to have all writes at once. */
+    public boolean needsSecondReplica(Topology topology) {
+        int replicas = topology.homeOrder(level).size();
+        return isPackedUnder(topology)
+                && replicas > 1
+                && levelAtHome(topology, level).required(replicas) > 1;
+    }
+
+    /**
+     * @param topology one that was known before the writes were confirmed anywhere
+     * @param onPacked is told when the replicas of the home have reached the level
+     * @param onEnd is told once, on any thread. The value is the least number of replicas that have confirmed a write
+     */
+    public void start(
+            Topology topology, NodeId origin, long fence, Runnable onPacked, Consumer<Result<Integer>> onEnd) {
+        if (!isPackedUnder(topology)) {
+            spreadEach(writes.all(), topology, single -> single.startDurable(origin, fence), onEnd);
+            return;
+        }
+        PendingSpread.ofPacked(requestOf(writes.first(), writes), topology, owner, (result, round) -> {
+                    Topology newest =
+                            Objects.requireNonNull(owner.port.topology().get());
+                    if (result instanceof Result.Done<Copies>(Copies copies)) {
+                        onPacked.run();
+                        List<PackedWrites.Write> further = writes.all().stream()
+                                .filter(write -> hasFurtherReplicas(write, round.topology()))
+                                .toList();
+                        spreadEach(
+                                further,
+                                round.topology(),
+                                single -> single.startAfter(round),
+                                least -> onEnd.accept(least.map(count -> further.size()
+                                                == writes.all().size()
+                                        ? count
+                                        : Math.min(count, copies.replicas().size()))));
+                    } else if (!isPackedUnder(newest)) {
+                        spreadEach(writes.all(), topology, single -> single.startDurable(origin, fence), onEnd);
+                    } else {
+                        onEnd.accept(result.map(_ -> 0));
+                    }
+                })
+                .startDurable(origin, fence);
+    }
+
+    private boolean hasFurtherReplicas(PackedWrites.Write write, Topology topology) {
+        PartitionId partition = topology.partitionOf(write.delta().key());
+        return isOfZone(topology, level)
+                || topology.layout().placementOf(partition).isMoving()
+                || topology.targetsOfWrite(partition, level).length
+                        > topology.homeOrder(level).size();
+    }
+
+    private void spreadEach(
+            List<PackedWrites.Write> some,
+            Topology topology,
+            Consumer<PendingSpread> start,
+            Consumer<Result<Integer>> onEnd) {
+        CompletionStage<Result<Integer>> all = Result.done(Integer.MAX_VALUE);
+        for (PackedWrites.Write write : some) {
+            CompletableFuture<Result<Copies>> ended = new CompletableFuture<>();
+            start.accept(new PendingSpread(requestOf(write, null), topology, owner, ended::complete));
+            all = all.thenCombine(
+                    ended,
+                    (others, one) -> others.flatMap(least ->
+                            one.map(copies -> Math.min(least, copies.replicas().size()))));
+        }
+        var _ = all.thenAccept(onEnd);
+    }
+
+    private SpreadRequest requestOf(PackedWrites.Write write, @Nullable PackedWrites packed) {
+        return new SpreadRequest(
+                new StampedWrite(write.delta(), 0, false),
+                level,
+                write.requestId(),
+                deadlineNanos,
+                SpreadRequest.OnFailure.RESEND,
+                subject,
+                packed);
+    }
+}

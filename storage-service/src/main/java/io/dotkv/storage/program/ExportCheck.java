@@ -1,0 +1,81 @@
+package io.dotkv.storage.program;
+
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.storage.program.StagedProgram.State;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Finds out whether what was read of some partitions may leave the storage. It is made before the read, and asked after
+ * it. It waits only for the programs that the read can have seen, so later ones do not starve it.
+ *
+ * <p>Any thread.
+ */
+public final class ExportCheck {
+    private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final StagedPrograms programs;
+    private final Function<Key, PartitionId> partitionOf;
+    private final Clock clock;
+    private final long undoneBefore;
+    private final long untilNanos;
+
+    public ExportCheck(StagedPrograms programs, Function<Key, PartitionId> partitionOf, Clock clock) {
+        this.programs = programs;
+        this.partitionOf = partitionOf;
+        this.clock = clock;
+        this.undoneBefore = programs.undone();
+        this.untilNanos = clock.monotonicNanos() + WAIT_NANOS;
+    }
+
+    /**
+     * The partitions among those that were read which may show a program that is undone, or is not over in time.
+     *
+     * @param isForReplica whether a committed program counts as over only when a second replica has it
+     */
+    public CompletionStage<Set<PartitionId>> heldBack(Set<PartitionId> read, boolean isForReplica) {
+        List<StagedProgram> seen = programs.listed();
+        if (programs.undone() != undoneBefore) {
+            return CompletableFuture.completedFuture(read);
+        }
+        CompletionStage<Set<PartitionId>> all = CompletableFuture.completedFuture(Set.of());
+        for (StagedProgram program : seen) {
+            List<PartitionId> shared = program.isShown()
+                    ? program.keys().stream()
+                            .map(partitionOf)
+                            .filter(read::contains)
+                            .toList()
+                    : List.of();
+            if (!shared.isEmpty()) {
+                CompletableFuture<Boolean> isOver = new CompletableFuture<>();
+                watch(program, isForReplica, isOver);
+                all = all.thenCombine(isOver, (held, mayGo) -> mayGo ? held : with(held, shared));
+            }
+        }
+        return all;
+    }
+
+    private static Set<PartitionId> with(Set<PartitionId> some, List<PartitionId> more) {
+        Set<PartitionId> all = new TreeSet<>(some);
+        all.addAll(more);
+        return all;
+    }
+
+    private void watch(StagedProgram program, boolean isForReplica, CompletableFuture<Boolean> isOver) {
+        State state = program.state();
+        if (state == State.SETTLED || (state == State.UNREPLICATED && !isForReplica)) {
+            isOver.complete(true);
+        } else if (state == State.UNDONE || programs.isClosed() || clock.monotonicNanos() - untilNanos >= 0) {
+            isOver.complete(false);
+        } else {
+            program.await(() -> watch(program, isForReplica, isOver));
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.dotkv.storage.program;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.engine.Cursor;
+import io.dotkv.storage.api.engine.DamagedDataException;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.shard.EngineHealth;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The stored writes of the committed programs that no second replica is known to have. A record lies in a numbered
+ * slot. The next program overwrites an obsolete one, so under load nothing has to be deleted. An obsolete record that a
+ * crash leaves is only sent once more.
+ *
+ * <pre>
+ * key    2 bytes partition 65,535, byte 253, 4 bytes slot
+ * value  {@link PackedWrites}
+ * </pre>
+ *
+ * <p>Any thread.
+ */
+final class ProgramRecords {
+    private static final Logger LOG = LoggerFactory.getLogger(ProgramRecords.class);
+    private static final byte[] START = {(byte) 0xff, (byte) 0xff, (byte) 0xfd};
+    private static final byte[] END = {(byte) 0xff, (byte) 0xff, (byte) 0xfe};
+
+    private final Engine engine;
+    private final EngineHealth engineHealth;
+    private final BitSet taken = new BitSet();
+    private final ArrayDeque<Integer> obsolete = new ArrayDeque<>();
+
+    record Stored(int slot, PackedWrites writes) {
+        byte[] key() {
+            return keyOf(slot);
+        }
+    }
+
+    ProgramRecords(Engine engine, EngineHealth engineHealth) {
+        this.engine = engine;
+        this.engineHealth = engineHealth;
+    }
+
+    private static byte[] keyOf(int slot) {
+        return ByteBuffer.allocate(START.length + Integer.BYTES)
+                .put(START)
+                .putInt(slot)
+                .array();
+    }
+
+    /** Those of earlier processes. A program whose record is damaged reaches the other replicas by pulls. */
+    synchronized List<Stored> load() {
+        List<Stored> found = new ArrayList<>();
+        try (Cursor records = engine.scan(START, END)) {
+            while (records.next()) {
+                int slot = ByteBuffer.wrap(records.key()).getInt(START.length);
+                taken.set(slot);
+                try {
+                    found.add(new Stored(slot, PackedWrites.decode(Bytes.wrap(records.value()))));
+                } catch (MalformedException e) {
+                    LOG.warn("The record of a script or transaction is damaged: {}", e.getMessage());
+                    obsolete.add(slot);
+                }
+            }
+        } catch (DamagedDataException e) {
+            LOG.warn("The records of scripts and transactions are damaged: {}", e.getMessage());
+        }
+        return found;
+    }
+
+    /** Gives writes a slot. The caller stores them in the batch that commits their program. */
+    synchronized Stored place(PackedWrites writes) {
+        int slot = obsolete.isEmpty() ? taken.nextClearBit(0) : obsolete.pop();
+        taken.set(slot);
+        return new Stored(slot, writes);
+    }
+
+    synchronized void release(Stored record) {
+        obsolete.push(record.slot);
+    }
+
+    synchronized boolean hasObsolete() {
+        return !obsolete.isEmpty();
+    }
+
+    /** A slot is used again only after its deletion is written, which would otherwise hit the next record. */
+    void deleteObsolete() {
+        List<Integer> slots;
+        synchronized (this) {
+            slots = List.copyOf(obsolete);
+            obsolete.clear();
+        }
+        if (slots.isEmpty() || engineHealth.failure() != null) {
+            return;
+        }
+        Engine.Batch batch = new Engine.Batch();
+        slots.forEach(slot -> batch.delete(keyOf(slot)));
+        try {
+            engine.write(batch, false);
+        } catch (EngineException e) {
+            engineHealth.fail(e);
+        }
+        synchronized (this) {
+            slots.forEach(taken::clear);
+        }
+    }
+}

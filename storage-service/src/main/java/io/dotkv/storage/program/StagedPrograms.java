@@ -1,0 +1,356 @@
+package io.dotkv.storage.program;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.ProgramCommands;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.program.StagedProgram.State;
+import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.replica.write.RollbackLog;
+import io.dotkv.storage.shard.EngineHealth;
+import io.dotkv.storage.shard.JointRounds;
+import io.dotkv.storage.shard.Shard;
+import io.dotkv.storage.shard.Task;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The programs of a storage that are open, or that no second replica is known to have. It tells who has to wait for
+ * them, because no part of such a program may reach another replica alone:
+ *
+ * <ul>
+ *   <li>Until a program is committed or undone, nobody else reads or changes its keys.
+ *   <li>Until a second replica has it, no other write begins at its keys, and their rows are not exported.
+ * </ul>
+ *
+ * <p>A program is undone when its holder releases one of its keys without a commit, or makes no call for {@value
+ * #LEASE_TICKS} ticks. Ticks stand still with the process, so a pause undoes nothing.
+ *
+ * <p>Any thread; never blocks.
+ */
+public final class StagedPrograms {
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int LEASE_TICKS = 5;
+
+    /** For so long the replication of a program is left to its coordinator. */
+    private static final int COORDINATOR_TICKS = 2;
+
+    /** With so much in all programs, only small ones go on. With twice as much, none does. */
+    private static final long FULL_BYTES = 64 << 20;
+
+    private static final long SMALL_BYTES = 1 << 20;
+    private static final int MAX_LISTED = 64;
+
+    private final JointRounds rounds;
+    private final ProgramRecords records;
+    private final Scheduler timer;
+    private final Map<Long, StagedProgram> openByHolder = new ConcurrentHashMap<>();
+    private final Map<Key, StagedProgram> byKey = new ConcurrentHashMap<>();
+    private final Set<StagedProgram> all = new LinkedHashSet<>();
+    private final AtomicLong heldBytes = new AtomicLong();
+    private final AtomicLong undone = new AtomicLong();
+    private boolean isTicking;
+    private boolean isClosed;
+
+    public StagedPrograms(Engine engine, EngineHealth engineHealth, JointRounds rounds, Scheduler timer) {
+        this.rounds = rounds;
+        this.records = new ProgramRecords(engine, engineHealth);
+        this.timer = timer;
+    }
+
+    /** Where the tasks of programs and pipelines run, which can use several shards. */
+    public JointRounds rounds() {
+        return rounds;
+    }
+
+    /** Finds the programs that an earlier process has committed last. */
+    public void start() {
+        for (ProgramRecords.Stored record : records.load()) {
+            StagedProgram program = new StagedProgram(0);
+            record.writes().all().forEach(write -> note(program, write.delta().key(), write.delta(), 0));
+            program.storedAs(record);
+            program.shown();
+            program.move(State.OPEN, State.UNREPLICATED);
+            program.idle(COORDINATOR_TICKS);
+            add(program);
+        }
+    }
+
+    /**
+     * The program for which a command or a mutation has to wait, if there is one.
+     *
+     * @param holder whose open program it may pass; 0 for none
+     */
+    public @Nullable StagedProgram blocking(Key row, long holder, boolean writes) {
+        StagedProgram program = of(row);
+        if (program == null || (program.holder() == holder && program.state() == State.OPEN)) {
+            return null;
+        }
+        return writes || program.isUndecided() ? program : null;
+    }
+
+    /** The program for which a delta of another replica has to wait, if there is one. */
+    public @Nullable StagedProgram undecided(Key row) {
+        return blocking(row, 0, false);
+    }
+
+    /** Any program that may still be undone at a replica. */
+    public @Nullable StagedProgram undecidedAt(Replica replica) {
+        return listed().stream()
+                .filter(program -> program.isUndecided() && program.replicas().containsKey(replica))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The program whose changes a row may have shown that was just read, if they must not be exported yet. */
+    public @Nullable StagedProgram showing(Key row) {
+        StagedProgram program = of(row);
+        return program != null && program.isShown() ? program : null;
+    }
+
+    private @Nullable StagedProgram of(Key row) {
+        StagedProgram program = byKey.isEmpty() ? null : byKey.get(RollbackLog.ownerOf(row));
+        return program == null || program.isOver() ? null : program;
+    }
+
+    /** How many programs were undone. If that grows during a read, the read may have seen one of them. */
+    public long undone() {
+        return undone.get();
+    }
+
+    synchronized boolean isClosed() {
+        return isClosed;
+    }
+
+    synchronized List<StagedProgram> listed() {
+        return List.copyOf(all);
+    }
+
+    /** The open program of a holder, or a new one that counts from its first {@linkplain #wrote write}. */
+    public StagedProgram openFor(long holder) {
+        return Objects.requireNonNullElseGet(openByHolder.get(holder), () -> new StagedProgram(holder));
+    }
+
+    public boolean hasRoomFor(StagedProgram program) {
+        long bytes = heldBytes.get();
+        return bytes < FULL_BYTES || (bytes < 2 * FULL_BYTES && program.heldBytes() < SMALL_BYTES);
+    }
+
+    /**
+     * A command has changed rows. On the thread of the shard.
+     *
+     * @param delta null if it has failed after that
+     * @param undoBytes what the rollback log holds for it
+     */
+    public void wrote(
+            StagedProgram program, Key key, @Nullable Delta delta, long undoBytes, Replica replica, Shard shard) {
+        boolean isFirst = program.heldBytes() == 0;
+        program.uses(replica, shard);
+        note(program, key, delta, undoBytes);
+        if (isFirst) {
+            openByHolder.put(program.holder(), program);
+            add(program);
+        }
+    }
+
+    private void note(StagedProgram program, Key key, @Nullable Delta delta, long undoBytes) {
+        long bytes = undoBytes + (delta == null ? 0 : delta.weightBytes());
+        program.wrote(key, delta, bytes);
+        heldBytes.addAndGet(bytes);
+        byKey.put(key, program);
+    }
+
+    private synchronized void add(StagedProgram program) {
+        all.add(program);
+        tickLater();
+    }
+
+    /** Renews the lease of the caller's program, or undoes the program if the call releases one of its keys. */
+    public void called(Requests.Execute request) {
+        StagedProgram program = request.holder() == 0 ? null : openByHolder.get(request.holder());
+        if (program != null) {
+            program.touch();
+            for (Command command : request.commands()) {
+                if (command.verb().equals(Verbs.RELEASE) && program.equals(byKey.get(command.key()))) {
+                    undo(program);
+                }
+            }
+        }
+    }
+
+    private void undo(StagedProgram program) {
+        if (beginEnd(program)) {
+            rounds.insist(new Undo(program));
+        }
+    }
+
+    /** Returns false if it is not open any more. */
+    private boolean beginEnd(StagedProgram program) {
+        openByHolder.remove(program.holder(), program);
+        return program.move(State.OPEN, State.ENDING);
+    }
+
+    /** The open program of a holder; null if it has none. */
+    public @Nullable StagedProgram find(long holder) {
+        return openByHolder.get(holder);
+    }
+
+    /**
+     * Stages the {@linkplain ProgramCommands#commit commit} of a program, for a task that has all its shards. Returns
+     * false if the program is undone instead, because it has other writes than the sender has seen, or has ended.
+     */
+    public boolean stageCommit(StagedProgram program, Command commit) {
+        if (!program.isMeantBy(commit) || !beginEnd(program)) {
+            undo(program);
+            return false;
+        }
+        program.shown();
+        Shard first = endAtEach(program, replica -> replica.rollbackLog().end(program))
+                .getValue();
+        if (ProgramCommands.holdsBack(commit)) {
+            ProgramRecords.Stored record = records.place(program.writes());
+            program.storedAs(record);
+            first.alsoPut(record.key(), record.writes().encode().array());
+        }
+        return true;
+    }
+
+    /** Returns the first replica. */
+    private static Map.Entry<Replica, Shard> endAtEach(StagedProgram program, Consumer<Replica> end) {
+        SequencedMap<Replica, Shard> replicas = program.replicas();
+        replicas.forEach((replica, shard) -> {
+            end.accept(replica);
+            shard.alsoChanged(replica);
+        });
+        return replicas.firstEntry();
+    }
+
+    /** The batch with the commit is durable. */
+    public void committed(StagedProgram program) {
+        moved(program, State.ENDING, program.record() == null ? State.SETTLED : State.UNREPLICATED);
+    }
+
+    private void moved(StagedProgram program, State from, State to) {
+        if (program.move(from, to)) {
+            if (program.isOver()) {
+                forget(program);
+            }
+            program.wake();
+        }
+    }
+
+    private void forget(StagedProgram program) {
+        program.keys().forEach(key -> byKey.remove(key, program));
+        heldBytes.addAndGet(-program.heldBytes());
+        ProgramRecords.Stored record = program.record();
+        synchronized (this) {
+            if (record != null) {
+                records.release(record);
+            }
+            all.remove(program);
+        }
+    }
+
+    /** Takes a {@link ProgramCommands#replicated}. */
+    public void replicated(Command notice) {
+        StagedProgram program = byKey.get(notice.key());
+        if (program != null && program.isReplicatedBy(notice)) {
+            moved(program, State.UNREPLICATED, State.SETTLED);
+        }
+    }
+
+    /** The writes of some programs whose coordinators have not reached a second replica. Each gets its turn. */
+    public synchronized List<PackedWrites> unreplicated() {
+        List<PackedWrites> found = new ArrayList<>(0);
+        long bytes = 0;
+        for (StagedProgram program : List.copyOf(all)) {
+            boolean isDue = program.state() == State.UNREPLICATED && program.idleTicks() >= COORDINATOR_TICKS;
+            if (isDue && found.size() < MAX_LISTED && bytes < SMALL_BYTES) {
+                found.add(Objects.requireNonNull(program.record()).writes());
+                bytes += found.getLast().weightBytes();
+                all.remove(program);
+                all.add(program);
+            }
+        }
+        return found;
+    }
+
+    private synchronized void tickLater() {
+        if (!isTicking && !isClosed && (!all.isEmpty() || records.hasObsolete())) {
+            isTicking = true;
+            timer.schedule(this::tick, TICK_NANOS);
+        }
+    }
+
+    private void tick() {
+        for (StagedProgram program : listed()) {
+            program.idle(1);
+            if (program.idleTicks() >= LEASE_TICKS) {
+                undo(program);
+            }
+            program.wake();
+        }
+        records.deleteObsolete();
+        synchronized (this) {
+            isTicking = false;
+            tickLater();
+        }
+    }
+
+    /** Wakes all that wait, which then find the storage closed. The next start undoes the open programs. */
+    public void close() {
+        synchronized (this) {
+            isClosed = true;
+        }
+        listed().forEach(StagedProgram::wake);
+        records.deleteObsolete();
+    }
+
+    /** If this task is refused or fails, the storage writes no more, and its next start undoes the program. */
+    private final class Undo implements Task {
+        private final StagedProgram program;
+
+        Undo(StagedProgram program) {
+            this.program = program;
+        }
+
+        @Override
+        public long sizeBytes() {
+            return 0;
+        }
+
+        @Override
+        public Replica stage() {
+            return endAtEach(program, replica -> replica.rollback().undo(program))
+                    .getKey();
+        }
+
+        @Override
+        public void durable() {
+            undone.incrementAndGet();
+            moved(program, State.ENDING, State.UNDONE);
+        }
+
+        @Override
+        public void failed(String reason) {}
+
+        @Override
+        public void refused(Refusal.Reason reason, String detail) {}
+    }
+}

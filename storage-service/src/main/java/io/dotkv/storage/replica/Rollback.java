@@ -1,0 +1,86 @@
+package io.dotkv.storage.replica;
+
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Row;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.collection.ElementIndexes;
+import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.write.RollbackLog;
+import io.dotkv.storage.replica.write.RowWriter;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the changes of programs back that were not committed. No other replica has any of them.
+ *
+ * <p>In a running process the events of the program stay in the clock, and have no effect. After a crash they leave the
+ * clock. The disk may have lost the commit, and then pulls must bring these events back with their effects.
+ *
+ * <p>One thread, the shard's.
+ */
+public final class Rollback {
+    private final RowWriter rows;
+    private final ElementIndexes indexes;
+    private final Engine engine;
+
+    Rollback(RowWriter rows, ElementIndexes indexes, Engine engine) {
+        this.rows = rows;
+        this.indexes = indexes;
+        this.engine = engine;
+    }
+
+    /** Stages the rows of a program as they were before it. */
+    public void undo(RollbackLog.Writer program) {
+        rows.staging().rollbackLog().end(program).forEach(this::restore);
+    }
+
+    /**
+     * Stages the state in which the programs that an earlier process has left open never ran. Returns whether there
+     * were any.
+     */
+    boolean recover() {
+        RollbackLog.Leftover left =
+                rows.staging().rollbackLog().recover(engine, rows.store().keys());
+        if (left.rows().isEmpty()) {
+            return false;
+        }
+        DotSet baseBefore = rows.clock().base();
+        rows.log().forget(left.events());
+        // The base now ends at the first gap. Rows have relied on it to cover the events behind that gap.
+        DotSet behindGap = baseBefore.minus(rows.clock().base()).minus(left.events());
+        left.rows().forEach((key, row) -> restore(key, covering(row, behindGap)));
+        Set<Key> later = new LinkedHashSet<>();
+        rows.store().logRecords(engine, behindGap, (_, key) -> later.add(key));
+        for (Key key : later) {
+            Row row = readable(key);
+            if (row != null) {
+                rows.staging().change(key, row, covering(row, behindGap));
+            }
+        }
+        return true;
+    }
+
+    private static Row covering(Row row, DotSet events) {
+        return new Row(row.leaves(), row.context().union(events));
+    }
+
+    private void restore(Key key, Row before) {
+        indexes.restoring(key, before);
+        Row present = readable(key);
+        if (present != null) {
+            rows.staging().change(key, present, before);
+        } else {
+            rows.restoreDamaged(key, before);
+        }
+    }
+
+    private @Nullable Row readable(Key key) {
+        try {
+            return rows.row(key);
+        } catch (DamagedRowException e) {
+            return null;
+        }
+    }
+}

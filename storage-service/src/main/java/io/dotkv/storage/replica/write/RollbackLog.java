@@ -1,0 +1,205 @@
+package io.dotkv.storage.replica.write;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.encoding.ByteReader;
+import io.dotkv.kernel.encoding.ByteWriter;
+import io.dotkv.kernel.encoding.Encoding;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.storage.api.engine.Cursor;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.api.engine.View;
+import io.dotkv.storage.replica.store.EngineKeys;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of a replica as they were before the open programs changed them. A batch that has such a change also has the
+ * entry of its row, and the batch that ends the program deletes the entry. Most programs end before a batch takes their
+ * changes, and their entries never reach the engine.
+ *
+ * <pre>
+ * entry  dot set of the program's events for the row, bytes row, 4 bytes CRC-32C of all before
+ * </pre>
+ *
+ * <p>Invariant: nobody else changes the leaves of a key that an open program has written, also not in its element rows.
+ *
+ * <p>One thread.
+ */
+public final class RollbackLog {
+    private static final int ENTRY_BYTES = 128;
+
+    private final LinkedHashMap<Writer, Open> open = new LinkedHashMap<>();
+    private final Set<Key> openKeys = new HashSet<>();
+
+    /** The rows whose entries the next batch deletes. */
+    private final List<Key> ended = new ArrayList<>(0);
+
+    private @Nullable Writer writer;
+    private long recordedBytes;
+
+    /** A program, as its rollback logs know it. */
+    public interface Writer {
+        /** A batch with some of its changes is about to be written. Readers of the engine will see them. */
+        void shown();
+    }
+
+    /** What an earlier process has left of programs that it did not end. */
+    public record Leftover(SequencedMap<Key, Row> rows, DotSet events) {}
+
+    private static final class Entry {
+        final List<Dot> events = new ArrayList<>(1);
+        Row before = Row.EMPTY;
+        boolean hasRow;
+        boolean isStored;
+        boolean isChanged;
+    }
+
+    /** @param first its first event at this replica */
+    private record Open(Dot first, LinkedHashMap<Key, Entry> entries) {}
+
+    /** The changes until {@link #endWrite} are those of this program. */
+    public void beginWrite(Writer program) {
+        writer = program;
+        recordedBytes = 0;
+    }
+
+    /** Returns about how much more memory the log holds for the program; 0 if that has changed nothing. */
+    public long endWrite() {
+        writer = null;
+        return recordedBytes;
+    }
+
+    /** Whether a program is writing, so that each row has to be read before it is changed. */
+    boolean isRecording() {
+        return writer != null;
+    }
+
+    public boolean hasOpenPrograms() {
+        return !open.isEmpty();
+    }
+
+    /** Whether an open program has written this row, or another row of its key. */
+    public boolean covers(Key row) {
+        return !openKeys.isEmpty() && openKeys.contains(ownerOf(row));
+    }
+
+    /** The key to which a row belongs. */
+    public static Key ownerOf(Key row) {
+        return Objects.requireNonNullElse(ElementRows.ownerOf(row), row);
+    }
+
+    /** The oldest event of an open program; null if there is none. */
+    public @Nullable Dot firstEvent() {
+        return open.isEmpty() ? null : open.firstEntry().getValue().first;
+    }
+
+    /** An event is staged. The change of its row follows. */
+    void event(Dot dot, Key row) {
+        if (writer != null) {
+            Entry entry = open.computeIfAbsent(writer, _ -> new Open(dot, new LinkedHashMap<>()))
+                    .entries
+                    .computeIfAbsent(row, _ -> new Entry());
+            entry.events.add(dot);
+            entry.isChanged = true;
+            recordedBytes += Long.BYTES;
+        }
+    }
+
+    /** @param before null if it was not read */
+    void changing(Key row, @Nullable Row before, Row after) {
+        if (writer == null) {
+            if (covers(row) && (before == null || !before.hasLeavesOf(after))) {
+                throw new IllegalStateException("a row of an open program is changed by another write");
+            }
+            return;
+        }
+        Open program = open.get(writer);
+        Entry entry = program == null ? null : program.entries.get(row);
+        if (entry == null || before == null) {
+            throw new IllegalStateException("a program changes a row without an event, or without reading it");
+        } else if (!entry.hasRow) {
+            entry.hasRow = true;
+            entry.before = before;
+            recordedBytes += ENTRY_BYTES + Leaf.sizeBytes(before.leaves());
+            openKeys.add(ownerOf(row));
+        }
+    }
+
+    /** Forgets a program with the next batch. Returns its rows as they were before it. */
+    public SequencedMap<Key, Row> end(Writer program) {
+        SequencedMap<Key, Row> rows = new LinkedHashMap<>();
+        Open gone = open.remove(program);
+        if (gone != null) {
+            gone.entries.forEach((row, entry) -> {
+                rows.put(row, entry.before);
+                openKeys.remove(ownerOf(row));
+                if (entry.isStored) {
+                    ended.add(row);
+                }
+            });
+        }
+        return rows;
+    }
+
+    /** Reads the entries that the engine has. The next batch deletes them. */
+    public Leftover recover(View view, EngineKeys keys) {
+        SequencedMap<Key, Row> rows = new LinkedHashMap<>();
+        DotSet events = DotSet.EMPTY;
+        try (Cursor entries = view.scan(keys.undo(Bytes.EMPTY), keys.undoEnd())) {
+            while (entries.next()) {
+                ByteReader reader = ByteReader.checked(entries.value());
+                events = events.union(Encoding.readDotSet(reader));
+                rows.put(
+                        EngineKeys.keyOf(entries.key()),
+                        Encoding.decodeRow(reader.readBytes().array()));
+            }
+        } catch (MalformedException e) {
+            throw new EngineException("an entry of the rollback log is damaged: " + e.getMessage(), e);
+        }
+        ended.addAll(rows.sequencedKeySet());
+        return new Leftover(rows, events);
+    }
+
+    /** Whether the next batch deletes entries. New entries always come with the changes of their rows. */
+    boolean hasEnded() {
+        return !ended.isEmpty();
+    }
+
+    void addTo(Engine.Batch batch, EngineKeys keys) {
+        if (hasEnded()) {
+            ended.forEach(row -> batch.delete(keys.undo(row.bytes())));
+            ended.clear();
+        }
+        if (hasOpenPrograms()) {
+            open.forEach((program, its) -> {
+                program.shown();
+                its.entries.forEach((row, entry) -> addEntry(batch, keys, row, entry));
+            });
+        }
+    }
+
+    private static void addEntry(Engine.Batch batch, EngineKeys keys, Key row, Entry entry) {
+        if (entry.isChanged) {
+            ByteWriter value = new ByteWriter(ENTRY_BYTES);
+            Encoding.writeDotSet(value, DotSet.of(entry.events));
+            value.writeBytes(Bytes.wrap(Encoding.encodeRow(entry.before)));
+            value.writeChecksum();
+            batch.put(keys.undo(row.bytes()), value.toByteArray());
+            entry.isStored = true;
+            entry.isChanged = false;
+        }
+    }
+}
