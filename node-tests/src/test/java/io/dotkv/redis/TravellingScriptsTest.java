@@ -96,4 +96,19 @@ final class TravellingScriptsTest {
                     .containsExactly("set", "incrby", "own", "del");
         }
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aKeyThatAScriptHasReadIsTracked(int node) {
+        String key = "travel:tracked:" + node;
+        try (RespClient client = nodes.client(node);
+                RespClient writer = nodes.client(2)) {
+            client.call("HELLO", 3);
+            assertThat(client.call("CLIENT", "TRACKING", "ON")).isEqualTo("OK");
+            client.call("EVAL", "return redis.call('exists', KEYS[1])", 1, key);
+            writer.call("SET", key, 1);
+
+            assertThat(client.read()).asString().contains("invalidate", key);
+        }
+    }
 }

@@ -29,7 +29,7 @@ public interface Keyspace {
         return run(List.of(command)).thenApply(List::getFirst);
     }
 
-    /** Runs a command for a caller that can go on on any thread, and spares it the way through the scheduler. */
+    /** Runs a command for a caller that can continue on any thread, and spares it the way through the scheduler. */
     default CompletionStage<Reply> call(Command command) {
         return run(command);
     }

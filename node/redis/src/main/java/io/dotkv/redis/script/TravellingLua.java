@@ -113,8 +113,12 @@ final class TravellingLua implements TravellingScripts {
         }
         for (Request request : scripts) {
             String sha = shaIn(request);
-            if (sha != null && named.computeIfAbsent(sha, _ -> ofGuests.find(user, sha)) == null) {
-                return NotBegun.LACKS_SCRIPT;
+            if (sha != null && !named.containsKey(sha)) {
+                LuaScript script = ofGuests.find(user, sha);
+                if (script == null) {
+                    return NotBegun.LACKS_SCRIPT;
+                }
+                named.put(sha, script);
             }
         }
         return null;

@@ -197,6 +197,18 @@ class ProgramTravelTest {
         assertThat(redis.operations(1)).isPositive();
     }
 
+    @Test
+    void aHomeWithOtherSettingsRefusesAProgram() {
+        lines.hold(ToHome.Run.class::isInstance);
+        client.send(SCRIPT);
+        redis.pass(Duration.ofMillis(10));
+        redis.moveStrictDatabase(5);
+        lines.release();
+
+        assertThat(client.read()).isEqualTo("1");
+        assertThat(redis.operations(0)).isZero();
+    }
+
     /** Sends a transaction, and does not wait for the reply of its {@code EXEC}. */
     private void send(String... commands) {
         client.expect("MULTI > OK");
