@@ -1,5 +1,6 @@
 package io.dotkv.simulation;
 
+import io.dotkv.cluster.api.state.DepartedMember;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
@@ -47,6 +48,8 @@ final class SimulatedClient {
     private final boolean marksRetries;
 
     private String region = "";
+
+    private Optional<SimulatedNode> called = Optional.empty();
     private int requests;
     private int reads;
     private long acknowledged;
@@ -195,6 +198,7 @@ final class SimulatedClient {
         List<SimulatedNode> near = home.isEmpty() || random.nextInt(6) == 0 ? world.nodes() : world.nodesIn(home);
         SimulatedNode node = SimulatedNode.anyCalled(near, world.nodes(), random);
         region = node.region();
+        called = Optional.of(node);
         return world.network()
                 .call(endpoint, node.host().address(), what, timeoutNanos + timeoutNanos / 4, false, handler);
     }
@@ -268,7 +272,14 @@ final class SimulatedClient {
                 world.time().monotonicNanos(),
                 session,
                 monotonic,
+                isAtRemovedNode(),
                 values));
+    }
+
+    private boolean isAtRemovedNode() {
+        return called.flatMap(SimulatedNode::departure)
+                .filter(departure -> departure.how() == DepartedMember.How.REMOVED)
+                .isPresent();
     }
 
     private void scan() {
@@ -306,6 +317,7 @@ final class SimulatedClient {
                             nowNanos,
                             List.of(),
                             false,
+                            isAtRemovedNode(),
                             List.of()));
                 }
             }

@@ -168,6 +168,7 @@ public record ScriptedClient(
                         cluster.nowNanos(),
                         session,
                         monotonic,
+                        false,
                         answer.values()));
     }
 }

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param endedNanos true time at which it had the answer
  * @param session the events that the answer whose context was passed showed or made; none when no context was passed
  * @param monotonic whether it was asked for as monotonic
+ * @param isAtRemovedNode whether the client has called a node that an operator had removed
  */
 public record ClientRead(
         String client,
@@ -25,6 +26,7 @@ public record ClientRead(
         long endedNanos,
         List<Dot> session,
         boolean monotonic,
+        boolean isAtRemovedNode,
         List<Leaf> values) {
     /** The events of the values. */
     public List<Dot> dots() {

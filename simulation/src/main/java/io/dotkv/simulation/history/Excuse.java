@@ -25,6 +25,9 @@ public enum Excuse {
     WRONG_CLOCK(false),
     /** A read missed a write below a quorum, which a former replica had still to hand over. */
     AWAITS_HANDOVER(false),
+    /** A read below a quorum went to a node that an operator had removed, and that had not heard of it. */
+    REMOVED_REPLICA(false),
+
     /** A write had not left its region when that was given up. */
     REGION_GIVEN_UP(false),
     /** A transaction or script of database 0 has had an unknown outcome where commands have no home. */

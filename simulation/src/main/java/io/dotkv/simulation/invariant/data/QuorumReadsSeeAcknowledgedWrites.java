@@ -80,6 +80,10 @@ public final class QuorumReadsSeeAcknowledgedWrites implements Invariant {
     private void missed(ClientRead read, ClientWrite write, String how, Verdict verdict) {
         if (handovers.isAwaited(write, read.beganNanos())) {
             history.excuses().use(Excuse.AWAITS_HANDOVER, write.requestId());
+        } else if (read.isAtRemovedNode()
+                && 2 * read.required() <= replicas
+                && read.region().isEmpty()) {
+            history.excuses().use(Excuse.REMOVED_REPLICA, write.requestId());
         } else {
             verdict.violated("key " + TraceText.of(read.key()) + " shows " + TraceText.of(read.values()) + " to "
                     + read.client() + ", although write " + write.requestId() + " was acknowledged before as "
