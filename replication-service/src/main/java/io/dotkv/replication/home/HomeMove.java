@@ -22,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -37,7 +38,7 @@ final class HomeMove {
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long RENEW_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
     private static final long PREPARE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long LONGEST_DRAIN_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long LONGEST_DRAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Cluster cluster;
     private final ReplicationPorts ports;
@@ -51,10 +52,16 @@ final class HomeMove {
         this.own = own;
     }
 
-    /** Takes the home over from the replica that runs the commands now. The answer is whether that was agreed. */
-    CompletionStage<Boolean> takeFrom(ReplicaClient present) {
-        // Without a majority of the register, commands would wait for nothing.
-        return present.isOwn() ? propose() : ifSo(agree(new StateChange.Nothing()), () -> handOver(present));
+    /**
+     * Takes the home over from the replica that runs the commands now. The answer is whether that was agreed.
+     *
+     * @param isStillRight is asked when the register has shown a majority. That can be at the end of a cut, when the
+     *     reason for the move is gone
+     */
+    CompletionStage<Boolean> takeFrom(ReplicaClient present, BooleanSupplier isStillRight) {
+        return ifSo(
+                agree(new StateChange.Nothing()).thenApply(isAgreed -> isAgreed && isStillRight.getAsBoolean()),
+                () -> present.isOwn() ? propose() : handOver(present));
     }
 
     private CompletionStage<Boolean> handOver(ReplicaClient present) {
@@ -71,13 +78,17 @@ final class HomeMove {
         return ask(present, Verbs.DRAIN).thenApply(reply -> reply.orElse(0) == 1);
     }
 
+    /** Renews the drain until the move has failed, or the old home knows the next layout and refuses the renewal. */
     private void renewLater(ReplicaClient present, CompletableFuture<Boolean> moved, long untilNanos) {
         ports.scheduler()
                 .schedule(
                         () -> {
-                            if (!moved.isDone() && ports.clock().monotonicNanos() - untilNanos < 0) {
-                                var _ = drain(present);
-                                renewLater(present, moved, untilNanos);
+                            if (moved.getNow(true) && ports.clock().monotonicNanos() - untilNanos < 0) {
+                                var _ = ask(present, Verbs.DRAIN).thenAccept(reply -> {
+                                    if (reply.isPresent() || !moved.isDone()) {
+                                        renewLater(present, moved, untilNanos);
+                                    }
+                                });
                             }
                         },
                         RENEW_NANOS);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,9 @@ public final class LocalHome implements CommandHome {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalHome.class);
 
+    /** At the end of a cut, the streams to the other nodes open one after the other within this time. */
+    private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final Cluster cluster;
     private final ReplicationPorts ports;
     private final Supplier<@Nullable Topology> topology;
@@ -38,6 +42,7 @@ public final class LocalHome implements CommandHome {
     private long windowBeganNanos;
     private boolean isTaking;
     private @Nullable NodeId knownHome;
+    private volatile @Nullable ClusterView view;
 
     public LocalHome(Cluster cluster, ReplicationPorts ports, Supplier<@Nullable Topology> topology) {
         this.cluster = cluster;
@@ -81,12 +86,13 @@ public final class LocalHome implements CommandHome {
     }
 
     /** Is called several times a second. */
-    public void tick(ClusterView view) {
+    public void tick(ClusterView newest) {
+        view = newest;
         Standing standing = standing();
         long nowNanos = ports.clock().monotonicNanos();
         if (standing != null) {
             noteHome(standing.home.node(), nowNanos);
-            if (standing.present.isOwn() && received.sum() > 0 && hasFailed(standing.home, view)) {
+            if (standing.present.isOwn() && received.sum() > 0) {
                 var _ = take();
             }
         }
@@ -104,12 +110,24 @@ public final class LocalHome implements CommandHome {
         knownHome = home;
     }
 
-    /** A home that other members still reach has not failed. */
-    private static boolean hasFailed(ReplicaClient home, ClusterView view) {
-        return !home.responds()
-                && view.member(home.node())
+    /**
+     * A home that cannot be drained is replaced only if it has failed, and this node is not the one that is cut off.
+     */
+    private boolean mayTake(Standing standing) {
+        if (standing.present.equals(standing.home)) {
+            return !standing.home.isOwn();
+        }
+        ClusterView newest = view;
+        long nowNanos = ports.clock().monotonicNanos();
+        return newest != null
+                && newest.member(standing.home.node())
                         .filter(member -> member.health() == Health.ALIVE)
-                        .isEmpty();
+                        .isEmpty()
+                && 2 * standing.order.stream().filter(ReplicaClient::responds).count() > standing.order.size()
+                && standing.order.stream()
+                        .filter(ReplicaClient::responds)
+                        .allMatch(
+                                replica -> replica.isAsNoted() && replica.unchangedForNanos(nowNanos) >= SETTLED_NANOS);
     }
 
     private void endWindow(@Nullable Standing standing, long load) {
@@ -134,12 +152,15 @@ public final class LocalHome implements CommandHome {
     /** Tries once to make this node the home. The answer is whether the cluster has agreed on that. */
     public CompletionStage<Boolean> take() {
         Standing standing = standing();
-        if (standing == null || standing.home.isOwn() || isTaking) {
+        if (standing == null || isTaking || !mayTake(standing)) {
             return CompletableFuture.completedFuture(false);
         }
         isTaking = true;
         return standing.move
-                .takeFrom(standing.present)
+                .takeFrom(standing.present, () -> {
+                    Standing now = standing();
+                    return now != null && now.present.equals(standing.present) && mayTake(now);
+                })
                 .whenComplete((_, _) -> ports.scheduler().execute(() -> isTaking = false));
     }
 
@@ -147,7 +168,7 @@ public final class LocalHome implements CommandHome {
      * @param home the first replica in the order
      * @param present the first one that responds
      */
-    private record Standing(ReplicaClient home, ReplicaClient present, HomeMove move) {}
+    private record Standing(List<ReplicaClient> order, ReplicaClient home, ReplicaClient present, HomeMove move) {}
 
     /** Null if this node cannot be the home. */
     private @Nullable Standing standing() {
@@ -160,6 +181,6 @@ public final class LocalHome implements CommandHome {
         ReplicaClient present = firstThatResponds(order);
         return present == null || order.size() == 1 || !own.isOwn() || !order.contains(own)
                 ? null
-                : new Standing(order.getFirst(), present, new HomeMove(cluster, ports, current, own));
+                : new Standing(order, order.getFirst(), present, new HomeMove(cluster, ports, current, own));
     }
 }

@@ -247,6 +247,29 @@ class HomeTest {
         assertThat(homes()).containsOnly("n2");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"n2", "n3"})
+    void aNodeThatWasCutOffDoesNotTakeTheHomeWhenTheCutEnds(String alone) {
+        start(SimulatedCluster.Setup.of(3));
+        c.cut(alone);
+        load(20, 0, 1, 1);
+
+        c.heal();
+        load(10, 0, 1, 1);
+
+        assertThat(homes()).containsOnly("n1");
+    }
+
+    @Test
+    void aNodeThatDoesNotReachAHealthyHomeLeavesItAlone() {
+        start(SimulatedCluster.Setup.of(3));
+        c.disconnect("n1", "n2");
+
+        load(30, 6, 6, 0);
+
+        assertThat(c.node("n3").agreed().layout().homes()).isEmpty();
+    }
+
     /** Sends so many reads a second through each node. */
     private void load(int seconds, int... rates) {
         for (int second = 0; second < seconds; second++) {
