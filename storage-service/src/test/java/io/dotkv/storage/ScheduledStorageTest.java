@@ -8,10 +8,13 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.MultiValueRegister;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirements;
+import io.dotkv.kernel.VersionVector;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.kernel.types.DataType;
@@ -192,6 +195,23 @@ class ScheduledStorageTest {
 
         assertThat(retry.assigned.join().delta().history().map(Delta::leaves))
                 .contains(first.assigned.join().delta().history().orElseThrow().leaves());
+    }
+
+    @Test
+    void aWriteWhoseFirstAttemptLacksItsRecordInTheHistoryRunsHereOnlyOnce() {
+        time.runFor(10 * MILLI);
+        Delta elsewhere = MultiValueRegister.replaceCovered(
+                KEPT, new Dot(new Actor(2, 1), 2), HybridTime.ofMillis(1), Bytes.utf8("one"), VersionVector.NONE);
+        var _ = storage.call(new Requests.Apply(1, elsewhere, "one", time.monotonicNanos() + 1000 * MILLI));
+        time.runFor(10 * MILLI);
+        StorageRig.Told second = put(KEPT, "one");
+        time.runFor(10 * MILLI);
+        StorageRig.Told third = put(KEPT, "one");
+        time.runFor(10 * MILLI);
+
+        assertThat(second.assigned.join().repeated()).isFalse();
+        assertThat(third.assigned.join().delta().events())
+                .isEqualTo(second.assigned.join().delta().events());
     }
 
     /** A journal takes no write after one has failed, so a second try would be in vain. */

@@ -225,10 +225,12 @@ public final class LocalWrites {
         return earlier == null ? List.of() : earlier.dots();
     }
 
-    /** That try; null if none is known, or if its record in the history is not here: a retry then runs again. */
+    /**
+     * An earlier attempt that is all here, with its record in the history. If there is none, a retry runs again. An
+     * attempt of this replica always qualifies, so no actor runs a write twice.
+     */
     public WriteRecord.@Nullable Try repeatable(@Nullable WriteId name, Key key) {
-        WriteRecord.Try earlier = name == null ? null : rows.writes().known(name, rows.clock());
-        return earlier == null || history.awaits(key, earlier.dot(0)) ? null : earlier;
+        return name == null ? null : rows.writes().known(name, rows.clock(), each -> !history.awaits(key, each.dot(0)));
     }
 
     /** The events of an earlier try for the same key, as the whole row that their effect is part of. */

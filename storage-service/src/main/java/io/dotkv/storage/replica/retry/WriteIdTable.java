@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,8 +136,13 @@ public final class WriteIdTable {
 
     /** An earlier attempt of a write whose events are all in this clock; null if none is known. */
     public WriteRecord.@Nullable Try known(WriteId name, DotSet clock) {
+        return known(name, clock, _ -> true);
+    }
+
+    /** The first such attempt that passes a test. */
+    public WriteRecord.@Nullable Try known(WriteId name, DotSet clock, Predicate<WriteRecord.Try> test) {
         for (WriteRecord.Try each : find(name).tries()) {
-            if (each.dots().stream().allMatch(clock::contains)) {
+            if (each.dots().stream().allMatch(clock::contains) && test.test(each)) {
                 return each;
             }
         }
