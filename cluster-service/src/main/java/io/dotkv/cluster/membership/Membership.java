@@ -157,10 +157,14 @@ public final class Membership {
         return effects;
     }
 
+    /**
+     * A node without a cluster takes no member of a formed one. It would contact that member's address without naming a
+     * cluster, and so bring its members to any stranger that has the address now.
+     */
     public List<MembershipEffect> onGossip(MemberFormat.Announcement announcement, Now now) {
-        return admission.isOfOtherCluster(announcement.clusterId())
-                ? List.of()
-                : merge.gossipDelivered(announcement.member(), now);
+        return announcement.clusterId().isEmpty() || announcement.clusterId().equals(table.clusterId())
+                ? merge.gossipDelivered(announcement.member(), now)
+                : List.of();
     }
 
     /** Who answered where a rival was thought to be; nobody, if it is empty. */

@@ -56,6 +56,32 @@ class MembershipTest {
     }
 
     @Test
+    void aNodeThatHasLostItsClusterTakesNoMembersFromGossip() {
+        Seeds.run(10, random -> {
+            SimulatedCluster cluster = formed(3, random.nextInt(Integer.MAX_VALUE));
+            SimulatedNode wiped = cluster.add("d", "d.test:3000", List.of(SimulatedCluster.addressOf("a")), 3);
+            wiped.start();
+            cluster.untilFormed(30);
+            // From its second start on, the seed names its cluster in gossip.
+            cluster.node(0).crash();
+            cluster.node(0).start();
+            cluster.run(5);
+            cluster.node(0).crash();
+            wiped.crash();
+            cluster.loseDisk(wiped);
+
+            wiped.start();
+            cluster.untilEvery(
+                    100_000,
+                    "it knows the seed",
+                    30,
+                    () -> wiped.view().member(cluster.node(0).id()).isPresent());
+
+            assertThat(wiped.formation()).isPresent();
+        });
+    }
+
+    @Test
     void aNodeThatCannotSaveStopsWhateverTheFailure() {
         SimulatedCluster cluster = formed(3, 1);
         SimulatedNode broken = cluster.node(1);
