@@ -148,9 +148,9 @@ final class HeldLatches {
         return key;
     }
 
-    /** The commands that must run before the step goes on. */
+    /** The next commands that must run before the step goes on, as many as one call takes. */
     List<Command> untaken() {
-        return untaken;
+        return untaken.size() <= RunCommands.MAX_COMMANDS ? untaken : untaken.subList(0, RunCommands.MAX_COMMANDS);
     }
 
     /** Takes the results of the first of those commands, and throws the first error among them. */

@@ -15,12 +15,14 @@ import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.storage.api.Execution;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -75,6 +77,15 @@ class ProgramRunTest {
         assertThat(committed()).containsExactly("announce incr a, message, incr b with 2 copies");
         assertThat(lines(run.announced(nowNanos))).containsExactly("release .release a, .release b", "answer");
         assertThat(run.alarmNanos()).isEqualTo(ProgramRun.NEVER);
+    }
+
+    @Test
+    void manyGroupsAreLatchedInSeveralCalls() {
+        begin(IntStream.range(1_000, 1_257).mapToObj(Integer::toString).toArray(String[]::new));
+        List<Executed> held = Collections.nCopies(256, new Executed(LATCHED, Executed.Effect.NONE, 0));
+
+        assertThat(Objects.requireNonNull(sent).commands()).hasSameSizeAs(held);
+        assertThat(lines(run.executed(held, nowNanos))).containsExactly("send .hold 1256");
     }
 
     @Test
