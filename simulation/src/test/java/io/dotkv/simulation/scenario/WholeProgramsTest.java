@@ -480,6 +480,28 @@ class WholeProgramsTest {
         assertThat(run("n1", List.of("get a", "get c"))).containsExactly(Reply.text("first"), Reply.NIL);
     }
 
+    /** The record of the first script is obsolete but still on the disk, and the last script has its first key. */
+    @Test
+    void scriptsThatACrashLeavesWithACommonKeyAllEnd() {
+        start(SimulatedCluster.Setup.of(3));
+        Paused first = new Paused("n1", List.of("set a 1", "set b 1"));
+        c.pass(MILLI);
+        Paused other = new Paused("n1", List.of("set g 1", "set h 1"));
+        c.pass(MILLI);
+        Paused third = new Paused("n1", List.of("set e 1", "set f 1"));
+        c.pass(100 * MILLI);
+        List.of(first, other, third).forEach(script -> script.computed.complete(Reply.OK));
+        assertThat(List.of(first, other, third)).map(Paused::finish).containsOnly(Reply.OK);
+        c.pass(5 * MILLI);
+        new Paused("n1", List.of("set a 2", "set g 2", "set e 2", "set c 2")).finish();
+
+        c.node("n1").kill();
+        c.node("n1").start();
+        c.pass(10 * SECOND);
+
+        assertThat(run("n1", each("set KEY new"))).containsOnly(Reply.OK);
+    }
+
     private static List<String> each(String line) {
         return KEYS.stream().map(key -> line.replace("KEY", key)).toList();
     }

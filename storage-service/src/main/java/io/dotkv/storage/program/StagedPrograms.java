@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -63,6 +64,9 @@ public final class StagedPrograms {
     private final Map<Long, StagedProgram> openByHolder = new ConcurrentHashMap<>();
     private final Map<Key, StagedProgram> byKey = new ConcurrentHashMap<>();
     private final Set<StagedProgram> all = new LinkedHashSet<>();
+    /** Those of earlier processes. They can share keys, because an obsolete record stays for a moment. */
+    private final List<StagedProgram> recovered = new CopyOnWriteArrayList<>();
+
     private final AtomicLong heldBytes = new AtomicLong();
     private final AtomicLong undone = new AtomicLong();
     private boolean isTicking;
@@ -88,6 +92,7 @@ public final class StagedPrograms {
             program.shown();
             program.move(State.OPEN, State.UNREPLICATED);
             program.idle(COORDINATOR_TICKS);
+            recovered.add(program);
             add(program);
         }
     }
@@ -269,10 +274,24 @@ public final class StagedPrograms {
 
     /** Takes a {@link ProgramCommands#replicated}. */
     public void replicated(Command notice) {
-        StagedProgram program = byKey.get(notice.key());
+        StagedProgram program = recovered.isEmpty() ? null : takeRecovered(notice);
+        program = program == null ? byKey.get(notice.key()) : program;
         if (program != null && program.isReplicatedBy(notice)) {
             moved(program, State.UNREPLICATED, State.SETTLED);
         }
+    }
+
+    /** Finds the recovered program that a notice means, and leaves its keys to the others that have them. */
+    private synchronized @Nullable StagedProgram takeRecovered(Command notice) {
+        StagedProgram meant = recovered.stream()
+                .filter(program -> program.isReplicatedBy(notice))
+                .findFirst()
+                .orElse(null);
+        if (meant != null) {
+            recovered.remove(meant);
+            recovered.forEach(other -> other.keys().forEach(key -> byKey.replace(key, meant, other)));
+        }
+        return meant;
     }
 
     /** The writes of some programs whose coordinators have not reached a second replica. Each gets its turn. */
