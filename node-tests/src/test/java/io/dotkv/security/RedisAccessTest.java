@@ -294,6 +294,21 @@ final class RedisAccessTest {
     }
 
     @Test
+    void aUserWhoMayOnlyWriteSendsATransactionOnSeveralKeys() throws Exception {
+        manage("user create producer");
+        manage("role grant producer write job:");
+        try (RespClient client = connect()) {
+            client.call("HELLO", 3, "AUTH", "producer", manage("token create producer"));
+            client.call("MULTI");
+            client.call("SET", "job:1", "a");
+            client.call("LPUSH", "job:queue", "1");
+
+            assertThat(client.text("EXEC")).isEqualTo("[OK, 1]");
+            assertThat(client.text("GET", "job:1")).startsWith("-NOPERM");
+        }
+    }
+
+    @Test
     void aRoleHoldsOnlyInItsDatabases() throws Exception {
         manage("user create tenant");
         manage("role grant tenant read-write cart: --databases 3,2");

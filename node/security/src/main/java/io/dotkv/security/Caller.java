@@ -51,13 +51,13 @@ record Caller(Kind kind, User user) {
 
     boolean has(Access access) {
         ByteString key = keyOf(access);
-        return levelsOf(access.role()).stream().allMatch(level -> has(level, access.database(), key));
+        return levelsOf(access, key).stream().allMatch(level -> has(level, access.database(), key));
     }
 
     /** Refuses unless it has the access. */
     void require(Access access) {
         ByteString key = keyOf(access);
-        levelsOf(access.role()).forEach(level -> require(level, access.database(), key));
+        levelsOf(access, key).forEach(level -> require(level, access.database(), key));
     }
 
     private static @Nullable ByteString keyOf(Access access) {
@@ -66,8 +66,10 @@ record Caller(Kind kind, User user) {
                 .orElse(null);
     }
 
-    private static List<AccessLevel> levelsOf(Access.Role role) {
-        return switch (role) {
+    private List<AccessLevel> levelsOf(Access access, @Nullable ByteString key) {
+        return switch (access.role()) {
+            case READ_OR_WRITE ->
+                List.of(has(AccessLevel.WRITE, access.database(), key) ? AccessLevel.WRITE : AccessLevel.READ);
             case READ -> List.of(AccessLevel.READ);
             case WRITE -> List.of(AccessLevel.WRITE);
             case READ_WRITE -> List.of(AccessLevel.WRITE, AccessLevel.READ);

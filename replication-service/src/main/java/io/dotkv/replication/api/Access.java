@@ -21,6 +21,8 @@ public record Access(Role role, Optional<Bytes> key, int database) {
         WRITE,
         /** For a write whose result tells about the current value. */
         READ_WRITE,
+        /** For what neither tells nor changes a value, such as a latch. Either role is enough. */
+        READ_OR_WRITE,
         OPERATE,
         ADMIN;
 

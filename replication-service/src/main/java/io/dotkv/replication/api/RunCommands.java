@@ -100,7 +100,7 @@ public record RunCommands(
     /** What a command needs. */
     public static Access accessOf(Command command) {
         Access.Role role = switch (command.effect()) {
-            case READ -> Access.Role.READ;
+            case READ -> command.isLatchOperation() ? Access.Role.READ_OR_WRITE : Access.Role.READ;
             case WRITE -> Access.Role.WRITE;
             case READ_WRITE -> Access.Role.READ_WRITE;
         };
