@@ -44,6 +44,20 @@ final class TravellingScriptsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
+    void aScriptThatMeetsALimitIsUndone(int node) {
+        String text =
+                "redis.call('rpop', KEYS[1]) local t = {} while true do t[#t + 1] = string.rep('x', 65536) .. #t end";
+        String key = "travel:limited:" + node;
+        try (RespClient client = nodes.client(node)) {
+            client.call("RPUSH", key, "job");
+
+            assertThat(client.text("EVAL", text, 1, key)).startsWith("-OOM the script");
+            assertThat(client.call("LLEN", key)).isEqualTo(1L);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
     void aScriptIsKilledThroughTheNodeOfItsClient(int node) {
         try (RespClient client = nodes.client(node);
                 RespClient killer = nodes.client(node);

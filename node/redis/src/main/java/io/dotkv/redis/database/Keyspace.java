@@ -53,6 +53,12 @@ public interface Keyspace {
      */
     default void requireTimeToList() {}
 
+    /**
+     * Undoes the changes of a program that the node has cut short, if that is possible. The run then ends with the
+     * error.
+     */
+    default void undoIfPossible(String error) {}
+
     /** Whether the changes of this run can still be dropped, and the program be run again. */
     boolean isTentative();
 

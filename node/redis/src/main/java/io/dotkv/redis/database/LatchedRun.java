@@ -272,6 +272,13 @@ final class LatchedRun {
         }
 
         @Override
+        public void undoIfPossible(String error) {
+            synchronized (LatchedRun.this) {
+                run.cutShort(error);
+            }
+        }
+
+        @Override
         public void requireTimeToList() {
             synchronized (LatchedRun.this) {
                 run.lists();

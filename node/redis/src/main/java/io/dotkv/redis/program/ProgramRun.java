@@ -427,6 +427,13 @@ public final class ProgramRun {
         return latches.hasGivenWay() || (!hasSettled && unsettled.staged().givenUpAt() != null);
     }
 
+    /**
+     * The node has ended a script part way. If the run can be undone, its further steps fail, so it is not committed.
+     */
+    public void cutShort(String error) {
+        whyUnsettled = whyUnsettled == null && isUndoable() ? error : whyUnsettled;
+    }
+
     /** Whether a fault takes back all that the commands have done so far. */
     public boolean isUndoable() {
         return isWhole() && !hasSettled;

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,10 @@ final class ScriptBudget {
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     static final String COMPUTED_TOO_LONG = "ERR the script has computed for more than ";
+
+    private static final String RAN_TOO_LONG = "ERR the script has run for more than ";
+    private static final String OWN_MEMORY_FULL = "OOM the script needs more than ";
+    private static final String SHARED_MEMORY_FULL = "OOM the scripts of this node need more than ";
 
     private enum Excess {
         KILLED,
@@ -115,15 +120,22 @@ final class ScriptBudget {
         return then - arrivedNanos > limits.totalNanos() ? errorOf(Excess.TOTAL_TIME) : null;
     }
 
+    /**
+     * Whether an error says that a script has met a limit of time or memory. A pause or other scripts can cause that.
+     */
+    static boolean isErrorOfLimit(String error) {
+        return Stream.of(COMPUTED_TOO_LONG, RAN_TOO_LONG, OWN_MEMORY_FULL, SHARED_MEMORY_FULL)
+                .anyMatch(error::startsWith);
+    }
+
     private CommandException errorOf(Excess what) {
         return new CommandException(
                 switch (what) {
                     case KILLED -> "ERR Script killed by user with " + killedBy.get() + "...";
                     case COMPUTING -> COMPUTED_TOO_LONG + millis(limits.computingNanos());
-                    case TOTAL_TIME -> "ERR the script has run for more than " + millis(limits.totalNanos());
-                    case OWN_MEMORY -> "OOM the script needs more than " + limits.memoryOfOneBytes() + " bytes";
-                    case SHARED_MEMORY ->
-                        "OOM the scripts of this node need more than " + limits.memoryBytes() + " bytes";
+                    case TOTAL_TIME -> RAN_TOO_LONG + millis(limits.totalNanos());
+                    case OWN_MEMORY -> OWN_MEMORY_FULL + limits.memoryOfOneBytes() + " bytes";
+                    case SHARED_MEMORY -> SHARED_MEMORY_FULL + limits.memoryBytes() + " bytes";
                 });
     }
 

@@ -111,7 +111,12 @@ final class ScriptRunner {
                 run::killedBy);
         CompletionStage<Reply> result = interpreters.run(run.user(), callee.script(), invocation, session.scheduler());
         running.add(run);
-        return result.whenComplete((_, _) -> running.remove(run));
+        return result.whenComplete((reply, _) -> {
+            running.remove(run);
+            if (reply instanceof Reply.Failed(String error) && ScriptBudget.isErrorOfLimit(error)) {
+                keyspace.undoIfPossible(error);
+            }
+        });
     }
 
     /** The oldest run of the session's user. An administrator sees those of all users. */

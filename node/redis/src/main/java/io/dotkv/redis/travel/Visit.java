@@ -24,7 +24,9 @@ final class Visit implements Guest {
 
     private static final long MESSAGE_OVERHEAD_BYTES = 128;
 
-    /** The program holds its latches meanwhile. If it has waited in vain, its further messages are dropped. */
+    /**
+     * The program holds its latches meanwhile. If the line is behind after that time, its further messages are dropped.
+     */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final int CALLS_OF_MESSAGE = 128;
@@ -74,7 +76,7 @@ final class Visit implements Guest {
             room = hasRoom;
         }
         if (waits) {
-            Scheduler.Cancellable patience = scheduler.schedule(() -> room.complete(false), PATIENCE_NANOS);
+            Scheduler.Cancellable patience = scheduler.schedule(() -> room.complete(!line.isBehind()), PATIENCE_NANOS);
             var _ = room.thenRun(patience::cancel);
         }
         line.send(new Relayed(id, topic, payload, waits ? Relayed.Kind.AWAITED : Relayed.Kind.PUBLISHED));
