@@ -36,6 +36,7 @@ import io.dotkv.simulation.machine.SimulatedDisk;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
+import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
@@ -80,6 +81,7 @@ class WholeProgramsTest {
 
     private Planted planted = Planted.NOTHING;
     private boolean losesPackedCalls;
+    private boolean homeLacksElements;
 
     /** Pulls and single writes of n1 reach others only for this partition, if there is one. */
     private @Nullable PartitionId onlyPartition;
@@ -143,6 +145,11 @@ class WholeProgramsTest {
     private Storage own(Storage real) {
         return new TamperedStorage(real).on(Requests.Execute.class, call -> {
             Command first = call.commands().getFirst();
+            if (homeLacksElements && first.verb().writes() && first.key().equals(Key.of("h"))) {
+                return CompletableFuture.completedFuture(
+                        Outcome.refused(new Refusal(Refusal.Reason.NOT_VOTING, 0, "it lacks elements")
+                                .because(Refusal.Cause.MAY_LACK_ELEMENTS)));
+            }
             if (planted != Planted.NO_HOLDING_BACK || !first.verb().equals(Verbs.COMMIT)) {
                 return real.call(call);
             }
@@ -464,6 +471,18 @@ class WholeProgramsTest {
 
         assertThat(scripts.stream().map(c::await)).containsExactlyInAnyOrder(Reply.of(1), Reply.of(2));
         assertThat(run("n1", each("get KEY"))).containsOnly(Reply.text("2"));
+        c.close();
+    }
+
+    @Test
+    void aScriptThatItsReplicaCannotFinishRunsAgainAtAnother() {
+        start(SimulatedCluster.Setup.of(3));
+        homeLacksElements = true;
+
+        assertThat(c.await(new Client("n1").script(KEYS, keyspace -> call(keyspace, each("incr KEY")))))
+                .isEqualTo(Reply.of(1));
+        c.settle();
+        assertThat(run("n1", each("get KEY"))).containsOnly(Reply.text("1"));
         c.close();
     }
 
