@@ -85,6 +85,7 @@ class EvictionTest {
                 public Storage storage(NodeId node, Storage real) {
                     return new TamperedStorage(real)
                             .on(Requests.Apply.class, call -> node.name().equals(deaf) ? lost() : real.call(call))
+                            .on(Requests.ApplyAll.class, call -> node.name().equals(deaf) ? lost() : real.call(call))
                             .on(Requests.Absorb.class, call -> node.name().equals(deaf) ? lost() : real.call(call))
                             .on(
                                     Requests.ChooseVictims.class,
