@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * crash leaves is only sent once more.
  *
  * <pre>
- * key    2 bytes partition 65,535, byte 253, 4 bytes slot
+ * key    2 bytes partition 65,535, byte 252, 4 bytes slot
  * value  {@link PackedWrites}
  * </pre>
  *
@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  */
 final class ProgramRecords {
     private static final Logger LOG = LoggerFactory.getLogger(ProgramRecords.class);
-    private static final byte[] START = {(byte) 0xff, (byte) 0xff, (byte) 0xfd};
-    private static final byte[] END = {(byte) 0xff, (byte) 0xff, (byte) 0xfe};
+    private static final byte[] START = {(byte) 0xff, (byte) 0xff, (byte) 0xfc};
+    private static final byte[] END = {(byte) 0xff, (byte) 0xff, (byte) 0xfd};
 
     private final Engine engine;
     private final EngineHealth engineHealth;

@@ -39,7 +39,8 @@ import java.util.Arrays;
  * 19 the same key, digest   mark of an element of a large collection that was filled again after a delete
  * 20 the same key, more     what is derived from the consumer groups of a stream
  * 21 key                    a row as it was before an open program, see RollbackLog
- * 253 (partition 65,535)    slot: the writes of a program that waits for a second replica
+ * 252 (partition 65,535)    slot: the writes of a program that waits for a second replica
+ * 253 (partition 65,535)    the identity of a storage whose engine is in memory
  * 254 (partition 65,535)    node, id: a write that is kept for a replica on another node
  * 255 (partition 65,535)    id of the storage
  * </pre>
