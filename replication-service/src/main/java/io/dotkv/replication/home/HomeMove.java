@@ -64,6 +64,11 @@ final class HomeMove {
                 () -> present.isOwn() ? propose() : handOver(present));
     }
 
+    /** False with regions: the register then spans them, and commands would wait for another region during a drain. */
+    boolean isLocal() {
+        return !topology.hasRegions();
+    }
+
     private CompletionStage<Boolean> handOver(ReplicaClient present) {
         long beganNanos = ports.clock().monotonicNanos();
         long untilNanos = beganNanos + PREPARE_NANOS;

@@ -131,7 +131,7 @@ public final class LocalHome implements CommandHome {
     }
 
     private void endWindow(@Nullable Standing standing, long load) {
-        if (standing == null || load == 0) {
+        if (standing == null || load == 0 || !standing.move.isLocal()) {
             var _ = choice.windowEnded(0, 0, windowBeganNanos);
             return;
         }

@@ -113,6 +113,15 @@ class HomeTest {
     }
 
     @Test
+    void withRegionsTheHomeDoesNotFollowTheClients() {
+        start(SimulatedCluster.Setup.ofRegions("eu=2,us=1"));
+
+        load(20, 0, 6, 0);
+
+        assertThat(homes()).containsExactly("eu1", "eu1", "us1");
+    }
+
+    @Test
     void theHomeFollowsTheClientsAtMostOnceAMinute() {
         start(SimulatedCluster.Setup.of(3));
 
