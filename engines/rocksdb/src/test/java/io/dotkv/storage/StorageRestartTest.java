@@ -229,7 +229,8 @@ class StorageRestartTest {
         StorageRig ben = started(rig("ben", 2));
         Delta put = ann.put("cart", "apples");
         Requests.Apply write = new Requests.Apply(1, put, "request 1", StorageRig.soon());
-        Requests.Apply repair = new Requests.Apply(1, put, "", StorageRig.soon());
+        Requests.Apply repair = new Requests.Apply(
+                1, new Delta(put.key(), put.leaves(), put.context(), List.of()), "", StorageRig.soon());
         done(ben.storage().call(write));
         done(ben.storage().call(new Requests.Assume(retiring(ben, new Actor(1, 2), DotSet.of(put.events())))));
         Until.isTrue(
@@ -238,6 +239,8 @@ class StorageRestartTest {
                         .allMatch(clock -> clock.clock().floorOf(1) == 2));
         Requests.Apply unknown = new Requests.Apply(1, put, "request 2", StorageRig.soon());
         assertRefused(ben.storage().call(unknown), Refusal.Reason.RETIRED);
+        Requests.Apply withoutName = new Requests.Apply(1, put, "", StorageRig.soon());
+        assertRefused(ben.storage().call(withoutName), Refusal.Reason.RETIRED);
         done(ben.storage().call(repair));
         // By its own name it is known to be here.
         done(ben.storage().call(write));

@@ -96,8 +96,7 @@ class ElementRowsTest {
                 verb,
                 Key.of(key),
                 Stream.of(words).map(word -> Bytes.utf8(word.toString())).toArray(Bytes[]::new));
-        RunCommands one =
-                new RunCommands(List.of(command), level, new CommandId(1, id), 0, true, node.deadlineNanos());
+        RunCommands one = new RunCommands(List.of(command), level, new CommandId(1, id), 0, true, node.deadlineNanos());
         return c.done(node.replication().run(one)).getFirst().orElseThrow().reply();
     }
 

@@ -31,7 +31,6 @@ import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
 import io.dotkv.storage.api.Storage;
@@ -209,7 +208,7 @@ class EvictionTest {
         Set<Key> chosen = new TreeSet<>();
         beforeEviction = victim -> {
             chosen.add(victim.key());
-            var _ = begin(preferredFor(victim.key()), Command.of(Verbs.PERSIST, victim.key()));
+            var _ = begin(n1, Command.of(Verbs.PERSIST, victim.key()));
         };
         limit(CACHE, EvictionPolicy.VOLATILE_TTL, 1);
 
@@ -249,9 +248,8 @@ class EvictionTest {
     @Test
     void anOlderValueThatTheChoosingReplicaHasMissedDoesNotOutliveTheEviction() {
         Key key = key(CACHE, "k");
-        ScriptedNode chooser = preferredFor(key);
-        deaf = chooser.name();
-        put(chooser.equals(n1) ? c.node("n2") : n1, key, "old");
+        deaf = n1.name();
+        put(c.node("n2"), key, "old");
         assertThat(run(CACHE, "set k new")).isEqualTo(Reply.OK);
         limit(CACHE, EvictionPolicy.ALLKEYS_LRU, 1);
         assertThat(evicted()).isZero();
@@ -276,14 +274,14 @@ class EvictionTest {
     }
 
     @Test
-    void allNodesEvictOnceForOneThatIsTightAndWritersWaitForOneThatIsFull() {
+    void theHomeEvictsOnceForANodeThatIsTightAndWritersWaitForOneThatIsFull() {
         fill(CACHE, "k", 100, "");
         fill(0, "k", 8, "");
         limit(CACHE, EvictionPolicy.ALLKEYS_LRU, 0);
         roomOfN3 = new Room(850, 1_000, 300);
         c.pass(15 * SECOND);
         assertThat(evicted()).isBetween(10, 14);
-        assertThat(c.nodes()).allMatch(node -> node.replication().evictions().evictedKeys() > 0);
+        assertThat(n1.replication().evictions().evictedKeys()).isEqualTo(evicted());
 
         roomOfN3 = new Room(1_000, 1_000, 300);
         beforeEviction = _ -> roomOfN3 = Room.UNLIMITED;
@@ -293,13 +291,6 @@ class EvictionTest {
 
     private static <T> CompletionStage<Outcome<T>> lost() {
         return CompletableFuture.completedFuture(Outcome.unknown("lost"));
-    }
-
-    private ScriptedNode preferredFor(Key key) {
-        int partition =
-                new Partitioning(SimulatedCluster.PARTITIONS).partitionOf(key).number();
-        return c.node(
-                n1.agreed().members().get(Math.floorMod(-partition, 3)).node().name());
     }
 
     private void limit(int database, EvictionPolicy policy, long bytes) {
