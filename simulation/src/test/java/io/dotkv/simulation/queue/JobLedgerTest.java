@@ -33,8 +33,8 @@ class JobLedgerTest {
             false, added halfScript,      0 0 0 j1 nil nil,       is lost
             false, added halfTransaction, 0 0 0 j1 nil nil,       excused
             true,  added halfTransaction, 0 0 0 j1 nil nil,       is lost
-        false, home added halfTransaction, 0 0 0 j1 nil nil,  is lost
-        false, home unknown,          0 0 0 j1 nil nil,       a part of a program
+            false, home added halfTransaction, 0 0 0 j1 nil nil,  is lost
+            false, home unknown,          0 0 0 j1 nil nil,       a part of a program
             """)
     void aJobIsJudgedByWhatItsClientsWereTold(boolean isAtomic, String events, String answer, String verdict) {
         JobLedger ledger = new JobLedger(new JobQueue("q:"), isAtomic, () -> events.contains("home"), excuses);

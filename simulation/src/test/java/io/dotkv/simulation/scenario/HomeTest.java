@@ -52,6 +52,8 @@ class HomeTest {
     private Planted planted = Planted.NOTHING;
     private boolean isN2Deaf;
     private long runs;
+
+    @SuppressWarnings("NullAway.Init") // Each test starts its own.
     private SimulatedCluster c;
 
     private void start(SimulatedCluster.Setup setup) {

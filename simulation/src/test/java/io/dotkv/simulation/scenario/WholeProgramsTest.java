@@ -90,6 +90,8 @@ class WholeProgramsTest {
     private int applies;
     private int deltas;
     private int remoteCalls;
+
+    @SuppressWarnings("NullAway.Init") // Each test starts its own.
     private SimulatedCluster c;
 
     private void start(SimulatedCluster.Setup setup) {

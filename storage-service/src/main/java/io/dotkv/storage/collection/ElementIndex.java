@@ -308,10 +308,10 @@ final class ElementIndex {
 
     /** Moves an element in the order. Null stands for no place. */
     private void move(Bytes digest, @Nullable Bytes from, @Nullable Bytes to) {
-        if (from != null && !from.equals(to)) {
+        if (from != null && !Objects.equals(from, to)) {
             order.remove(from);
         }
-        if (to != null && !to.equals(from)) {
+        if (to != null && !Objects.equals(from, to)) {
             order.add(to, digest);
         }
     }
