@@ -26,6 +26,7 @@ import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
+import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.ScriptedEngine;
 import io.dotkv.storage.local.StorageSettings;
@@ -229,8 +230,7 @@ class StorageRestartTest {
         StorageRig ben = started(rig("ben", 2));
         Delta put = ann.put("cart", "apples");
         Requests.Apply write = new Requests.Apply(1, put, "request 1", StorageRig.soon());
-        Requests.Apply repair = new Requests.Apply(
-                1, new Delta(put.key(), put.leaves(), put.context(), List.of()), "", StorageRig.soon());
+        Requests.Apply repair = new Requests.Apply(1, put, "", StorageRig.soon());
         done(ben.storage().call(write));
         done(ben.storage().call(new Requests.Assume(retiring(ben, new Actor(1, 2), DotSet.of(put.events())))));
         Until.isTrue(
@@ -239,7 +239,7 @@ class StorageRestartTest {
                         .allMatch(clock -> clock.clock().floorOf(1) == 2));
         Requests.Apply unknown = new Requests.Apply(1, put, "request 2", StorageRig.soon());
         assertRefused(ben.storage().call(unknown), Refusal.Reason.RETIRED);
-        Requests.Apply withoutName = new Requests.Apply(1, put, "", StorageRig.soon());
+        Requests.Apply withoutName = new Requests.Apply(1, put, WriteId.WITHOUT_NAME, StorageRig.soon());
         assertRefused(ben.storage().call(withoutName), Refusal.Reason.RETIRED);
         done(ben.storage().call(repair));
         // By its own name it is known to be here.
@@ -309,8 +309,8 @@ class StorageRestartTest {
     @Test
     void replicasWhoseJournalIsMissingDoNotVoteOrSaySoWhenTheyHaveNoOthers() throws IOException {
         started(rig("ann", 1)).close();
-        delete(folder.resolve("ann/engine/journal/0"));
-        assertThat(rig("ann", 1).start().notVoting()).hasSize(StorageRig.PARTITIONS);
+        delete(folder.resolve("ann/engine/journal/1"));
+        assertThat(rig("ann", 1).start().notVoting()).containsExactly(new PartitionId(1), new PartitionId(3));
 
         StorageRig alone = filledAlone("alone");
         delete(folder.resolve("alone/engine/journal"));
@@ -584,7 +584,7 @@ class StorageRestartTest {
         return rig(name, node).with(StorageRig.settings(StorageSettings.Durability.PERIODIC));
     }
 
-    /** Drops the end of the journal, as a machine does that had not yet written it to the disk. */
+    /** Drops the end of each journal, as a machine does that had not yet written it to the disk. */
     private static void cutLog(Path engine) throws IOException {
         for (Path journal : MoreFiles.listFiles(engine.resolve("journal"))) {
             Path segment = Collections.max(

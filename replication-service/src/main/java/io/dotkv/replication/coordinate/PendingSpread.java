@@ -1,6 +1,7 @@
 package io.dotkv.replication.coordinate;
 
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.Failure;
@@ -11,6 +12,7 @@ import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.WriteId;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -186,7 +188,9 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
     }
 
     private Requests.Apply callOf(Delta delta) {
-        return new Requests.Apply(targets.topology().placement(), delta, request.requestId(), untilNanos);
+        String requestId =
+                targets.topology().supports(Feature.HOMES) ? WriteId.toSend(request.requestId()) : request.requestId();
+        return new Requests.Apply(targets.topology().placement(), delta, requestId, untilNanos);
     }
 
     private void keep(int replica, Delta delta) {

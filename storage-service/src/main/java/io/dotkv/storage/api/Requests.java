@@ -108,8 +108,7 @@ public final class Requests {
     /**
      * Applies a delta of another replica.
      *
-     * @param requestId the id of the mutation that made the delta; empty for a repair, which has no events, and for a
-     *     command that nobody retries
+     * @param requestId the id of the mutation that made the delta, or {@link WriteId#WITHOUT_NAME}; empty for a repair
      */
     public record Apply(long placement, Delta delta, String requestId, long deadlineNanos)
             implements StorageCall.Timed<Confirmation> {}

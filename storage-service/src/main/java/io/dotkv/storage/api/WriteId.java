@@ -23,11 +23,19 @@ import org.jspecify.annotations.Nullable;
  * write.
  */
 public record WriteId(long firstHalf, long secondHalf) {
+    /** Travels in place of the request id of a write that nobody retries. An empty id would make its delta a repair. */
+    public static final String WITHOUT_NAME = "\0";
+
     /** How many bytes its encoding has. */
     public static final int BYTES = 16;
 
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle CHARS = MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.LITTLE_ENDIAN);
+
+    /** What travels with the delta of a write that has this request id, which is empty if it has none. */
+    public static String toSend(String requestId) {
+        return requestId.isEmpty() ? WITHOUT_NAME : requestId;
+    }
 
     /** The name of a request for a key, or null when the request has no id: it is then never a retry. */
     public static @Nullable WriteId of(String requestId, Key key) {

@@ -9,6 +9,7 @@ import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Vote;
+import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.program.StagedProgram;
 import io.dotkv.storage.program.StagedPrograms;
@@ -123,7 +124,7 @@ final class PackedApply implements Task {
             shard.announce(write.delta().key());
             shard.observe(write.delta());
             try {
-                if (replica.replicatedWrites().applyWhole(write.delta(), write.requestId()) < 0) {
+                if (replica.replicatedWrites().applyWhole(write.delta(), WriteId.toSend(write.requestId())) < 0) {
                     answer.complete(Outcome.refused(state.retired()));
                 }
             } finally {

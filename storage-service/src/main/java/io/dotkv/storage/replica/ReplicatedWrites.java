@@ -69,7 +69,7 @@ public final class ReplicatedWrites {
 
     /** Stages the write of another replica's client, with its parts. Returns as {@link #apply(Delta)}. */
     public int applyWhole(Delta write, String requestId) throws DamagedRowException {
-        if (requestId.isEmpty() && !write.events().isEmpty() && ElementRows.mayOwn(write.key())) {
+        if (requestId.equals(WriteId.WITHOUT_NAME)) {
             return applyWithoutName(write);
         }
         for (Delta part : write.parts()) {
