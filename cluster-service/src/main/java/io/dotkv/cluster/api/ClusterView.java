@@ -39,9 +39,17 @@ public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement
      * The lowest format that the members of the agreement have announced; unknown if one of them has announced none.
      */
     public int format() {
+        return format(Feature.UNKNOWN_FORMAT);
+    }
+
+    /**
+     * The same for a caller that has already used a format. A member whose record has not arrived yet counts with that
+     * one, so a node that joins does not switch features off for a moment.
+     */
+    public int format(int used) {
         return agreement.stream()
                 .flatMap(agreed -> agreed.state().members().stream())
-                .mapToInt(each -> member(each.node()).map(Member::format).orElse(Feature.UNKNOWN_FORMAT))
+                .mapToInt(each -> member(each.node()).map(Member::format).orElse(used))
                 .min()
                 .orElse(Feature.UNKNOWN_FORMAT);
     }

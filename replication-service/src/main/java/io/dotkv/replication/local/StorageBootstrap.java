@@ -284,7 +284,7 @@ public final class StorageBootstrap {
         Retirements retirements = retirements(agreement, current.self());
         boolean isKnown = isToldOfHandOver
                 && isRecorded == isRecorded(self)
-                && current.format() == format
+                && current.format(format) == format
                 && agreement.layout().version() == placement
                 && retirements.at(known.version()).equals(known);
         if (isKnown && (hasActor || boot == null)) {
@@ -302,7 +302,7 @@ public final class StorageBootstrap {
         assigning = true;
         newPlacement = agreement.layout().version();
         newRetirements = retirements;
-        newFormat = current.format();
+        newFormat = current.format(format);
         newIsRecorded = isRecorded(self);
         isToldOfHandOver = true;
         return List.of(new Effect.Assign(assignment(current.self(), agreement)));

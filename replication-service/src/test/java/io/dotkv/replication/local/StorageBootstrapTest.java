@@ -105,6 +105,18 @@ class StorageBootstrapTest {
     }
 
     @Test
+    void aMemberWhoseRecordHasNotArrivedSwitchesNoFeatureOff() {
+        ClusterView view = view(1, 4, Health.ALIVE, A, B, C);
+        bootstrap.viewed(view, 0);
+        bootstrap.assigned(opened(), 0);
+
+        ClusterView withoutC =
+                new ClusterView(A, 3, view.agreement(), view.members().subList(0, 2));
+
+        assertThat(bootstrap.viewed(withoutC, 0)).noneMatch(Effect.Assign.class::isInstance);
+    }
+
+    @Test
     void aClusterOfOneDoesNotWait() {
         assertThat(assignment(bootstrap.viewed(view(1, 0, Health.ALIVE, A), 0)).hasDonors())
                 .isFalse();
