@@ -309,8 +309,9 @@ class StorageRestartTest {
     @Test
     void replicasWhoseJournalIsMissingDoNotVoteOrSaySoWhenTheyHaveNoOthers() throws IOException {
         started(rig("ann", 1)).close();
-        delete(folder.resolve("ann/engine/journal/1"));
-        assertThat(rig("ann", 1).start().notVoting()).containsExactly(new PartitionId(1), new PartitionId(3));
+        delete(folder.resolve("ann/engine/journal/0"));
+        assertThat(rig("ann", 1).start().notVoting())
+                .containsExactly(new PartitionId(0), new PartitionId(1), new PartitionId(2), new PartitionId(3));
 
         StorageRig alone = filledAlone("alone");
         delete(folder.resolve("alone/engine/journal"));
