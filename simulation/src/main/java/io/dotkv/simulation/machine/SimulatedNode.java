@@ -94,6 +94,10 @@ public final class SimulatedNode {
         isGivenUp = true;
     }
 
+    public boolean isGivenUp() {
+        return isGivenUp;
+    }
+
     /** Tells later whether the cluster can still count on all that this node has stored by now. */
     BooleanSupplier data() {
         boolean syncs = context.profile().storage().shards().sync();

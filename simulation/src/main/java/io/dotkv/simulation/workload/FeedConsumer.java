@@ -12,6 +12,7 @@ import io.dotkv.replication.feed.Feed;
 import io.dotkv.replication.feed.FeedBatch;
 import io.dotkv.simulation.history.ClientWrite;
 import io.dotkv.simulation.history.FinalState;
+import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.storage.api.feed.FeedFilter;
 import io.dotkv.storage.api.feed.FeedPage;
 import io.dotkv.storage.api.feed.KeyChange;
@@ -67,7 +68,7 @@ public final class FeedConsumer implements CheckedClients {
                 1_000 * ClientPorts.MILLI,
                 (node, deadlineNanos) -> {
                     if (node.replication().feeds().open(watch) instanceof Result.Done<Feed>(Feed feed)) {
-                        follow(feed, own);
+                        follow(feed, node, own);
                     }
                     return CompletableFuture.completedFuture(true);
                 },
@@ -75,7 +76,7 @@ public final class FeedConsumer implements CheckedClients {
         ports.within(6_000, this::begin);
     }
 
-    private void follow(Feed feed, int own) {
+    private void follow(Feed feed, SimulatedNode node, int own) {
         var _ = feed.next().thenAccept(result -> {
             if (own != session || !(result instanceof Result.Done<FeedBatch>(FeedBatch batch))) {
                 feed.close();
@@ -92,10 +93,11 @@ public final class FeedConsumer implements CheckedClients {
                 isSessionChecked = true;
                 checkCaughtUp();
             }
-            if (own >= firstAtRest && batch.isCaughtUp() && batch.unavailable() == 0) {
+            // A node that was given up no longer gets the writes of the cluster, so the final states come from another.
+            if (own >= firstAtRest && !node.isGivenUp() && batch.isCaughtUp() && batch.unavailable() == 0) {
                 caughtUp.complete(true);
             }
-            follow(feed, own);
+            follow(feed, node, own);
         });
     }
 
