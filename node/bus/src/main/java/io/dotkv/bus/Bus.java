@@ -66,8 +66,17 @@ public final class Bus implements AutoCloseable {
             if (setting.merge(heard.getEventClasses())) {
                 links.tell();
             }
-            heard.getInterestsList().forEach(interest -> local.othersChanged(BusSession.topicOf(interest)));
+            heard.getInterestsList().stream().map(BusSession::topicOf).forEach(topic -> {
+                tellWait(topic);
+                local.othersChanged(topic);
+            });
         });
+    }
+
+    private void tellWait(Topic topic) {
+        if (topic.isKey() && local.takeUntoldWait(topic)) {
+            links.tell(topic);
+        }
     }
 
     public BindableService service() {
@@ -237,10 +246,15 @@ public final class Bus implements AutoCloseable {
             }
         }
 
-        /** Tells the other nodes since when the first client here waits. */
+        /**
+         * Tells the other nodes since when the first client here waits. They learn of a change only once a client of
+         * theirs waits for the key too, so the jobs of workers at one node cost no messages.
+         */
         public void waitsSince(long sinceNanos) {
-            local.waitsSince(entry, sinceNanos);
-            links.tell(entry.topic);
+            if (local.waitsSince(entry, sinceNanos)
+                    || service.nearSessions().anyMatch(session -> session.count(entry.topic) > 0)) {
+                tellWait(entry.topic);
+            }
         }
 
         /** How many other nodes of the region have a client that has waited longer, as far as they have told. */

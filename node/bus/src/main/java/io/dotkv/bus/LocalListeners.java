@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ final class LocalListeners {
     private static final class Listeners {
 
         final Set<Entry> all = ConcurrentHashMap.newKeySet(1);
+        final AtomicBoolean isWaitUntold = new AtomicBoolean();
         volatile int counted;
         volatile OptionalLong sinceNanos = OptionalLong.empty();
     }
@@ -92,9 +94,18 @@ final class LocalListeners {
         return among == null ? 0 : among.counted;
     }
 
-    /** Notes since when the first client waits for the topic of an entry. */
-    void waitsSince(Entry entry, long sinceNanos) {
+    /** Notes since when the first client waits for the topic of an entry. Gives whether no client was noted before. */
+    boolean waitsSince(Entry entry, long sinceNanos) {
+        boolean isFirst = entry.among.sinceNanos.isEmpty();
         entry.among.sinceNanos = OptionalLong.of(sinceNanos);
+        entry.among.isWaitUntold.set(true);
+        return isFirst;
+    }
+
+    /** Whether another client has become the first to wait for a topic since the last call. */
+    boolean takeUntoldWait(Topic topic) {
+        Listeners among = table.of(topic.space()).get(topic);
+        return among != null && among.isWaitUntold.getAndSet(false);
     }
 
     /** For how long the first client has waited; 0 if that was not noted. */

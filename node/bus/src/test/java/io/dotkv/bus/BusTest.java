@@ -56,6 +56,7 @@ final class BusTest {
     private boolean isReading = true;
     private boolean hasService = true;
     private int streams;
+    private int requests;
 
     BusTest() throws IOException {
         server = InProcessServerBuilder.forName(address)
@@ -63,7 +64,8 @@ final class BusTest {
                     @Override
                     public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
                             String name, @Nullable String authority) {
-                        return hasService ? b.service().bindService().getMethod(name) : null;
+                        Bus called = "a".equals(authority) ? a : b;
+                        return hasService ? called.service().bindService().getMethod(name) : null;
                     }
                 })
                 .directExecutor()
@@ -80,7 +82,7 @@ final class BusTest {
     }
 
     private Bus bus(String name) {
-        return new Bus(new BusPorts(new NodeId(name), time, time, (_, _) -> new Pausable()), 4 << 20, "");
+        return new Bus(new BusPorts(new NodeId(name), time, time, (node, _) -> new Pausable(node.name())), 4 << 20, "");
     }
 
     private static Member member(String name, long incarnation, Health health) {
@@ -90,11 +92,22 @@ final class BusTest {
 
     /** Counts its streams, and asks for no messages while the test says so. */
     private final class Pausable extends Channel {
+        private final String node;
+
+        Pausable(String node) {
+            this.node = node;
+        }
 
         @Override
         public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
             streams++;
-            return new SimpleForwardingClientCall<>(wire.newCall(method, options)) {
+            return new SimpleForwardingClientCall<>(wire.newCall(method, options.withAuthority(node))) {
+                @Override
+                public void sendMessage(Q message) {
+                    requests++;
+                    super.sendMessage(message);
+                }
+
                 @Override
                 public void request(int count) {
                     if (isReading) {
@@ -138,6 +151,27 @@ final class BusTest {
         a.follow(List.of(member("b", 1, Health.ALIVE)), new FarMembers(Set.of("b"), invalidate));
         b.follow(List.of(), new FarMembers(Set.of("a"), invalidate));
         time.runFor(SECOND);
+    }
+
+    @Test
+    void aNodeTellsOfItsNextWaiterOnlyWhenAnotherNodeWaitsToo() {
+        Topic key = new Topic(Space.ORDINARY_KEY, Bytes.utf8("jobs"));
+        Bus.Listening atA = Objects.requireNonNull(a.subscribe(key, (_, _) -> {}));
+        atA.waitsSince(time.monotonicNanos());
+        time.runFor(SECOND);
+        long between = time.monotonicNanos();
+        time.runFor(SECOND);
+        int before = requests;
+
+        atA.waitsSince(time.monotonicNanos());
+        time.runFor(SECOND);
+        assertThat(requests).isEqualTo(before);
+
+        b.follow(List.of(member("a", 1, Health.ALIVE)));
+        Bus.Listening atB = Objects.requireNonNull(b.subscribe(key, (_, _) -> {}));
+        time.runFor(SECOND);
+        assertThat(atB.nodesBefore(between)).isZero();
+        assertThat(atB.nodesBefore(time.monotonicNanos())).isOne();
     }
 
     @Test

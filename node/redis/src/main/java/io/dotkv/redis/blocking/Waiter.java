@@ -171,6 +171,7 @@ final class Waiter {
         return pop.offerFrom(session, source, keyspace, made -> claimed = made);
     }
 
+    /** Ends when no other command can see the elements. A claim hides them, so a push need not wait for the removal. */
     private CompletionStage<Void> deliver(Reply reply) {
         List<Command> undo = reply instanceof Reply.Items ? pop.undo(reply) : List.of();
         if (undo.isEmpty()) {
@@ -178,7 +179,13 @@ final class Waiter {
             return CompletableFuture.completedFuture(null);
         }
         stopWaiting();
-        return delivery.send(reply, claimed, undo).thenRun(() -> answer.complete(Session.NO_REPLY));
+        CompletionStage<Void> delivered =
+                delivery.send(reply, claimed, undo).thenRun(() -> answer.complete(Session.NO_REPLY));
+        if (claimed == null || session.isClosed()) {
+            return delivered;
+        }
+        lines.removing(delivered);
+        return CompletableFuture.completedFuture(null);
     }
 
     private CompletionStage<Reply> run(Scope scope, KeyProgram program) {

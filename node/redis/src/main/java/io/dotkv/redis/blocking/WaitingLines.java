@@ -35,6 +35,7 @@ public final class WaitingLines implements Databases.Arrivals {
     private final WakeUps wakeUps;
     private final ConcurrentHashMap<Awaited, Line> lines = new ConcurrentHashMap<>();
 
+    private final Set<CompletableFuture<?>> removals = ConcurrentHashMap.newKeySet();
     private int linesWithConsumers;
 
     private record Awaited(int database, Key key) {}
@@ -48,11 +49,13 @@ public final class WaitingLines implements Databases.Arrivals {
         List<Line> joined = new ArrayList<>();
         synchronized (this) {
             for (Key key : keys) {
-                joined.add(lines.computeIfAbsent(new Awaited(database, key), Line::new));
+                joined.add(lines.computeIfAbsent(new Awaited(database, key), awaited -> new Line(awaited, waiter)));
                 joined.getLast().add(waiter);
             }
         }
-        var _ = wakeUps.settled().whenComplete((_, _) -> joined.forEach(Line::serve));
+        joined.forEach(line -> {
+            var _ = line.known.whenComplete((_, _) -> line.serve());
+        });
     }
 
     synchronized void leave(Waiter waiter, int database, List<Key> keys) {
@@ -86,6 +89,19 @@ public final class WaitingLines implements Databases.Arrivals {
         return served;
     }
 
+    /** Notes that claimed elements are on their way to a waiter's client, and stay in their key until then. */
+    void removing(CompletionStage<?> delivery) {
+        CompletableFuture<?> removal = delivery.toCompletableFuture();
+        removals.add(removal);
+        var _ = removal.whenComplete((_, _) -> removals.remove(removal));
+    }
+
+    @Override
+    public CompletionStage<?> removed() {
+        return CompletableFuture.allOf(removals.toArray(CompletableFuture[]::new))
+                .exceptionally(_ -> null);
+    }
+
     @Override
     public synchronized long awaitedKeys(boolean isOfGroups) {
         return isOfGroups ? linesWithConsumers : lines.size();
@@ -104,6 +120,9 @@ public final class WaitingLines implements Databases.Arrivals {
     private final class Line {
         private final Awaited awaited;
         private final WakeUps.Watch watch;
+        /** Ends when the other nodes know of the line. */
+        private final CompletionStage<Void> known;
+
         private final LinkedHashSet<Waiter> waiters = new LinkedHashSet<>();
         private int consumers;
         private boolean isServing;
@@ -112,18 +131,18 @@ public final class WaitingLines implements Databases.Arrivals {
         /** Null unless its last round has left elements to other nodes. */
         private @Nullable Deferral deferral;
 
-        Line(Awaited awaited) {
+        Line(Awaited awaited, Waiter first) {
             this.awaited = awaited;
             this.watch = wakeUps.watch(awaited.database(), awaited.key(), this::serve, this::othersMoved);
+            watch.waitsSince(first.sinceNanos());
+            this.known = wakeUps.settled();
         }
 
         void add(Waiter waiter) {
             if (waiter.isConsumer() && consumers++ == 0) {
                 linesWithConsumers++;
             }
-            if (waiters.add(waiter) && waiters.size() == 1) {
-                watch.waitsSince(waiter.sinceNanos());
-            }
+            waiters.add(waiter);
         }
 
         void remove(Waiter waiter) {

@@ -20,6 +20,7 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.UpgradeGate;
 import java.util.List;
 import java.util.SequencedSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,11 @@ public final class Databases {
         /** Returns when those who wait for the key here have been served; null if nobody does. */
         @Nullable
         CompletionStage<?> arrived(int database, Bytes key);
+
+        /** Ends when the elements that waiters here have been given so far are out of their keys. */
+        default CompletionStage<?> removed() {
+            return CompletableFuture.completedFuture(null);
+        }
 
         /** For how many keys clients wait here: any clients, or only consumers of a group. */
         default long awaitedKeys(boolean isOfGroups) {

@@ -57,15 +57,25 @@ final class KeyspaceCommands {
         Handler.OnKeys nested =
                 (session, request, keyspace) -> beforeListing(keyspace).thenCompose(_ -> handler.run(session, request));
         return new CommandSpec(
-                name, arity, Set.of(Flag.READONLY), KeyPositions.NONE, new Handler.TwoWays(handler, nested));
+                name, arity, Set.of(Flag.READONLY), KeyPositions.NONE, new Handler.TwoWays(afterPops(handler), nested));
     }
 
     private static CommandSpec listing(String name, int arity, Lister lister) {
-        Handler.Local alone = (session, request) -> lister.run(session, request, () -> {});
+        Handler.Local alone = afterPops((session, request) -> lister.run(session, request, () -> {}));
         Handler.OnKeys nested = (session, request, keyspace) ->
                 beforeListing(keyspace).thenCompose(_ -> lister.run(session, request, keyspace::requireTimeToList));
         return new CommandSpec(
                 name, arity, Set.of(Flag.READONLY), KeyPositions.NONE, new Handler.TwoWays(alone, nested));
+    }
+
+    /** A listing does not ask for claims, so it would show a key whose last element a blocked client has got. */
+    private static Handler.Local afterPops(Handler.Local handler) {
+        return (session, request) -> {
+            CompletionStage<?> removed = session.databases().arrivals().removed();
+            return removed.toCompletableFuture().isDone()
+                    ? handler.run(session, request)
+                    : removed.thenComposeAsync(_ -> handler.run(session, request), session.scheduler()::execute);
+        };
     }
 
     /** All keys are more than the one group of a strict transaction. */

@@ -97,6 +97,25 @@ class DeliveryTest {
         }
 
         @Test
+        void aPushDoesNotWaitForTheRemovalOfItsElementButAListingDoes() {
+            SessionClient worker = redis.client();
+            SessionClient producer = redis.client();
+            worker.send("BRPOP q 0");
+            redis.pass(A_MOMENT);
+            redis.delayCommands(Claim::isEndedBy, Duration.ofSeconds(1));
+
+            producer.send("LPUSH q a");
+            producer.send("DBSIZE");
+            redis.pass(A_MOMENT);
+
+            assertThat(producer.hasReply()).isTrue();
+            assertThat(producer.read()).isEqualTo("1");
+            assertThat(worker.read()).isEqualTo("[q, a]");
+            assertThat(producer.hasReply()).isFalse();
+            assertThat(producer.read()).isEqualTo("0");
+        }
+
+        @Test
         void aTransactionThatHoldsTheKeyDoesNotKeepAClaimFromEnding() {
             other.expect("RPUSH q a b > 2");
             SessionClient popping = stalledIn("BLPOP q 0");
