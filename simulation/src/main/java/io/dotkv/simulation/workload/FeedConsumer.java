@@ -78,7 +78,8 @@ public final class FeedConsumer implements CheckedClients {
 
     private void follow(Feed feed, SimulatedNode node, int own) {
         var _ = feed.next().thenAccept(result -> {
-            if (own != session || !(result instanceof Result.Done<FeedBatch>(FeedBatch batch))) {
+            // A node that was given up is no part of the cluster, even while it does not know that.
+            if (own != session || node.isGivenUp() || !(result instanceof Result.Done<FeedBatch>(FeedBatch batch))) {
                 feed.close();
                 return;
             }
@@ -93,8 +94,7 @@ public final class FeedConsumer implements CheckedClients {
                 isSessionChecked = true;
                 checkCaughtUp();
             }
-            // A node that was given up no longer gets the writes of the cluster, so the final states come from another.
-            if (own >= firstAtRest && !node.isGivenUp() && batch.isCaughtUp() && batch.unavailable() == 0) {
+            if (own >= firstAtRest && batch.isCaughtUp() && batch.unavailable() == 0) {
                 caughtUp.complete(true);
             }
             follow(feed, node, own);
