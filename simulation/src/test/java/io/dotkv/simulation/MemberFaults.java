@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** What can be planted in the talk of the members and in what is heard of it. */
-final class MemberFaults {
+public final class MemberFaults {
     private MemberFaults() {}
 
     static Predicate<NodeId> named(String name) {
@@ -45,11 +45,11 @@ final class MemberFaults {
         };
     }
 
-    interface PeerTampering {
+    public interface PeerTampering {
         ClusterPeer tamper(String address, ClusterPeer real);
     }
 
-    static FaultHooks ofTransport(Predicate<NodeId> where, PeerTampering tampering) {
+    public static FaultHooks ofTransport(Predicate<NodeId> where, PeerTampering tampering) {
         return new FaultHooks() {
             @Override
             public ClusterTransport transport(NodeId node, ClusterTransport transport) {

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The way to the cluster layer of another node that passes everything on; a planted fault overrides what it breaks. */
-abstract class TamperedPeer implements ClusterPeer {
+public abstract class TamperedPeer implements ClusterPeer {
     final ClusterPeer real;
 
-    TamperedPeer(ClusterPeer real) {
+    protected TamperedPeer(ClusterPeer real) {
         this.real = real;
     }
 

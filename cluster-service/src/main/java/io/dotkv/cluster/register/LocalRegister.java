@@ -144,6 +144,17 @@ final class LocalRegister {
                 .isPresent();
     }
 
+    /**
+     * Whether this acceptor has accepted a value that gives up the region of another. That one cannot complete the
+     * value or replace it, because it takes no answer that tells of it.
+     */
+    boolean isBeingGivenUp(AcceptorId other) {
+        return acceptor.record()
+                .accepted()
+                .filter(value -> RegionSplit.isGivenUpIn(value.state(), other))
+                .isPresent();
+    }
+
     /** The newest value, if it is newer than that version. */
     Optional<Accepted> newerThan(long version) {
         return chosen.filter(value -> value.state().version() > version);

@@ -82,6 +82,7 @@ final class PendingProposals {
 
     private List<RegisterEffect> handIn(long id, Pending pending, Now now) {
         List<AcceptorId> proposers = proposers();
+        proposers.removeIf(register::isBeingGivenUp);
         AcceptorId proposer = proposers.isEmpty() ? register.self() : proposers.get(pending.tries % proposers.size());
         pending.tries++;
         pending.triedNanos = now.nanos();

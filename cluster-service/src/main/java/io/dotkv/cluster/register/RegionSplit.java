@@ -33,7 +33,7 @@ final class RegionSplit {
 
     /** Whether a value is of the other side, for a node that knows this one. */
     boolean isForeign(Accepted value, Accepted known) {
-        return isGivenUpIn(value.state())
+        return isGivenUpIn(value.state(), self)
                 || (value.ballot().compareTo(known.ballot()) > 0 && !canFollow(value.state(), known.state()));
     }
 
@@ -50,8 +50,8 @@ final class RegionSplit {
         return told.filter(value -> isForeign(value, known)).isPresent();
     }
 
-    private boolean isGivenUpIn(ClusterState state) {
-        return state.departure(self.node(), self.instance())
+    static boolean isGivenUpIn(ClusterState state, AcceptorId node) {
+        return state.departure(node.node(), node.instance())
                 .filter(gone -> state.regions().isGivenUp(gone.number()))
                 .isPresent();
     }
@@ -63,7 +63,7 @@ final class RegionSplit {
 
     /** The other side has chosen this value. */
     void chosenElsewhere(ClusterState state, Now now) {
-        if (verdict == null && isGivenUpIn(state)) {
+        if (verdict == null && isGivenUpIn(state, self)) {
             verdict = state;
             stopNanos = now.nanos() + GRACE_NANOS;
         }

@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.cluster.admin.GiveUpPlan;
 import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.paxos.AcceptorAnswer;
+import io.dotkv.cluster.api.paxos.AcceptorQuestion;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.simulation.MemberFaults;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.SimulatedCluster.Setup;
+import io.dotkv.simulation.TamperedPeer;
 import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.SimulatedDisk;
@@ -30,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -181,6 +186,31 @@ class GivenUpRegionsTest {
         HeldPulls planted = new AloneAtOnce();
         assertThatThrownBy(() -> loseAllButOneCopy(SimulatedCluster.of(TWO.with(planted)), planted))
                 .hasMessageContaining("would miss the acknowledged");
+    }
+
+    @Test
+    void survivorsCompleteAGiveUpThatTheyHadBegunWhenTheLinkReturned() {
+        AtomicBoolean losesAccepts = new AtomicBoolean();
+        FaultHooks lossy = MemberFaults.ofTransport(_ -> true, (address, real) -> new TamperedPeer(real) {
+            @Override
+            public CompletionStage<AcceptorAnswer> ask(AcceptorQuestion question) {
+                return losesAccepts.get() && question instanceof AcceptorQuestion.Accept && address.startsWith("us3")
+                        ? CompletableFuture.failedFuture(new IllegalStateException("lost"))
+                        : super.ask(question);
+            }
+        });
+        SimulatedCluster c = SimulatedCluster.of(TWO.with(lossy));
+        ScriptedNode us1 = c.node("us1");
+        c.region("eu").cutOff();
+        losesAccepts.set(true);
+        assertThatThrownBy(() -> giveUp(c, us1, "eu")).isNotNull();
+        c.heal();
+        c.pass(10 * SECOND);
+        assertThat(us1.agreed().regions().givenUp()).isEmpty();
+
+        losesAccepts.set(false);
+
+        c.passUntil(() -> us1.agreed().regions().givenUp().contains("eu"));
     }
 
     @Test
