@@ -173,8 +173,10 @@ public record RunProfile(
         int shards = 1 + random.nextInt(3);
         KeyLimits limits = KeyLimits.DEFAULT.withSiblings(random.nextInt(4) == 0 ? 5 : 100);
         long logRetention = random.nextInt(2) == 0 ? between(random, 1, 50) : 16_384;
-        // Pipelines make tens of thousands of writes. With a message for each, one copy would outlast the run.
-        int smallPullBytes = options.workload() == RunOptions.Workload.DATABASES ? 1 << 10 : 1;
+        // Pipelines and jobs make tens of thousands of writes. With a message for each, a copy would outlast the run.
+        boolean hasManyRows =
+                options.workload() == RunOptions.Workload.DATABASES || options.workload() == RunOptions.Workload.JOBS;
+        int smallPullBytes = hasManyRows ? 1 << 10 : 1;
         return new StorageSettings(
                 new StorageSettings.Threads(shards, 4),
                 new ShardSettings(!periodic, 256, 1 << 20, Duration.ofMinutes(1)),

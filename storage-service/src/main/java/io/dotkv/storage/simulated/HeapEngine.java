@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * An engine that keeps all data on the heap until the process ends. For tests and the simulator.
  *
- * <p>A tree guarded by this object's monitor. A snapshot shares the tree until the next write, which then copies it:
- * snapshots are rare, and the copy is of references only.
+ * <p>A tree guarded by this object's monitor. Cursors and snapshots share the tree, and a write copies it while one of
+ * them is open.
  */
 public final class HeapEngine implements Engine {
     public static final String NAME = "memory";
 
     private NavigableMap<byte[], byte[]> tree = new TreeMap<>(Arrays::compareUnsigned);
-    private boolean shared;
+    private int readers;
 
     @Override
     public String name() {
@@ -43,15 +43,15 @@ public final class HeapEngine implements Engine {
     }
 
     @Override
-    public Cursor scan(byte[] from, byte[] to) {
-        return new TreeCursor(share(), from, to);
+    public synchronized Cursor scan(byte[] from, byte[] to) {
+        return new TreeCursor(tree, from, to, new Shared(tree)::close);
     }
 
     @Override
     public synchronized void write(Batch batch, boolean sync) {
-        if (shared) {
+        if (readers > 0) {
             tree = new TreeMap<>(tree);
-            shared = false;
+            readers = 0;
         }
         batch.applyTo(new TreeChanges(tree));
     }
@@ -60,27 +60,40 @@ public final class HeapEngine implements Engine {
     public void sync() {}
 
     @Override
-    public Snapshot snapshot() {
-        NavigableMap<byte[], byte[]> frozen = share();
-        return new Snapshot() {
-            @Override
-            public byte @Nullable [] get(byte[] key) {
-                return frozen.get(key);
-            }
-
-            @Override
-            public Cursor scan(byte[] from, byte[] to) {
-                return new TreeCursor(frozen, from, to);
-            }
-
-            @Override
-            public void close() {}
-        };
+    public synchronized Snapshot snapshot() {
+        return new Shared(tree);
     }
 
-    private synchronized NavigableMap<byte[], byte[]> share() {
-        shared = true;
-        return tree;
+    /** A tree that is not changed until this is closed. */
+    @SuppressWarnings("ReferenceEquality")
+    private final class Shared implements Snapshot {
+        private final NavigableMap<byte[], byte[]> frozen;
+        private boolean isClosed;
+
+        Shared(NavigableMap<byte[], byte[]> frozen) {
+            this.frozen = frozen;
+            synchronized (HeapEngine.this) {
+                readers += frozen == tree ? 1 : 0;
+            }
+        }
+
+        @Override
+        public byte @Nullable [] get(byte[] key) {
+            return frozen.get(key);
+        }
+
+        @Override
+        public Cursor scan(byte[] from, byte[] to) {
+            return new TreeCursor(frozen, from, to, new Shared(frozen)::close);
+        }
+
+        @Override
+        public void close() {
+            synchronized (HeapEngine.this) {
+                readers -= !isClosed && frozen == tree ? 1 : 0;
+                isClosed = true;
+            }
+        }
     }
 
     @Override
@@ -94,8 +107,8 @@ public final class HeapEngine implements Engine {
     }
 
     @Override
-    public long bytesWithin(byte[] from, byte[] to) {
-        return share().subMap(from, to).entrySet().stream()
+    public synchronized long bytesWithin(byte[] from, byte[] to) {
+        return tree.subMap(from, to).entrySet().stream()
                 .mapToLong(entry -> entry.getKey().length + entry.getValue().length)
                 .sum();
     }
@@ -124,10 +137,12 @@ public final class HeapEngine implements Engine {
     private static final class TreeCursor implements Cursor {
         private final NavigableMap<byte[], byte[]> range;
         private final byte[] to;
+        private final Runnable onClose;
         private Iterator<Map.Entry<byte[], byte[]>> rest;
         private Map.@Nullable Entry<byte[], byte[]> current;
 
-        TreeCursor(NavigableMap<byte[], byte[]> tree, byte[] from, byte[] to) {
+        TreeCursor(NavigableMap<byte[], byte[]> tree, byte[] from, byte[] to, Runnable onClose) {
+            this.onClose = onClose;
             boolean empty = Arrays.compareUnsigned(from, to) >= 0;
             this.range = empty ? Collections.emptyNavigableMap() : tree.subMap(from, true, to, false);
             this.to = to;
@@ -174,6 +189,8 @@ public final class HeapEngine implements Engine {
         }
 
         @Override
-        public void close() {}
+        public void close() {
+            onClose.run();
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.dotkv.simulation.invariant.data;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.simulation.history.FinalState;
@@ -35,6 +36,9 @@ public final class ReplicasAreEqual implements Invariant {
         if (!one.clock().equals(other.clock())) {
             verdict.violated("the clocks of partition " + one.partition() + " differ: " + one.clock() + " at "
                     + one.node() + ", " + other.clock() + " at " + other.node());
+        }
+        if (Iterables.elementsEqual(one.rows().entrySet(), other.rows().entrySet())) {
+            return;
         }
         Set<Key> keys = new TreeSet<>(one.rows().keySet());
         keys.addAll(other.rows().keySet());
