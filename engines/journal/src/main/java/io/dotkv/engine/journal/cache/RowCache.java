@@ -11,7 +11,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows that were read or written last, in front of an engine. Cursors and snapshots go past it.
+ * The rows that were read or written last, in front of an engine. Cursors and snapshots go past it. It also keeps the
+ * absence of rows that it had or that clients have asked for, since a search that finds nothing looks into every level.
  *
  * <p>It is never stale. A version counts the writes twice, so it is odd during one. The rows of a write enter the cache
  * while the engine behind collects the batch, with the version that follows the write: until then readers ignore them,
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread. A reader never waits: it leaves the cache as it is when another thread is changing it.
  */
 public final class RowCache extends ForwardingEngine {
+    /** Stands for an absent row, so an empty value is not kept. */
+    private static final byte[] ABSENT = new byte[0];
+
     private final Engine behind;
     private final long limitBytes;
     private final KeyHash hash;
@@ -65,13 +69,16 @@ public final class RowCache extends ForwardingEngine {
                 if (ring.isOld(position)) {
                     keep(code, key, kept, before);
                 }
-                return kept;
+                return kept.length == 0 ? null : kept;
             }
         } catch (IllegalStateException closedMeanwhile) {
             // The engine behind says so.
         }
         byte[] value = mayRead ? behind.get(key) : behind.getCached(key);
-        if (value != null && !Engine.isNotCached(value)) {
+        if (value == null && !mayRead) {
+            // A shard, which may read the disk, mostly asks for an absent row just before it writes that row.
+            keep(code, key, ABSENT, before);
+        } else if (value != null && value.length > 0 && !Engine.isNotCached(value)) {
             keep(code, key, value, before);
         }
         return value;
@@ -134,7 +141,8 @@ public final class RowCache extends ForwardingEngine {
         @Override
         public void put(byte[] key, byte[] value) {
             if (RebuildKeys.isOfRow(key)) {
-                change(() -> ring.put(hash.of(key), key, value, after));
+                int code = hash.of(key);
+                change(value.length > 0 ? () -> ring.put(code, key, value, after) : () -> ring.remove(code));
             }
             next.put(key, value);
         }
@@ -142,7 +150,12 @@ public final class RowCache extends ForwardingEngine {
         @Override
         public void delete(byte[] key) {
             if (RebuildKeys.isOfRow(key)) {
-                change(() -> ring.remove(hash.of(key)));
+                int code = hash.of(key);
+                change(() -> {
+                    if (ring.find(code) != RowRing.NONE) {
+                        ring.put(code, key, ABSENT, after);
+                    }
+                });
             }
             next.delete(key);
         }

@@ -44,6 +44,11 @@ class RowCacheTest extends EngineContract {
         }
 
         @Override
+        public byte @Nullable [] getCached(byte[] key) {
+            return get(key);
+        }
+
+        @Override
         public void write(Batch batch, boolean sync) {
             Batch collected = new Batch();
             batch.applyTo(collected);
@@ -74,6 +79,30 @@ class RowCacheTest extends EngineContract {
             assertThat(cache.get(row(2))).isEqualTo(value("written"));
         }
         assertThat(behind.reads).isOne();
+    }
+
+    @Test
+    void anAbsenceIsKeptUntilTheRowIsWritten() {
+        put(2, value("deleted"));
+        write(cache, batch -> batch.delete(row(2)));
+        for (int round = 0; round < 3; round++) {
+            assertThat(cache.getCached(row(1))).isNull();
+            assertThat(cache.getCached(row(2))).isNull();
+        }
+        assertThat(behind.reads).isOne();
+
+        put(1, value("new"));
+        put(2, new byte[0]);
+        assertThat(cache.get(row(1))).isEqualTo(value("new"));
+        assertThat(cache.get(row(2))).isEmpty();
+    }
+
+    @Test
+    void anAbsenceThatAWriteOvertakesIsNotKept() {
+        behind.afterRead = () -> put(1, value("new"));
+        assertThat(cache.getCached(row(1))).isNull();
+        behind.afterRead = () -> {};
+        assertThat(cache.getCached(row(1))).isEqualTo(value("new"));
     }
 
     @Test
@@ -122,7 +151,8 @@ class RowCacheTest extends EngineContract {
                 default -> put(number, value);
             }
             byte[] probe = row(random.nextInt(60));
-            assertThat(Arrays.equals(cache.get(probe), stored.get(probe))).isTrue();
+            byte[] found = random.nextInt(2) == 0 ? cache.get(probe) : cache.getCached(probe);
+            assertThat(Arrays.equals(found, stored.get(probe))).isTrue();
         });
     }
 
