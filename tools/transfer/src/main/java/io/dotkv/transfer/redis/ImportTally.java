@@ -15,8 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.TreeMap;
 
 /** Counts what becomes of the keys, and shows it. Each key that is left out gets a line at once. Any thread. */
 final class ImportTally {
@@ -30,10 +29,10 @@ final class ImportTally {
     private final Tally<StoredKind> imported = new Tally<>();
     private final Tally<NotImported.Why> skipped = new Tally<>();
     private final List<Map<String, Object>> listed = new ArrayList<>();
+    private final Map<Integer, Bytes> keyOfDatabase = new TreeMap<>();
     private long elements;
     private long vanished;
     private int database;
-    private @Nullable Bytes lastKey;
     private int stoppedWith = ExitCode.OK;
 
     /** @param expectedKeys 0 if that is not known */
@@ -46,16 +45,17 @@ final class ImportTally {
     /** The next keys go to this database. */
     synchronized void begin(int number) {
         database = number;
-        lastKey = null;
     }
 
-    /** A key that was imported into the present database, with the prefix of that. */
-    synchronized Optional<Bytes> someKey() {
-        return Optional.ofNullable(lastKey).map(Codec.binary().inDatabase(database)::encode);
+    /** One imported key of each database that has got some, with the prefix of its database. */
+    synchronized List<Bytes> keyOfEachDatabase() {
+        return keyOfDatabase.entrySet().stream()
+                .map(each -> Codec.binary().inDatabase(each.getKey()).encode(each.getValue()))
+                .toList();
     }
 
     synchronized void imported(Bytes key, StoredKind kind) {
-        lastKey = key;
+        keyOfDatabase.putIfAbsent(database, key);
         imported.add(kind);
         showProgress();
     }

@@ -8,53 +8,54 @@ import io.dotkv.client.data.Bytes;
 import io.dotkv.transfer.Compatibility;
 import io.dotkv.transfer.redis.SourceKey.SourceItem;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.Semaphore;
+import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Supplier;
 
 /**
- * Scans the source, and copies as many keys at once as it has connections. A key that cannot be taken is left out. When
- * the source or the cluster is away, it stops.
+ * Copies the keys that a source hands over, several at once. A key that cannot be taken is left out. When the source or
+ * the cluster is away, it stops. One thread calls it.
  */
 final class Importer implements AutoCloseable {
 
-    private static final int SCAN_COUNT = 1_000;
-
-    private final ImportTarget target;
+    private final IntUnaryOperator databases;
+    private final IntFunction<ImportTarget> targets;
+    private final int mostInFlight;
     private final ImportTally tally;
-    private final BlockingDeque<SourceConnection> idle;
-    private final Semaphore turnOfLargeValues = new Semaphore(1);
+    private final Semaphore places;
     private final ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor();
 
     /** A scan can return a key twice, and two copies at once would double a list. */
     private final Set<Bytes> inFlight = ConcurrentHashMap.newKeySet();
 
-    Importer(List<SourceConnection> connections, ImportTarget target, ImportTally tally) {
-        this.target = target;
+    /** Changes only while no key is in flight. */
+    private ImportTarget target;
+
+    /**
+     * @param databases for a database of the source, the one that gets its keys
+     * @param targets writes into a database
+     */
+    Importer(IntUnaryOperator databases, IntFunction<ImportTarget> targets, int mostInFlight, ImportTally tally) {
+        this.databases = databases;
+        this.targets = targets;
+        this.mostInFlight = mostInFlight;
         this.tally = tally;
-        this.idle = new LinkedBlockingDeque<>(connections);
+        this.places = new Semaphore(mostInFlight);
+        this.target = targets.apply(0);
     }
 
-    /** Returns when all keys that match have begun, or the import has stopped. */
-    void scan(SourceConnection source, String pattern) throws InterruptedException {
-        String cursor = "0";
+    /** Returns when all keys have begun, or the import has stopped. */
+    void copyAll(ImportSource source) throws InterruptedException {
         try {
-            do {
-                Map.Entry<String, List<Bytes>> page =
-                        SourceConnection.page(source.call("SCAN", cursor, "MATCH", pattern, "COUNT", SCAN_COUNT));
-                for (Bytes key : page.getValue()) {
-                    begin(key);
-                }
-                cursor = page.getKey();
-                tally.showProgress();
-            } while (!cursor.equals("0") && !tally.isStopped());
-        } catch (NotImported refused) {
-            tally.stop(ExitCode.REFUSED, "the keys cannot be listed, " + refused.getMessage());
+            if (!tally.isStopped()) {
+                source.read(this);
+            }
         } catch (SourceException gone) {
             tally.stop(gone.exitCode(), String.valueOf(gone.getMessage()));
         } catch (InterruptedException stopped) {
@@ -64,24 +65,49 @@ final class Importer implements AutoCloseable {
         }
     }
 
-    private void begin(Bytes key) throws InterruptedException {
-        if (tally.isStopped() || !inFlight.add(key)) {
+    /** Waits for the keys in flight. The next keys are of this database of the source. */
+    void select(int database) throws InterruptedException {
+        places.acquire(mostInFlight);
+        places.release(mostInFlight);
+        int into = databases.applyAsInt(database);
+        target = targets.apply(into);
+        tally.begin(into);
+    }
+
+    boolean isStopped() {
+        return tally.isStopped();
+    }
+
+    void showProgress() {
+        tally.showProgress();
+    }
+
+    /**
+     * Waits until another key may be in flight, and hands it to a worker.
+     *
+     * @param open runs on the worker. It gives nothing if the key is gone, and throws as {@link SourceKey#next} does
+     * @param ended runs once, when the key no longer needs the source, also if it was never opened
+     */
+    void begin(Bytes name, Supplier<Optional<SourceKey>> open, Runnable ended) throws InterruptedException {
+        if (tally.isStopped() || !inFlight.add(name)) {
+            ended.run();
             return;
         }
-        SourceConnection source = idle.takeFirst();
+        places.acquire();
         workers.execute(() -> {
             try {
-                copy(source, key);
+                copy(name, open);
             } finally {
-                inFlight.remove(key);
-                idle.addFirst(source);
+                inFlight.remove(name);
+                ended.run();
+                places.release();
             }
         });
     }
 
-    private void copy(SourceConnection source, Bytes name) {
+    private void copy(Bytes name, Supplier<Optional<SourceKey>> open) {
         try {
-            SourceKey.open(source, turnOfLargeValues, name).ifPresentOrElse(this::copy, tally::vanished);
+            open.get().ifPresentOrElse(this::copy, tally::vanished);
         } catch (NotImported left) {
             tally.skipped(name, left.why(), String.valueOf(left.getMessage()));
         } catch (SourceException gone) {
@@ -129,6 +155,5 @@ final class Importer implements AutoCloseable {
     @Override
     public void close() {
         workers.close();
-        idle.forEach(SourceConnection::close);
     }
 }

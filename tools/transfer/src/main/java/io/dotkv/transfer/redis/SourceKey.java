@@ -1,43 +1,19 @@
 package io.dotkv.transfer.redis;
 
-import com.google.common.collect.Lists;
-import com.google.common.collect.Streams;
 import io.dotkv.client.collections.StoredKind;
 import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.kernel.collections.StreamRecords;
 import io.dotkv.transfer.RecordCodec;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import org.jspecify.annotations.Nullable;
 
-/**
- * One key of the source, which is read page by page. Pages are sized by the one before, to about half a megabyte. They
- * form no snapshot. Keys with larger values take turns, so that the memory of the command suffices. One thread.
- */
-final class SourceKey implements AutoCloseable {
+/** One key of a source, which is read page by page. One thread at a time. */
+interface SourceKey extends AutoCloseable {
 
     /** No node takes more. */
-    static final int MAX_VALUE_BYTES = 16 << 20;
-
-    private static final int PAGE_BYTES = 512 << 10;
-    private static final int FIRST_COUNT = 2;
-    private static final int MOST_COUNT = 1_000;
-
-    private final SourceConnection source;
-    private final Semaphore turn;
-    private final Bytes name;
-    private final StoredKind kind;
-    private final Optional<Instant> expiresAt;
-    private @Nullable SourceStream stream;
-    private String cursor = "0";
-    private int count = FIRST_COUNT;
-    private boolean isAtEnd;
-    private boolean hasTurn;
+    int MAX_VALUE_BYTES = 16 << 20;
 
     /**
      * An element.
@@ -77,167 +53,33 @@ final class SourceKey implements AutoCloseable {
         }
     }
 
-    private SourceKey(
-            SourceConnection source, Semaphore turn, Bytes name, StoredKind kind, Optional<Instant> expiresAt) {
-        this.source = source;
-        this.turn = turn;
-        this.name = name;
-        this.kind = kind;
-        this.expiresAt = expiresAt;
-    }
+    Bytes name();
 
-    /** Empty if the key is gone. Its expiry counts from now, so that the clocks of both sides may differ. */
-    static Optional<SourceKey> open(SourceConnection source, Semaphore turn, Bytes name) {
-        source.beginAnew();
-        List<@Nullable Object> replies = source.calls(List.of(List.of("TYPE", name), List.of("PTTL", name)));
-        String type = SourceConnection.text(replies.getFirst());
-        long leftMillis = SourceConnection.number(replies.getLast());
-        if (type.equals("none") || leftMillis < -1) {
-            return Optional.empty();
-        }
-        StoredKind kind = switch (type) {
-            case "string" -> StoredKind.STRING;
-            case "set" -> StoredKind.SET;
-            case "hash" -> StoredKind.HASH;
-            case "zset" -> StoredKind.SORTED_SET;
-            case "list" -> StoredKind.LIST;
-            case "stream" -> StoredKind.STREAM;
-            default -> throw new NotImported(NotImported.Why.TYPE, "DotKV has no type " + type);
-        };
-        return Optional.of(new SourceKey(
-                source,
-                turn,
-                name,
-                kind,
-                leftMillis < 0 ? Optional.empty() : Optional.of(Instant.now().plusMillis(leftMillis))));
-    }
+    StoredKind kind();
 
-    Bytes name() {
-        return name;
-    }
+    Optional<Instant> expiresAt();
 
-    StoredKind kind() {
-        return kind;
-    }
-
-    Optional<Instant> expiresAt() {
-        return expiresAt;
-    }
-
-    /** The next elements; none at the end. */
-    List<SourceItem> next() {
-        List<SourceItem> items = List.of();
-        while (items.isEmpty() && !isAtEnd) {
-            items = switch (kind) {
-                case STRING -> string();
-                case LIST -> range();
-                case SET -> singles(scan("SSCAN"));
-                case SORTED_SET -> pairs(scan("ZSCAN"));
-                case HASH -> withExpiries(pairs(scan("HSCAN")));
-                case STREAM -> records();
-            };
-        }
-        long bytes = items.stream().mapToLong(SourceItem::sizeBytes).sum();
-        count = Math.clamp((long) PAGE_BYTES * items.size() / (bytes + 1), 1, Math.min(MOST_COUNT, 16 * count));
-        items.forEach(item -> requireSmall(Math.max(item.first.size(), item.second.size())));
-        if (bytes > 2 * PAGE_BYTES) {
-            takeTurn();
-        }
-        return items;
-    }
-
-    private void takeTurn() {
-        if (!hasTurn) {
-            turn.acquireUninterruptibly();
-            hasTurn = true;
-        }
-    }
+    /**
+     * The next elements; none at the end.
+     *
+     * @throws NotImported if this key cannot be read
+     * @throws SourceException if the source cannot be read any more
+     */
+    List<SourceItem> next();
 
     @Override
-    public void close() {
-        turn.release(hasTurn ? 1 : 0);
-        hasTurn = false;
-    }
+    void close();
 
-    private static void requireSmall(long bytes) {
+    static void requireSmall(long bytes) {
         if (bytes > MAX_VALUE_BYTES) {
             throw new NotImported(
                     NotImported.Why.TOO_LARGE, "a value has " + bytes + " bytes, more than any node takes");
         }
     }
 
-    /** A short one takes one round trip. */
-    private List<SourceItem> string() {
-        isAtEnd = true;
-        List<@Nullable Object> replies = source.calls(List.of(
-                List.of("STRLEN", name), List.of("GETRANGE", name, 0, PAGE_BYTES - 1), List.of("EXISTS", name)));
-        requireSmall(SourceConnection.number(replies.getFirst()));
-        if (SourceConnection.number(replies.getLast()) == 0) {
-            return List.of();
-        }
-        Bytes start = SourceConnection.bytes(replies.get(1));
-        if (start.size() < PAGE_BYTES) {
-            return singles(List.of(start));
-        }
-        takeTurn();
-        Object whole = source.call("GET", name);
-        return whole == null ? List.of() : singles(List.of(SourceConnection.bytes(whole)));
-    }
-
-    private List<SourceItem> range() {
-        long from = Long.parseLong(cursor);
-        List<?> values = SourceConnection.list(source.call("LRANGE", name, from, from + count - 1));
-        cursor = Long.toString(from + values.size());
-        isAtEnd = values.size() < count;
-        return singles(values.stream().map(SourceConnection::bytes).toList());
-    }
-
-    private List<Bytes> scan(String command) {
-        Map.Entry<String, List<Bytes>> page = SourceConnection.page(source.call(command, name, cursor, "COUNT", count));
-        cursor = page.getKey();
-        isAtEnd = cursor.equals("0");
-        return page.getValue();
-    }
-
-    private static List<SourceItem> singles(List<Bytes> words) {
-        return words.stream().map(word -> new SourceItem(word, Bytes.EMPTY)).toList();
-    }
-
-    private static List<SourceItem> pairs(List<Bytes> words) {
-        return Lists.partition(words, 2).stream()
-                .map(pair -> new SourceItem(pair.getFirst(), pair.getLast()))
-                .toList();
-    }
-
-    private List<SourceItem> records() {
-        stream = stream == null ? new SourceStream(source, name) : stream;
-        List<SourceItem> items = stream.next(count).stream()
-                .map(RecordCodec::encode)
-                .map(SourceItem::of)
-                .toList();
-        isAtEnd = stream.isAtEnd();
-        return items;
-    }
-
-    /** Leaves out a field that has expired since it was read: it would stay for ever. */
-    private List<SourceItem> withExpiries(List<SourceItem> fields) {
-        List<Long> left = source.millisLeft(name, Lists.transform(fields, SourceItem::first));
-        List<SourceItem> live = new ArrayList<>();
-        Streams.forEachPair(fields.stream(), left.stream(), (field, millis) -> {
-            if (millis >= -1) {
-                live.add(
-                        millis == -1
-                                ? field
-                                : SourceItem.of(StoredRecord.field(
-                                        field.first, field.second, Instant.now().plusMillis(millis))));
-            }
-        });
-        return live;
-    }
-
     /** How many elements a page adds to the key. Of the records of a stream, only the entries count. */
-    int elementsIn(List<SourceItem> page) {
-        return kind == StoredKind.STREAM
+    default int elementsIn(List<SourceItem> page) {
+        return kind() == StoredKind.STREAM
                 ? (int) page.stream()
                         .filter(item -> StreamRecords.isEntry(RecordCodec.stored(item.rank)))
                         .count()
@@ -245,8 +87,8 @@ final class SourceKey implements AutoCloseable {
     }
 
     /** Why a cluster with a node of an earlier release cannot take its records. */
-    NotImported needsUpgrade() {
-        boolean isStream = kind == StoredKind.STREAM;
+    default NotImported needsUpgrade() {
+        boolean isStream = kind() == StoredKind.STREAM;
         return new NotImported(
                 isStream ? NotImported.Why.TYPE : NotImported.Why.FIELD_EXPIRY,
                 (isStream ? "streams" : "fields that expire") + " need all nodes of the cluster to be upgraded");

@@ -1,6 +1,6 @@
 /**
- * {@code dotkv import}: copies a running Redis or Valkey. The {@code Importer} scans its keys and hands each to a
- * worker with a {@code SourceConnection} of its own. A {@code SourceKey} reads one key page by page, an
+ * {@code dotkv import}: copies the keys of a Redis or Valkey. An {@code ImportSource} hands its keys to the
+ * {@code Importer}, which gives each to a worker. A {@code SourceKey} reads one key page by page, an
  * {@code ImportTarget} writes it as an ordinary or a strict key, and the {@code ImportTally} counts and shows what
  * became of it.
  */

@@ -1,0 +1,25 @@
+package io.dotkv.transfer.redis;
+
+/** Where the keys of an import come from. One thread. */
+interface ImportSource extends AutoCloseable {
+
+    /**
+     * Finds out what the source is, before anything is written.
+     *
+     * @return how many keys will come; 0 if that is not known
+     * @throws SourceException if the source cannot be imported
+     */
+    long survey();
+
+    /**
+     * For each database, calls {@link Importer#select} and then {@link Importer#begin} with each key. It returns early
+     * when the import has stopped.
+     *
+     * @throws SourceException if the source cannot be read any more
+     */
+    void read(Importer importer) throws InterruptedException;
+
+    /** Called when no key is in flight any more. */
+    @Override
+    void close();
+}
