@@ -15,7 +15,10 @@ extraVolumes: [{name: keys, configMap: {name: keys}}]
 extraVolumeMounts: [{name: keys, mountPath: /etc/keys}]
 livenessProbe: {tcpSocket: {port: grpc}}
 service: {type: NodePort, annotations: {team: shop}}
-redis: {enabled: true, strictDatabase: 15}
+redis:
+  enabled: true
+  strictDatabase: 15
+  caches: [{database: 0, maxmemory: 512mb, policy: allkeys-lru}]
 metrics: {podMonitor: {enabled: true, labels: {release: prometheus}}}
 backup: {claim: backups, tokenSecret: backup, options: ["--rate-mib=50"]}
 autoscaling: {enabled: true}

@@ -99,6 +99,9 @@ redis:
   enabled: false
   # The number of the database with the strict keys: 1 to 15, or none. Empty leaves it as it is, at first 1.
   strictDatabase: ""
+  # Databases that evict keys, such as [{database: 2, maxmemory: 512mb, policy: allkeys-lru}]. Taking one off the list
+  # keeps its settings. To end a cache, give it maxmemory "0" and the policy noeviction.
+  caches: []
 
 metrics:
   # Serves /metrics on port 9401, without authentication.

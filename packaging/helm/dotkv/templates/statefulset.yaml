@@ -98,6 +98,14 @@ spec:
             {{- with .Values.redis.strictDatabase }}
             - --redis-strict-database={{ . }}
             {{- end }}
+            {{- range $cache := .Values.redis.caches }}
+            {{- with $cache.maxmemory }}
+            - --redis-maxmemory={{ $cache.database }}={{ . }}
+            {{- end }}
+            {{- with $cache.policy }}
+            - --redis-maxmemory-policy={{ $cache.database }}={{ . }}
+            {{- end }}
+            {{- end }}
             {{- end }}
             {{- with .Values.zones.nodeLabel }}
             - --kubernetes-zone-label={{ . }}

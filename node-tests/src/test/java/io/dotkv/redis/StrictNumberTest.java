@@ -10,8 +10,12 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class StrictNumberTest {
     @Test
-    void aNewClusterServesBothNumbersAsSoonAsItIsReady() {
-        try (RedisNodes nodes = RedisNodes.start(2, "--redis-strict-database=15");
+    void aNewClusterServesBothNumbersAndHasItsCacheAsSoonAsItIsReady() {
+        try (RedisNodes nodes = RedisNodes.start(
+                        2,
+                        "--redis-strict-database=15",
+                        "--redis-maxmemory=1=2mb",
+                        "--redis-maxmemory-policy=1=allkeys-lfu");
                 RespClient client = nodes.client(1);
                 RespClient listener = nodes.client(0)) {
             client.call("SELECT", 1);
@@ -26,6 +30,11 @@ class StrictNumberTest {
             client.call("SELECT", 15);
             assertThat(client.text("KEYS", "*")).isEqualTo("[a]");
             assertThat(client.text("MSETNX", "a", 1, "b", 2)).startsWith("-CROSSSLOT");
+            client.call("SELECT", 1);
+            assertThat(client.text("INFO", "memory")).contains("maxmemory:2097152", "maxmemory_policy:allkeys-lfu");
+            assertThat(client.text("CONFIG", "SET", "maxmemory-policy", "noeviction"))
+                    .endsWith("change that option");
+            assertThat(client.text("CONFIG", "SET", "maxmemory", "3mb")).isEqualTo("OK");
         }
     }
 }

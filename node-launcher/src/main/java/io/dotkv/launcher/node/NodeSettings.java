@@ -11,6 +11,7 @@ import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.connection.LocalSentinel;
+import io.dotkv.redis.database.DeclaredCaches;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.api.ScrubSettings;
@@ -31,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -119,8 +121,7 @@ record NodeSettings(
                     "layout",
                     (layout.moves().isAutomatic() ? LayoutOptions.Mode.AUTO : LayoutOptions.Mode.MANUAL).toString());
             shared.put("rebalance-after", layout.moves().afterNanos() / 1_000_000 + "ms");
-            redis.ifPresent(port -> port.strictDatabase()
-                    .ifPresent(number -> shared.put("redis-strict-database", KeyspaceSettings.shown(number))));
+            redis.ifPresent(port -> port.addSharedTo(shared));
             shared.put("sloppy", Boolean.toString(requests.isSloppy()));
             shared.put("max-value-bytes", Integer.toString(requests.maxValueBytes()));
             shared.put(
@@ -220,7 +221,17 @@ record NodeSettings(
             boolean runsScripts,
             boolean redelivers,
             OptionalInt strictDatabase,
-            LocalSentinel.Options sentinel) {}
+            DeclaredCaches caches,
+            LocalSentinel.Options sentinel) {
+
+        private void addSharedTo(Map<String, String> shared) {
+            strictDatabase.ifPresent(number -> shared.put("redis-strict-database", KeyspaceSettings.shown(number)));
+            if (!caches.equals(DeclaredCaches.NONE)) {
+                shared.put("redis-maxmemory", caches.sizes().toString());
+                shared.put("redis-maxmemory-policy", caches.policies().toString());
+            }
+        }
+    }
 
     /** Addresses of layers of this node that run in other processes. */
     record Remote(Optional<HostPort> storage, Optional<HostPort> gossip, Optional<HostPort> cluster) {}

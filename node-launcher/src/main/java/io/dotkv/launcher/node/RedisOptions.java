@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of a node for the Redis port. */
@@ -88,6 +89,9 @@ final class RedisOptions {
                             + "for the whole cluster. Default: what the cluster has agreed on, at first 1.")
     private @Nullable String strictDatabase;
 
+    @Mixin
+    private CacheOptions caches = new CacheOptions();
+
     private OptionalInt strictDatabase() {
         if (strictDatabase == null) {
             return OptionalInt.empty();
@@ -113,7 +117,14 @@ final class RedisOptions {
         }
         UsageException.refuse(!runsReplication, "--redis is for the process that runs the replication layer");
         security.requireProtected("--redis", listen);
-        return Optional.of(
-                new NodeSettings.RedisChoice(listen, level, !noScripts, redelivers, strictDatabase(), sentinel()));
+        OptionalInt strict = strictDatabase();
+        return Optional.of(new NodeSettings.RedisChoice(
+                listen,
+                level,
+                !noScripts,
+                redelivers,
+                strict,
+                caches.caches(strict.orElse(KeyspaceSettings.DEFAULT.strictDatabase())),
+                sentinel()));
     }
 }

@@ -83,7 +83,8 @@ final class RedisServices {
                 layers.members(),
                 ports.scheduler(),
                 Objects.requireNonNull(layers.replication())::lacks,
-                choice.strictDatabase());
+                choice.strictDatabase(),
+                choice.caches());
         CommandTable commands = new CommandTable();
         KeyspaceEvents events = new KeyspaceEvents(layers.bus());
         WaitingLines lines = new WaitingLines(new KeyWakeups(layers.bus(), ports.watches()));

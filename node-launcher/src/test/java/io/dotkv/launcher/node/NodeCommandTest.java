@@ -17,6 +17,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,30 @@ class NodeCommandTest {
                 .isInstanceOf(UsageException.class)
                 .hasMessageContaining(cause)
                 .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void cachesAreDeclaredByDatabase() {
+        var caches = settings("--redis=127.0.0.1:0", "--redis-maxmemory=1k,2=1mb", "--redis-maxmemory=2=2KB")
+                .redis()
+                .orElseThrow()
+                .caches();
+
+        assertThat(caches.sizes()).isEqualTo(Map.of(0, 1_000L, 2, 2_048L));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--redis-maxmemory=much, a size such as",
+        "--redis-maxmemory=2=, a size such as",
+        "--redis-maxmemory=16=1gb, 0 to 15",
+        "--redis-maxmemory-policy=lru, allkeys-lru",
+        "--redis-maxmemory-policy=1=allkeys-lru, never a cache"
+    })
+    void malformedCachesAreRefused(String option, String cause) {
+        assertThatThrownBy(() -> settings("--redis=127.0.0.1:0", option))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining(cause);
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.blocking.WakeUps;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.database.DeclaredCaches;
 import io.dotkv.redis.database.SettingsRegister;
 import io.dotkv.redis.keys.DataCommands;
 import io.dotkv.redis.session.CommandSpec;
@@ -99,7 +100,11 @@ class WaitForRegionsTest {
             cluster.commanded("a", "b");
             Scheduler scheduler = node.machine().endpoint().scheduler();
             SettingsRegister agreed = new SettingsRegister(
-                    node.machine().endpoint().services().members(), scheduler, _ -> false, OptionalInt.empty());
+                    node.machine().endpoint().services().members(),
+                    scheduler,
+                    _ -> false,
+                    OptionalInt.empty(),
+                    DeclaredCaches.NONE);
             agreed.start();
             cluster.pass(MILLI);
             WaitingLines lines = new WaitingLines(WakeUps.NONE);

@@ -2,24 +2,19 @@ package io.dotkv.redis.connection;
 
 import static io.dotkv.redis.session.ConfigParameter.refusal;
 
-import com.google.common.base.Ascii;
-import com.google.common.math.LongMath;
-import com.google.common.primitives.Longs;
 import io.dotkv.cluster.api.state.EvictionPolicy;
 import io.dotkv.cluster.api.state.KeyspaceSettings.CacheLimit;
 import io.dotkv.proto.security.v1.Change;
+import io.dotkv.redis.database.DeclaredCaches;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.SettingsRegister;
 import io.dotkv.redis.session.ConfigParameter;
 import io.dotkv.redis.session.Session;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,14 +22,14 @@ import java.util.stream.Stream;
 public record CacheParameters(SettingsRegister register) {
     private static final String SIZE = "maxmemory";
     private static final String POLICY = "maxmemory-policy";
-    private static final Pattern BYTES = Pattern.compile("([0-9]{1,19})([kmg]?)(b?)");
 
     /** Without faults, the storages have new settings after so long. */
     private static final long SPREAD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     public ConfigParameter size() {
         return new OfDatabase(SIZE, register, CacheLimit::maxBytes, value -> {
-            long bytes = bytesOf(value);
+            long bytes =
+                    DeclaredCaches.bytesOf(value).orElseThrow(() -> refusal(SIZE, "argument must be a memory value"));
             return limit -> new CacheLimit(limit.policy(), bytes);
         });
     }
@@ -50,17 +45,6 @@ public record CacheParameters(SettingsRegister register) {
                                             .collect(Collectors.joining(", "))));
             return limit -> new CacheLimit(policy, limit.maxBytes());
         });
-    }
-
-    /** As in Redis, {@code 1k} is 1,000 bytes and {@code 1kb} is 1,024. */
-    private static long bytesOf(String value) {
-        Matcher parts = BYTES.matcher(Ascii.toLowerCase(value));
-        Long number = parts.matches() ? Longs.tryParse(parts.group(1)) : null;
-        if (number == null) {
-            throw refusal(SIZE, "argument must be a memory value");
-        }
-        int power = List.of("", "k", "m", "g").indexOf(parts.group(2));
-        return LongMath.saturatedMultiply(number, LongMath.pow(parts.group(3).isEmpty() ? 1_000 : 1_024, power));
     }
 
     private record OfDatabase(
@@ -114,12 +98,24 @@ public record CacheParameters(SettingsRegister register) {
                                     name,
                                     "the strict database is never a cache; select another one, or move it with --redis-strict-database");
                         }
+                        if (after.policy() != before.policy()) {
+                            requireNoOtherOption(database, after.policy());
+                        }
                         pauseNanos.set(SPREAD_NANOS);
                         return settings.withCache(database, after);
                     })
                     .thenApply(Errors::orThrow)
                     .thenCompose(_ -> register.oldPoliciesEnded())
                     .thenRunAsync(() -> {}, task -> session.scheduler().schedule(task, pauseNanos.get()));
+        }
+
+        /** The next start would bring the option's policy back, and might evict keys that the client believes safe. */
+        private void requireNoOtherOption(int database, EvictionPolicy wanted) {
+            if (register.declared().policies().getOrDefault(database, wanted) != wanted) {
+                throw refusal(
+                        POLICY,
+                        "the option --redis-maxmemory-policy sets the policy of this database at each start; change that option");
+            }
         }
     }
 }

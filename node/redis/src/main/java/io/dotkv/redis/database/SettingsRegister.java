@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Follows the settings in the cluster register, and changes them by compare-and-set. It also tells the register this
- * node's option for the strict database, once for each start. Any thread.
+ * node's options for the strict database and for caches, once for each start. Any thread.
  */
 public final class SettingsRegister implements AgreedSettings {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsRegister.class);
@@ -47,6 +47,7 @@ public final class SettingsRegister implements AgreedSettings {
     private final Scheduler scheduler;
     private final Predicate<Feature> lacks;
     private final OptionalInt option;
+    private final DeclaredCaches declared;
     private volatile SettingsRecord newest = SettingsRecord.NONE;
     private volatile @Nullable ClusterView view;
     private volatile boolean isOptionTold;
@@ -54,11 +55,22 @@ public final class SettingsRegister implements AgreedSettings {
     private volatile CompletionStage<Void> oldPoliciesEnded = CompletableFuture.completedFuture(null);
 
     /** @param option the strict database that this node was started with */
-    public SettingsRegister(Cluster cluster, Scheduler scheduler, Predicate<Feature> lacks, OptionalInt option) {
+    public SettingsRegister(
+            Cluster cluster,
+            Scheduler scheduler,
+            Predicate<Feature> lacks,
+            OptionalInt option,
+            DeclaredCaches declared) {
         this.cluster = cluster;
         this.scheduler = scheduler;
         this.lacks = lacks;
         this.option = option;
+        this.declared = declared;
+    }
+
+    /** The caches that this node was started with. */
+    public DeclaredCaches declared() {
+        return declared;
     }
 
     public void start() {
@@ -120,17 +132,21 @@ public final class SettingsRegister implements AgreedSettings {
                     KeyspaceSettings.shown(option.getAsInt()),
                     KeyspaceSettings.shown(strict));
         }
+        if (isOptionTold && declared.names(strict)) {
+            LOG.warn("the options for a cache in database {} have no effect, because that is the strict one", strict);
+        }
     }
 
     /**
      * Even unchanged settings get a first revision. From then on, the members admit no node of format 4.
+     * A node with caches always asks the register, because it may have missed a change of them while it was down.
      */
     private void tellOption() {
         KeyspaceSettings known = current();
         CompletionStage<Result<KeyspaceSettings>> told =
-                newest.revision() > 0 && withOption(known).equals(known)
+                newest.revision() > 0 && withOption(known).equals(known) && declared.equals(DeclaredCaches.NONE)
                         ? Result.done(known)
-                        : update(this::withOption, 1);
+                        : update(before -> declared.applyTo(withOption(before)), 1);
         var _ = told.thenAccept(result -> {
             isOptionTold = result instanceof Result.Done;
             warnOfOutdatedOption();

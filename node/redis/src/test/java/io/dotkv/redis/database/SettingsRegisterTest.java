@@ -8,6 +8,7 @@ import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.AgreeingCluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -26,8 +27,31 @@ class SettingsRegisterTest {
             return () -> {};
         }
     };
-    private final SettingsRegister register =
-            new SettingsRegister(new AgreeingCluster(1, 1, "a"), scheduler, _ -> false, OptionalInt.empty());
+    private final AgreeingCluster cluster = new AgreeingCluster(1, 1, "a");
+    private final SettingsRegister register = registerWith(DeclaredCaches.NONE);
+
+    private SettingsRegister registerWith(DeclaredCaches caches) {
+        return new SettingsRegister(cluster, scheduler, _ -> false, OptionalInt.empty(), caches);
+    }
+
+    @Test
+    void aStartSetsWhatTheOptionsNameAndKeepsTheRest() {
+        register.start();
+        assertThat(set(EvictionPolicy.VOLATILE_TTL)).isCompleted();
+
+        SettingsRegister restarted =
+                registerWith(new DeclaredCaches(Map.of(1, 5L, 2, 7L), Map.of(3, EvictionPolicy.ALLKEYS_LFU)));
+        tasks.clear();
+        restarted.start();
+        List.copyOf(tasks).forEach(Runnable::run);
+
+        assertThat(restarted.current().caches())
+                .startsWith(
+                        CacheLimit.NONE,
+                        CacheLimit.NONE,
+                        new CacheLimit(EvictionPolicy.VOLATILE_TTL, 7),
+                        new CacheLimit(EvictionPolicy.ALLKEYS_LFU, 0));
+    }
 
     @Test
     void laterRequestsAlsoWaitForTheEndOfAReplacedPolicy() {
