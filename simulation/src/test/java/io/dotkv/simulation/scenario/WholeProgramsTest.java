@@ -9,6 +9,8 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
@@ -35,6 +37,7 @@ import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.SimulatedDisk;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
@@ -50,6 +53,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -57,6 +61,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -76,12 +81,19 @@ class WholeProgramsTest {
         /** The home does not hold a program back until a second replica has it. */
         NO_HOLDING_BACK,
         /** A replica gets the writes of a program one by one. */
-        NOT_PACKED
+        NOT_PACKED,
+        /** The joined deltas of a program no longer name the values that they replace. */
+        JOIN_LOSES_CONTEXTS,
+        /** Odd and even partitions have a journal each. */
+        TWO_JOURNALS
     }
 
     private Planted planted = Planted.NOTHING;
     private boolean losesPackedCalls;
     private boolean homeLacksElements;
+
+    /** How many more syncs reach a disk. */
+    private int syncsLeft = Integer.MAX_VALUE;
 
     /** Pulls and single writes of n1 reach others only for this partition, if there is one. */
     private @Nullable PartitionId onlyPartition;
@@ -116,17 +128,28 @@ class WholeProgramsTest {
             @Override
             public void write(Batch batch, boolean sync) {
                 syncs += sync ? 1 : 0;
-                super.write(planted == Planted.NO_ROLLBACK_LOG ? withoutRollbackLog(batch) : batch, sync);
+                List<Batch> parts = switch (planted) {
+                    case NO_ROLLBACK_LOG -> List.of(putting(batch, key -> key[2] != ROLLBACK_KIND));
+                    case TWO_JOURNALS ->
+                        List.of(putting(batch, key -> key[1] % 2 == 0), putting(batch, key -> key[1] % 2 != 0));
+                    default -> List.of(batch);
+                };
+                for (Batch part : parts) {
+                    if (syncsLeft > 0) {
+                        syncsLeft -= sync ? 1 : 0;
+                        super.write(part, sync);
+                    }
+                }
             }
         };
     }
 
-    private static Engine.Batch withoutRollbackLog(Engine.Batch batch) {
+    private static Engine.Batch putting(Engine.Batch batch, Predicate<byte[]> keys) {
         Engine.Batch rest = new Engine.Batch();
         batch.applyTo(new Engine.Changes() {
             @Override
             public void put(byte[] key, byte[] value) {
-                if (key[2] != ROLLBACK_KIND) {
+                if (keys.test(key)) {
                     rest.put(key, value);
                 }
             }
@@ -152,6 +175,7 @@ class WholeProgramsTest {
                         Outcome.refused(new Refusal(Refusal.Reason.NOT_VOTING, 0, "it lacks elements")
                                 .because(Refusal.Cause.MAY_LACK_ELEMENTS)));
             }
+
             if (planted != Planted.NO_HOLDING_BACK || !first.verb().equals(Verbs.COMMIT)) {
                 return real.call(call);
             }
@@ -202,6 +226,14 @@ class WholeProgramsTest {
         if (planted == Planted.NOT_PACKED) {
             var _ = real.call(
                     new Requests.Apply(call.placement(), call.writes().first().delta(), "", call.deadlineNanos()));
+        }
+        if (planted == Planted.JOIN_LOSES_CONTEXTS) {
+            List<PackedWrites.Write> bare = call.writes().all().stream()
+                    .map(PackedWrites.Write::delta)
+                    .map(delta -> new Delta(delta.key(), delta.leaves(), DotSet.of(delta.events()), delta.events()))
+                    .map(delta -> new PackedWrites.Write(delta, ""))
+                    .toList();
+            return real.call(new Requests.ApplyAll(call.placement(), new PackedWrites(bare), call.deadlineNanos()));
         }
         return losesPackedCalls ? CompletableFuture.completedFuture(Outcome.unknown("it was lost")) : real.call(call);
     }
@@ -302,6 +334,55 @@ class WholeProgramsTest {
         c.settle();
 
         assertThat(Set.copyOf(run("n2", each("get KEY")))).hasSize(fault == Planted.NOTHING ? 1 : 2);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "JOIN_LOSES_CONTEXTS"})
+    void theJoinedDeltasOfAScriptDoWhatItsWritesDid(Planted fault) {
+        start(SimulatedCluster.Setup.of(3));
+        run("n1", each("set KEY old"));
+        planted = fault;
+
+        c.await(new Client("n1")
+                .script(KEYS, keyspace -> call(keyspace, List.of("set a 1", "set a 2", "set b 1", "del b"))));
+
+        c.pass(5 * MILLI);
+        ScriptedNode replica = c.node("n3");
+        assertThat(replica.has("a").equals(List.of("2")) && replica.has("b").isEmpty())
+                .isEqualTo(fault == Planted.NOTHING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NOTHING, true", "NOTHING, false", "TWO_JOURNALS, true", "TWO_JOURNALS, false"})
+    void aCrashAfterOneSyncLeavesAllOfAScriptOrPipeline(Planted fault, boolean isScript) {
+        start(SimulatedCluster.Setup.of(1).withDataLoss());
+        run("n1", each("set KEY old"));
+        planted = fault;
+        syncsLeft = 1;
+        Client client = new Client("n1");
+
+        c.await(
+                isScript
+                        ? client.script(KEYS, keyspace -> call(keyspace, each("set KEY new")))
+                                .thenApply(List::of)
+                        : client.pipeline(each("set KEY new")));
+        c.node("n1").restart(_ -> syncsLeft = Integer.MAX_VALUE);
+
+        assertThat(Set.copyOf(run("n1", each("get KEY")))).hasSize(fault == Planted.NOTHING ? 1 : 2);
+    }
+
+    @Test
+    void aReadAtTheHomeWaitsForAWriteThatOtherReplicasShowAlready() {
+        start(SimulatedCluster.Setup.of(3));
+        run("n1", List.of("set a old"));
+        c.node("n1").machine().disk().slowDown(500 * MILLI);
+        CompletableFuture<?> write =
+                new Client("n1").pipeline(List.of("set a new")).toCompletableFuture();
+        c.pass(20 * MILLI);
+        assertThat(c.node("n2").has("a")).containsExactly("new");
+        assertThat(write).isNotDone();
+
+        assertThat(run("n1", List.of("get a"))).containsExactly(Reply.text("new"));
     }
 
     /** The delete lies behind the gap that the undone events leave in the clock, and only n1 has it. */
