@@ -2,6 +2,7 @@ package io.dotkv.redis.rdb;
 
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.CommandException;
+import io.dotkv.commands.rdb.ValueBudget;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.redis.database.Errors;
@@ -9,7 +10,7 @@ import io.dotkv.redis.database.Errors;
 /**
  * Bounds one value that a command builds in memory, and takes its memory from that of the node. One thread at a time.
  */
-public final class PayloadBudget {
+public final class PayloadBudget implements ValueBudget {
 
     /** The largest string, and room for its frame. */
     private static final int MAX_BYTES = Allowance.MAX_BYTES + (64 << 10);
@@ -29,7 +30,7 @@ public final class PayloadBudget {
         this.requestBytes = requestBytes;
     }
 
-    /** Counts an element that is kept, and returns it. */
+    @Override
     public Element keep(Element element) {
         elementBytes += element.sizeBytes();
         checkCount(++elements);
@@ -38,14 +39,15 @@ public final class PayloadBudget {
         return element;
     }
 
-    /** Counts bytes that are decompressed or written. The length is unsigned. */
+    @Override
     public void buffer(long bytes) {
         check(bytes >= 0 && bytes <= MAX_BYTES - bufferBytes);
         bufferBytes += bytes;
         take(bytes);
     }
 
-    static void checkCount(long items) {
+    @Override
+    public void checkCount(long items) {
         check(items <= Allowance.MAX_ITEMS);
     }
 

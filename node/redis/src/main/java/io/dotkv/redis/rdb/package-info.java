@@ -1,8 +1,4 @@
-/**
- * The payloads of {@code DUMP} and {@code RESTORE}: one value in the RDB encoding of Redis. {@link
- * io.dotkv.redis.rdb.DumpedValue} converts between a payload and elements, within a {@link
- * io.dotkv.redis.rdb.PayloadBudget}.
- */
+/** The bounds of the payloads of {@code DUMP} and {@code RESTORE}, whose encoding is in the module of commands. */
 @NullMarked
 package io.dotkv.redis.rdb;
 

@@ -3,11 +3,11 @@ package io.dotkv.redis.script;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.rdb.DumpedLibraries;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Feature;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Keyspace;
-import io.dotkv.redis.rdb.DumpedLibraries;
 import io.dotkv.redis.rdb.PayloadBudget;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
@@ -19,6 +19,7 @@ import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.FunctionCatalog;
 import io.dotkv.replication.api.FunctionCatalog.Library;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -162,10 +163,21 @@ final class FunctionCommands {
         PayloadBudget budget =
                 new PayloadBudget(session.databases().room(), words.getFirst().length());
         return CompletableFuture.completedFuture(words.getFirst())
-                .thenCompose(
-                        payload -> LibraryCompiler.compile(runner, session, DumpedLibraries.decode(payload, budget)))
+                .thenCompose(payload -> LibraryCompiler.compile(runner, session, sourcesIn(payload, budget)))
                 .thenCompose(added -> store.change(session, before -> restored(before, added, policy)))
                 .whenComplete((_, _) -> budget.release());
+    }
+
+    private static List<Bytes> sourcesIn(Bytes payload, PayloadBudget budget) {
+        List<Bytes> sources = new ArrayList<>();
+        DumpedLibraries.decode(payload, budget, source -> {
+            sources.add(source);
+            CommandException.unless(
+                    sources.size() <= FunctionCatalog.MAX_LIBRARIES
+                            && sources.stream().mapToLong(Bytes::length).sum() <= FunctionCatalog.MAX_BYTES,
+                    "ERR " + FunctionCatalog.TOO_LARGE);
+        });
+        return sources;
     }
 
     private static FunctionCatalog restored(FunctionCatalog before, FunctionCatalog added, String policy) {

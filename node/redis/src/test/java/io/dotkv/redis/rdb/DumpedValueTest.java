@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.google.common.collect.Iterables;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
+import io.dotkv.commands.rdb.DumpedLibraries;
+import io.dotkv.commands.rdb.DumpedValue;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
@@ -15,6 +17,7 @@ import io.dotkv.kernel.collections.StreamId;
 import io.dotkv.kernel.collections.StreamRecord;
 import io.dotkv.kernel.collections.StreamRecords;
 import io.dotkv.kernel.testkit.Soak;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -74,11 +77,11 @@ class DumpedValueTest {
     private final ByteBudget room = new ByteBudget(64 << 20);
 
     private DumpedValue decode(byte[] body) {
-        return decode(DumpedValue.sealed(new RdbOutput(0).raw(Bytes.wrap(body)), 14));
+        return decode(DumpedValue.sealed(Bytes.wrap(body), 14));
     }
 
     private static Bytes sealed(String hex, int version) {
-        return DumpedValue.sealed(new RdbOutput(0).raw(Bytes.wrap(HexFormat.of().parseHex(hex))), version);
+        return DumpedValue.sealed(Bytes.wrap(HexFormat.of().parseHex(hex)), version);
     }
 
     private DumpedValue decode(String hex) {
@@ -113,8 +116,9 @@ class DumpedValueTest {
     void aKnownEncodingIsReadUnderTheVersionOfAnyServer(int version) {
         assertThat(decode(sealed("000161", version)).elements())
                 .containsExactly(Element.field(Bytes.EMPTY, Bytes.utf8("a")));
-        assertThat(DumpedLibraries.decode(sealed("f50161", version), new PayloadBudget(room, 0)))
-                .containsExactly(Bytes.utf8("a"));
+        List<Bytes> sources = new ArrayList<>();
+        DumpedLibraries.decode(sealed("f50161", version), new PayloadBudget(room, 0), sources::add);
+        assertThat(sources).containsExactly(Bytes.utf8("a"));
     }
 
     @ParameterizedTest

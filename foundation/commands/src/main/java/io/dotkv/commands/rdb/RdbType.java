@@ -1,7 +1,7 @@
-package io.dotkv.redis.rdb;
+package io.dotkv.commands.rdb;
 
 import io.dotkv.kernel.collections.Kind;
-import java.util.stream.Stream;
+import java.util.List;
 
 /** The encodings of a value, by the byte with which a payload begins. */
 enum RdbType {
@@ -32,12 +32,7 @@ enum RdbType {
     STREAM_WITH_PRODUCERS(26, Kind.STREAM),
     STREAM_WITH_RELEASED_ENTRIES(27, Kind.STREAM);
 
-    private static final int REDIS_5 = 9;
-    static final int REDIS_7_2 = 11;
-
-    /** The versions of Redis are below this one, and those of Valkey count on from it. */
-    static final int VALKEY_9 = 80;
-
+    private static final List<RdbType> ALL = List.of(values());
     private static final int MAX_VERSION = 99;
 
     final int code;
@@ -54,17 +49,19 @@ enum RdbType {
     }
 
     static RdbType of(int code, int version) {
-        return Stream.of(values())
-                .filter(type -> type.code == code && type.existsIn(version))
-                .findFirst()
-                .orElseThrow(
-                        () -> RdbInput.damaged(
-                                "the type " + code + " of RDB version " + version
-                                        + " is not supported; DotKV restores strings, lists, sets, sorted sets, hashes and streams in the encodings of Redis 8.8 and Valkey 9.1"));
+        for (RdbType type : ALL) {
+            if (type.code == code && type.existsIn(version)) {
+                return type;
+            }
+        }
+        throw RdbInput.damaged(
+                "the type " + code + " of RDB version " + version
+                        + " is not supported; DotKV restores strings, lists, sets, sorted sets, hashes and streams in the encodings of Redis 8.8 and Valkey 9.1");
     }
 
     private boolean existsIn(int version) {
-        return code < HASH_WITH_EXPIRIES.code || (this == HASH_WITH_EXPIRIES) == (version >= VALKEY_9);
+        return code < HASH_WITH_EXPIRIES.code
+                || (this == HASH_WITH_EXPIRIES) == (version >= RdbVersion.VALKEY_9.number());
     }
 
     /** Whether this encoding of a stream has the parts of another. Each adds parts to the one before. */
@@ -73,7 +70,9 @@ enum RdbType {
     }
 
     /** The version with which a payload is written: a low one, so that many servers restore it. */
-    int version() {
-        return this == HASH_WITH_EXPIRIES ? VALKEY_9 : this == STREAM ? REDIS_7_2 : REDIS_5;
+    RdbVersion version() {
+        return this == HASH_WITH_EXPIRIES
+                ? RdbVersion.VALKEY_9
+                : this == STREAM ? RdbVersion.REDIS_7_2 : RdbVersion.REDIS_5;
     }
 }

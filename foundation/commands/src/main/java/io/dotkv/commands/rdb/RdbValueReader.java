@@ -1,18 +1,15 @@
-package io.dotkv.redis.rdb;
+package io.dotkv.commands.rdb;
 
 import io.dotkv.commands.Doubles;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
-import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.StreamRecords;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Reads the elements of one value, in any of its encodings. One thread. */
-final class PayloadReader {
+final class RdbValueReader {
 
     private static final int PLAIN_NODE = 1;
     private static final int PACKED_NODE = 2;
@@ -20,18 +17,17 @@ final class PayloadReader {
 
     private final RdbInput in;
     private final RdbType type;
-    private final PayloadBudget budget;
-    private final List<Element> elements = new ArrayList<>();
-    private final Set<Bytes> names = new TreeSet<>();
+    private final Consumer<Element> elements;
 
-    PayloadReader(RdbInput in, RdbType type, PayloadBudget budget) {
+    /** @param elements gets each element when it is read, and none after a part that is skipped */
+    RdbValueReader(RdbInput in, RdbType type, Consumer<Element> elements) {
         this.in = in;
         this.type = type;
-        this.budget = budget;
+        this.elements = elements;
     }
 
     /** @param token for the writer of a stream's entries */
-    List<Element> read(long token) {
+    void read(long token) {
         switch (type) {
             case STRING -> add(element(in::string));
             case LIST, SET, HASH -> in.repeat(() -> add(element(in::string)));
@@ -41,11 +37,11 @@ final class PayloadReader {
             case HASH_WITH_EXPIRIES -> in.repeat(() -> add(element(in::string).expiring(expiry())));
             case HASH_WITH_RELATIVE_EXPIRIES -> readRelativeExpiries();
             case HASH_LISTPACK_WITH_EXPIRIES -> readPackedExpiries();
-            case HASH_ZIPMAP -> addAll(PackedStrings.zipmap(in.nested()));
-            case SET_INTSET -> addAll(PackedStrings.intset(in.nested()));
-            case LIST_ZIPLIST, ZSET_ZIPLIST, HASH_ZIPLIST -> addAll(PackedStrings.ziplist(in.nested()));
-            case HASH_LISTPACK, ZSET_LISTPACK, SET_LISTPACK -> addAll(PackedStrings.listpack(in.nested()));
-            case LIST_OF_ZIPLISTS -> in.repeat(() -> addAll(PackedStrings.ziplist(in.nested())));
+            case HASH_ZIPMAP -> addAll(PackedStrings::zipmap);
+            case SET_INTSET -> addAll(PackedStrings::intset);
+            case LIST_ZIPLIST, ZSET_ZIPLIST, HASH_ZIPLIST -> addAll(PackedStrings::ziplist);
+            case HASH_LISTPACK, ZSET_LISTPACK, SET_LISTPACK -> addAll(PackedStrings::listpack);
+            case LIST_OF_ZIPLISTS -> in.repeat(() -> addAll(PackedStrings::ziplist));
             case LIST_OF_LISTPACKS -> in.repeat(this::readListNode);
             case STREAM,
                     STREAM_WITHOUT_COUNTS,
@@ -54,9 +50,6 @@ final class PayloadReader {
                     STREAM_WITH_RELEASED_ENTRIES ->
                 new RdbStreamReader(in, type, token, record -> add(StreamRecords.encode(record))).read();
         }
-        RdbInput.require(in.remaining() == 0, "bytes follow the value");
-        RdbInput.require(!elements.isEmpty(), "the collection is empty");
-        return elements;
     }
 
     /** The earliest expiry comes first. Before each field stands 0 for no expiry, 1 for the earliest, and so on. */
@@ -73,12 +66,14 @@ final class PayloadReader {
     /** The earliest expiry comes first. After each field stands its own, or 0 for none. */
     private void readPackedExpiries() {
         in.raw(Long.BYTES);
-        for (PackedStrings strings = PackedStrings.listpack(in.nested()); strings.hasNext(); ) {
-            Element field = element(strings::next);
-            long millis = strings.nextInteger();
-            RdbInput.require(millis >= 0, NEGATIVE_EXPIRY);
-            add(field.expiring(millis));
-        }
+        in.nested(packed -> {
+            for (PackedStrings strings = PackedStrings.listpack(packed); strings.hasNext(); ) {
+                Element field = element(strings::next);
+                long millis = strings.nextInteger();
+                RdbInput.require(millis >= 0, NEGATIVE_EXPIRY);
+                add(field.expiring(millis));
+            }
+        });
     }
 
     private void readListNode() {
@@ -87,19 +82,22 @@ final class PayloadReader {
             add(element(in::string));
         } else {
             RdbInput.require(container == PACKED_NODE, "a part of the list has an unknown encoding");
-            addAll(PackedStrings.listpack(in.nested()));
+            addAll(PackedStrings::listpack);
         }
     }
 
-    private void addAll(PackedStrings strings) {
-        while (strings.hasNext()) {
-            add(element(strings::next));
-        }
+    private void addAll(Function<RdbInput, PackedStrings> structure) {
+        in.nested(packed -> {
+            for (PackedStrings strings = structure.apply(packed); strings.hasNext(); ) {
+                add(element(strings::next));
+            }
+        });
     }
 
     private void add(Element element) {
-        RdbInput.require(type.kind == Kind.LIST || names.add(element.name()), "an element occurs twice");
-        elements.add(budget.keep(element));
+        if (in.skippedBytes() == 0) {
+            elements.accept(element);
+        }
     }
 
     private Element element(Supplier<Bytes> strings) {

@@ -1,4 +1,4 @@
-package io.dotkv.redis.rdb;
+package io.dotkv.commands.rdb;
 
 import io.dotkv.kernel.Bytes;
 
@@ -8,7 +8,12 @@ final class ListpackWriter {
     private static final int FRAME_BYTES = 7;
 
     private final RdbOutput items = new RdbOutput(256);
+    private final RdbVersion version;
     private int count;
+
+    ListpackWriter(RdbVersion version) {
+        this.version = version;
+    }
 
     ListpackWriter add(long number) {
         int before = items.size();
@@ -32,14 +37,18 @@ final class ListpackWriter {
         return endItem(items.raw(string).size() - before);
     }
 
-    /** Whether servers before Valkey 9 would misread a string: they expect its length to take one more byte. */
-    static boolean needsValkey9(Bytes string) {
-        int length = 1 + Integer.BYTES + string.length();
+    /** Whether servers before Valkey 9 expect the length of this string to take one byte more than later ones do. */
+    static boolean hasAmbiguousLength(Bytes string) {
+        return isAmbiguous(1 + Integer.BYTES + string.length());
+    }
+
+    private static boolean isAmbiguous(int length) {
         return length == (1 << 14) - 1 || length == (1 << 21) - 1;
     }
 
     private ListpackWriter endItem(int length) {
-        int width = Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(length), 7);
+        int width = Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(length), 7)
+                + (version != RdbVersion.VALKEY_9 && isAmbiguous(length) ? 1 : 0);
         for (int left = width - 1; left >= 0; left--) {
             items.code((length >> (7 * left)) | (left == width - 1 ? 0 : 0x80));
         }

@@ -1,4 +1,4 @@
-package io.dotkv.redis.rdb;
+package io.dotkv.commands.rdb;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.StreamId;
@@ -27,11 +27,21 @@ final class RdbStreamReader {
     static final int USUAL_FIELDS = 2;
     private static final int DELETED = 1;
 
+    /** A pending entry that is later than so many is kept without its origin, and is found by its id. */
+    private static final int MAX_KEPT_IDS = 250_000;
+
+    /** The consumers come after all pending entries of a group, which wait for them in memory. */
+    private static final int MAX_PENDING = 1_000_000;
+
+    private static final int PENDING_BYTES = 25;
+
     private final RdbInput in;
     private final RdbType type;
     private final long token;
     private final Consumer<StreamRecord> records;
     private final List<StreamId> ids = new ArrayList<>();
+    private long entries;
+    private StreamId top = StreamId.ZERO;
 
     private record Delivered(long millis, long count) {}
 
@@ -44,20 +54,20 @@ final class RdbStreamReader {
 
     void read() {
         in.repeat(this::readNode);
-        RdbInput.require(in.length() == ids.size(), "the stream has the wrong length");
+        requireIfWhole(in.length() == entries, "the stream has the wrong length");
         StreamId last = id();
         StreamId maxDeleted = StreamId.ZERO;
-        long added = ids.size();
+        long added = entries;
         if (type != RdbType.STREAM_WITHOUT_COUNTS) {
             var _ = id();
             maxDeleted = id();
             added = in.length();
         }
-        RdbInput.require(added >= ids.size() && !top().isAbove(last), "the stream has more entries than were added");
-        if (!ids.isEmpty()) {
-            records.accept(new StreamRecord.Writer(0, token, ids.size(), top(), StreamId.ZERO));
+        RdbInput.require(added >= entries && !top.isAbove(last), "the stream has more entries than were added");
+        if (entries > 0) {
+            records.accept(new StreamRecord.Writer(0, token, entries, top, StreamId.ZERO));
         }
-        records.accept(new StreamRecord.Meta(last, maxDeleted, added - ids.size()));
+        records.accept(new StreamRecord.Meta(last, maxDeleted, added - entries));
         in.repeat(this::readGroup);
         if (type.includes(RdbType.STREAM_WITH_PRODUCERS)) {
             skipProducers();
@@ -82,8 +92,9 @@ final class RdbStreamReader {
         in.length();
     }
 
-    private StreamId top() {
-        return ids.isEmpty() ? StreamId.ZERO : ids.getLast();
+    /** Counts do not add up after a part was skipped. */
+    private void requireIfWhole(boolean isWell, String why) {
+        RdbInput.require(isWell || in.skippedBytes() > 0, why);
     }
 
     private StreamId id() {
@@ -96,7 +107,10 @@ final class RdbStreamReader {
 
     private void readNode() {
         StreamId base = rawId(in.nested());
-        PackedStrings items = PackedStrings.listpack(in.nested());
+        in.nested(packed -> readEntries(PackedStrings.listpack(packed), base));
+    }
+
+    private void readEntries(PackedStrings items, StreamId base) {
         long left = items.nextInteger() + items.nextInteger();
         List<Bytes> usual = fields(items, 1);
         RdbInput.require(items.nextInteger() == 0, "a node of the stream has a damaged header");
@@ -114,16 +128,20 @@ final class RdbStreamReader {
                 : usual.stream().flatMap(name -> Stream.of(name, items.next())).toList();
         RdbInput.require(items.nextInteger() > 0 && !fields.isEmpty(), "an entry of the stream has no fields");
         if ((flags & DELETED) == 0) {
-            RdbInput.require(id.isAbove(top()), "the ids of the stream do not ascend");
-            ids.add(id);
-            records.accept(new StreamRecord.Entry(id, new StreamRecord.Origin(token, ids.size()), fields));
+            RdbInput.require(id.isAbove(top), "the ids of the stream do not ascend");
+            top = id;
+            if (++entries <= MAX_KEPT_IDS) {
+                ids.add(id);
+            }
+            records.accept(new StreamRecord.Entry(id, new StreamRecord.Origin(token, entries), fields));
         }
     }
 
-    private static List<Bytes> fields(PackedStrings items, int itemsOfEach) {
+    private List<Bytes> fields(PackedStrings items, int itemsOfEach) {
         long count = items.nextInteger();
         RdbInput.require(count >= 0, "a count of fields is negative");
-        PayloadBudget.checkCount(count);
+        in.budget().checkCount(count);
+        RdbInput.require(count <= Integer.MAX_VALUE, "a count of fields is too high");
         return Stream.generate(items::next).limit(count * itemsOfEach).toList();
     }
 
@@ -134,7 +152,11 @@ final class RdbStreamReader {
         in.repeat(() -> {
             Delivered earlier = unowned.put(rawId(in), new Delivered(in.littleEndian(Long.BYTES), in.length()));
             RdbInput.require(earlier == null, "an entry is pending twice");
-            PayloadBudget.checkCount(unowned.size());
+            in.budget().checkCount(unowned.size());
+            if (unowned.size() > MAX_PENDING) {
+                in.noteSkipped((long) PENDING_BYTES * unowned.size());
+                unowned.clear();
+            }
         });
         Bytes digest = group.digest();
         in.repeat(() -> readConsumer(digest, unowned));
@@ -142,7 +164,7 @@ final class RdbStreamReader {
             // Redis too shows these entries with an empty name as their consumer.
             readPending(digest, Bytes.EMPTY, unowned);
         }
-        RdbInput.require(unowned.isEmpty(), "a pending entry has no consumer");
+        requireIfWhole(unowned.isEmpty(), "a pending entry has no consumer");
         records.accept(group);
     }
 
@@ -159,7 +181,8 @@ final class RdbStreamReader {
             StreamId id = rawId(in);
             Delivered delivered = unowned.remove(id);
             if (delivered == null) {
-                throw RdbInput.damaged("a consumer holds an entry that is not pending");
+                requireIfWhole(false, "a consumer holds an entry that is not pending");
+                return;
             }
             int index = Collections.binarySearch(ids, id);
             StreamRecord.Origin origin =

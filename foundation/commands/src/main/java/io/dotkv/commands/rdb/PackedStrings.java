@@ -1,4 +1,4 @@
-package io.dotkv.redis.rdb;
+package io.dotkv.commands.rdb;
 
 import io.dotkv.commands.Argument;
 import io.dotkv.kernel.Bytes;
