@@ -37,6 +37,7 @@ import io.dotkv.cli.strict.NextCommand;
 import io.dotkv.cli.strict.StrictCommand;
 import io.dotkv.transfer.DumpCommand;
 import io.dotkv.transfer.LoadCommand;
+import io.dotkv.transfer.compare.CompareCommand;
 import io.dotkv.transfer.redis.ImportCommand;
 import java.util.List;
 
@@ -78,6 +79,7 @@ final class ClientCommands {
             LoadCommand.class,
             DumpCommand.class,
             ImportCommand.class,
+            CompareCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
             ScrubCommand.class,
@@ -90,6 +92,7 @@ final class ClientCommands {
     static boolean callNodes(List<Class<?>> commands) {
         return ALL.containsAll(commands)
                 && !commands.contains(CertCommand.class)
+                && !commands.contains(CompareCommand.class)
                 && !commands.contains(ContextCommand.class);
     }
 }

@@ -11,11 +11,13 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A process of {@code valkey-server} on loopback, which stores nothing. */
-final class ValkeyServer implements AutoCloseable {
+public final class ValkeyServer implements AutoCloseable {
 
     private static final String MISSING = "The comparison with Valkey needs valkey-server 9.1 on the PATH."
             + " conda-forge has it, and .ci/run installs it.";
@@ -29,7 +31,7 @@ final class ValkeyServer implements AutoCloseable {
     }
 
     /** Skips the test where the program is missing, or has a version with other replies. In CI that is a failure. */
-    static ValkeyServer start(Path directory) throws IOException {
+    public static ValkeyServer start(Path directory, String... options) throws IOException {
         Optional<Path> program = Stream.of(
                         System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
                 .map(folder -> Path.of(folder, "valkey-server"))
@@ -40,8 +42,10 @@ final class ValkeyServer implements AutoCloseable {
         }
         assumeTrue(program.isPresent(), MISSING);
         int port = Ports.free(1);
-        Process process = new ProcessBuilder(
-                        program.orElseThrow().toString(), "--bind", "127.0.0.1", "--port", "" + port, "--save", "")
+        List<String> command = new ArrayList<>(
+                List.of(program.orElseThrow().toString(), "--bind", "127.0.0.1", "--port", "" + port, "--save", ""));
+        command.addAll(List.of(options));
+        Process process = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("valkey.log").toFile())
@@ -77,7 +81,11 @@ final class ValkeyServer implements AutoCloseable {
         }
     }
 
-    RespClient client() {
+    public int port() {
+        return port;
+    }
+
+    public RespClient client() {
         return RespClient.to(port);
     }
 

@@ -48,6 +48,9 @@ public final class ExitCode {
     /** The lease of a lock ended while its command ran. */
     public static final int LOCK_LOST = 13;
 
+    /** A comparison has found keys that differ, or a check before a move has found obstacles. */
+    public static final int FINDINGS = 14;
+
     /** A command that was to be run exists, but could not be run. */
     public static final int COMMAND_NOT_RUN = 126;
 

@@ -109,15 +109,11 @@ public final class ImportCommand extends ConsoleCommand {
     }
 
     private ImportSource live(ImportScope scope) {
-        SourceUrl url = SourceUrl.parse(urls.getFirst())
-                .orLogin(
-                        console.variable("DOTKV_SOURCE_USER").orElse(""),
-                        console.variable("DOTKV_SOURCE_PASSWORD").orElse(""));
-        refuse(!url.user().isEmpty() && url.password().isEmpty(), "the user of the source needs a password");
+        RedisAddress url = RedisAddress.of(urls.getFirst(), tls.files(), console, patience);
         refuse(
                 allDatabases && (database != null || url.database() != 0),
                 "--all-databases takes no --database, and no database in the URL");
-        return new LiveSource(url, tls.socketsFor(url), patience, scope);
+        return new LiveSource(url, scope);
     }
 
     private int copy(ImportSource source, DotKv db) throws InterruptedException {

@@ -15,14 +15,12 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One key of a running server, which is read page by page. Pages are sized by the one before, to about half a megabyte.
- * They form no snapshot. Keys with larger values take turns, so that the memory of the command suffices. One thread.
+ * One key of a running server, which is read page by page. The pages
+ * form no snapshot. Keys with larger values take turns, so that the memory of the command suffices. One thread.
  */
 final class LiveKey implements SourceKey {
 
-    private static final int PAGE_BYTES = 512 << 10;
-    private static final int FIRST_COUNT = 2;
-    private static final int MOST_COUNT = 1_000;
+    private static final int PAGE_BYTES = PageSize.BYTES;
 
     private final SourceConnection source;
     private final Semaphore turn;
@@ -31,7 +29,7 @@ final class LiveKey implements SourceKey {
     private final Optional<Instant> expiresAt;
     private @Nullable SourceStream stream;
     private String cursor = "0";
-    private int count = FIRST_COUNT;
+    private int count = PageSize.FIRST_COUNT;
     private boolean isAtEnd;
     private boolean hasTurn;
 
@@ -98,7 +96,7 @@ final class LiveKey implements SourceKey {
             };
         }
         long bytes = items.stream().mapToLong(SourceItem::sizeBytes).sum();
-        count = Math.clamp((long) PAGE_BYTES * items.size() / (bytes + 1), 1, Math.min(MOST_COUNT, 16 * count));
+        count = PageSize.after(count, items.size(), bytes);
         items.forEach(item -> SourceKey.requireSmall(
                 Math.max(item.first().size(), item.second().size())));
         if (bytes > 2 * PAGE_BYTES) {

@@ -1,7 +1,7 @@
 package io.dotkv.transfer.redis;
 
 /** A key is left out. The import goes on. */
-final class NotImported extends RuntimeException {
+public final class NotImported extends RuntimeException {
 
     private final Why why;
 

@@ -13,6 +13,8 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,15 +28,16 @@ import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * A connection to the source, which is opened when it is needed. It only reads, so a command is sent again once when
- * the connection has broken. The address may then lead to another server, for which a cursor means something else. So a
- * reading goes on only at a server with the same {@code run_id}. Replies are longs, byte arrays, lists of these, and
- * null. One thread.
+ * A connection to a Redis, which is opened when it is needed. It takes only commands that can be repeated, and sends
+ * one again once when the connection has broken. The address may then lead to another server, for which a cursor means
+ * something else. So a reading goes on only at a server with the same {@code run_id}. Replies are longs, byte arrays,
+ * lists of these, and null. One thread.
  */
-final class SourceConnection implements AutoCloseable {
+public final class SourceConnection implements AutoCloseable {
 
     private static final Pattern RUN_ID = Pattern.compile("(?m)^run_id:(\\S+)");
 
+    private final String side;
     private final SourceUrl url;
     private final @Nullable SSLSocketFactory tls;
     private final int timeoutMillis;
@@ -47,14 +50,16 @@ final class SourceConnection implements AutoCloseable {
     /** Whether the next command goes on from the replies before. */
     private boolean continues;
 
-    SourceConnection(SourceUrl url, @Nullable SSLSocketFactory tls, Duration timeout) {
+    /** @param side what messages call the server, such as "source" */
+    SourceConnection(String side, SourceUrl url, @Nullable SSLSocketFactory tls, Duration timeout) {
+        this.side = side;
         this.url = url;
         this.tls = tls;
         this.timeoutMillis = Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE);
     }
 
     /** Says that the next command depends on no reply before. */
-    void beginAnew() {
+    public void beginAnew() {
         continues = false;
     }
 
@@ -63,21 +68,17 @@ final class SourceConnection implements AutoCloseable {
      * @throws NotImported for an error reply
      * @throws SourceException if there is no reply
      */
-    @Nullable
-    Object call(Object... words) {
+    public @Nullable Object call(Object... words) {
         return calls(List.of(List.of(words))).getFirst();
     }
 
     /** Several commands in one round trip. */
-    List<@Nullable Object> calls(List<List<?>> commands) {
+    public List<@Nullable Object> calls(List<List<?>> commands) {
         List<@Nullable Object> replies;
         try {
             replies = open == null ? exchange(commands) : exchangeOrReopen(commands);
         } catch (JedisConnectionException broken) {
-            close();
-            throw new SourceException(
-                    ExitCode.UNAVAILABLE,
-                    url + " cannot be read: " + Throwables.getRootCause(broken).getMessage());
+            throw unreachable(broken);
         } catch (OutOfMemoryError huge) {
             // The library allocates a string of any announced length, and Redis cannot tell the length of a member.
             close();
@@ -88,10 +89,45 @@ final class SourceConnection implements AutoCloseable {
         continues = true;
         for (Object reply : replies) {
             if (reply instanceof JedisDataException error) {
-                throw new NotImported(NotImported.Why.UNREADABLE, "the source says: " + error.getMessage());
+                throw new NotImported(NotImported.Why.UNREADABLE, "the " + side + " says: " + error.getMessage());
             }
         }
         return replies;
+    }
+
+    /**
+     * Passes on the messages that a subscribed connection has got so far. A broken connection is not opened again,
+     * since messages would be missing.
+     */
+    public void readMessages(Consumer<List<?>> reader) {
+        Connection connection = Objects.requireNonNull(open);
+        try {
+            send(connection, List.of("PING"));
+            for (List<?> message = list(connection.getMany(1).getFirst());
+                    !text(message.getFirst()).equals("pong");
+                    message = list(connection.getMany(1).getFirst())) {
+                reader.accept(message);
+            }
+        } catch (JedisConnectionException broken) {
+            throw unreachable(broken);
+        }
+    }
+
+    private SourceException unreachable(JedisConnectionException broken) {
+        close();
+        return new SourceException(
+                ExitCode.UNAVAILABLE,
+                url + " cannot be read: " + Throwables.getRootCause(broken).getMessage());
+    }
+
+    /** The text of INFO. It is empty for a user that may read keys without being allowed this. */
+    public String info(String... sections) {
+        try {
+            return text(
+                    call(Stream.concat(Stream.of("INFO"), Stream.of(sections)).toArray()));
+        } catch (NotImported _) {
+            return "";
+        }
     }
 
     private List<@Nullable Object> exchangeOrReopen(List<List<?>> commands) {
@@ -189,7 +225,7 @@ final class SourceConnection implements AutoCloseable {
     }
 
     /** For each field of a hash: -1 if it does not expire, as on servers without the command, and -2 if it is gone. */
-    List<Long> millisLeft(Bytes hash, List<Bytes> fields) {
+    public List<Long> millisLeft(Bytes hash, List<Bytes> fields) {
         if (!hasFieldExpiries || fields.isEmpty()) {
             return Collections.nCopies(fields.size(), -1L);
         }
@@ -209,24 +245,24 @@ final class SourceConnection implements AutoCloseable {
         }
     }
 
-    static long number(@Nullable Object reply) {
+    public static long number(@Nullable Object reply) {
         return as(Long.class, reply);
     }
 
-    static Bytes bytes(@Nullable Object reply) {
+    public static Bytes bytes(@Nullable Object reply) {
         return Bytes.copyOf(as(byte[].class, reply));
     }
 
-    static String text(@Nullable Object reply) {
+    public static String text(@Nullable Object reply) {
         return new String(as(byte[].class, reply), StandardCharsets.UTF_8);
     }
 
-    static List<?> list(@Nullable Object reply) {
+    public static List<?> list(@Nullable Object reply) {
         return as(List.class, reply);
     }
 
     /** The next cursor and the items of a reply to one of the scans. */
-    static Map.Entry<String, List<Bytes>> page(@Nullable Object reply) {
+    public static Map.Entry<String, List<Bytes>> page(@Nullable Object reply) {
         List<?> parts = list(reply);
         if (parts.size() != 2) {
             throw strange();
@@ -243,7 +279,7 @@ final class SourceConnection implements AutoCloseable {
         return type.cast(reply);
     }
 
-    static NotImported strange() {
+    public static NotImported strange() {
         return new NotImported(NotImported.Why.UNREADABLE, "the source does not answer as Redis does");
     }
 

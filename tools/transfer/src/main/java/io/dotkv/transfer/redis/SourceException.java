@@ -1,16 +1,16 @@
 package io.dotkv.transfer.redis;
 
 /** The source cannot be reached, or refuses the import as a whole. */
-final class SourceException extends RuntimeException {
+public final class SourceException extends RuntimeException {
 
     private final int exitCode;
 
-    SourceException(int exitCode, String sentence) {
+    public SourceException(int exitCode, String sentence) {
         super(sentence, null, false, false);
         this.exitCode = exitCode;
     }
 
-    int exitCode() {
+    public int exitCode() {
         return exitCode;
     }
 }

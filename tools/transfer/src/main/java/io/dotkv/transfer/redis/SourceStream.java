@@ -13,6 +13,7 @@ import io.dotkv.transfer.RecordCodec;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -21,11 +22,11 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a stream of the source as records, page by page: its entries, its last id, and then each consumer group with
- * its consumers and pending entries. The position of a group is read before its pending entries, so an entry that the
- * source delivers meanwhile is delivered again, and not lost. One thread.
+ * Reads a stream of the source as records, page by page: its entries, its last id, and then each consumer group, in the
+ * order of their names, with its consumers and pending entries. The position of a group is read before its pending
+ * entries, so an entry that the source delivers meanwhile is delivered again, and not lost. One thread.
  */
-final class SourceStream {
+public final class SourceStream {
     private final SourceConnection source;
     private final Bytes name;
     private final long token = new SecureRandom().nextLong();
@@ -36,18 +37,18 @@ final class SourceStream {
     private long entries;
     private StreamId latest = StreamId.ZERO;
 
-    SourceStream(SourceConnection source, Bytes name) {
+    public SourceStream(SourceConnection source, Bytes name) {
         this.source = source;
         this.name = name;
         steps.add(this::readEntries);
     }
 
-    boolean isAtEnd() {
+    public boolean isAtEnd() {
         return steps.isEmpty();
     }
 
     /** Can be empty before the end. */
-    List<StreamRecord> next(int count) {
+    public List<StreamRecord> next(int count) {
         return steps.removeFirst().apply(count);
     }
 
@@ -75,8 +76,11 @@ final class SourceStream {
                 deleted == null ? StreamId.ZERO : id(deleted),
                 number(stream.getOrDefault("entries-added", entries)) - entries));
         records.add(new StreamRecord.Writer(0, token, entries, latest, StreamId.ZERO));
-        for (Object each : list(source.call("XINFO", "GROUPS", name))) {
-            Map<String, Object> facts = facts(each);
+        List<Map<String, Object>> groups = list(source.call("XINFO", "GROUPS", name)).stream()
+                .map(SourceStream::facts)
+                .sorted(Comparator.comparing(facts -> bytes(facts.get("name"))))
+                .toList();
+        for (Map<String, Object> facts : groups) {
             Bytes group = bytes(facts.get("name"));
             StreamRecord.Group record = StreamRecord.Group.after(
                     RecordCodec.stored(group),
@@ -125,7 +129,7 @@ final class SourceStream {
     }
 
     /** Of a reply in which labels and values alternate, without the values that are nil. */
-    private static Map<String, Object> facts(@Nullable Object reply) {
+    public static Map<String, Object> facts(@Nullable Object reply) {
         Map<String, Object> facts = new HashMap<>();
         for (List<?> pair : Lists.partition(list(reply), 2)) {
             if (pair.getLast() != null) {

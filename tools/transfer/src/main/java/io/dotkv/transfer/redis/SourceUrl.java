@@ -64,6 +64,11 @@ record SourceUrl(boolean isTls, String host, int port, int database, String user
         return new SourceUrl(isTls, host, port, other, user, password);
     }
 
+    /** Another server with the same login. */
+    SourceUrl at(String otherHost, int otherPort) {
+        return new SourceUrl(isTls, otherHost, otherPort, database, user, password);
+    }
+
     @Override
     public String toString() {
         return (isTls ? "rediss://" : "redis://") + (host.contains(":") ? "[" + host + "]" : host) + ":" + port + "/"

@@ -1,0 +1,165 @@
+package io.dotkv.transfer.compare;
+
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.transfer.compare.Comparison.Treatment;
+import io.dotkv.transfer.redis.SourceException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Compares all keys while the writers run, stops the writers, and then compares only what can have changed. So the
+ * pause does not grow with the number of keys.
+ *
+ * <p>A key is known to be equal if it was found equal, and neither server has told of a change since that comparison
+ * began. Each <em>round</em> compares all other keys. Redis does not tell of changes of consumer groups, so the streams
+ * that have groups are compared again after the pause. One thread.
+ */
+final class Switchover {
+
+    /** It gives up after so many rounds in a row that have brought the target no closer. */
+    private static final int IDLE_ROUNDS = 8;
+
+    /** The time for the last writes to arrive, and to be told of. */
+    private static final long SETTLE_MILLIS = 250;
+
+    private final Comparison comparison;
+    private final ChangedKeys changes;
+    private final KeySet changed;
+    private final CompareTally tally;
+    private final KeySet differing = new KeySet();
+    private final List<DatabasePair> databases = new ArrayList<>();
+
+    /** @param changed the set that {@code changes} fills */
+    Switchover(Comparison comparison, ChangedKeys changes, KeySet changed, CompareTally tally) {
+        this.comparison = comparison;
+        this.changes = changes;
+        this.changed = changed;
+        this.tally = tally;
+    }
+
+    /** @param mostBehind the pause begins only when at most so many keys are left to compare */
+    void run(String pause, int mostBehind, boolean repairs) throws InterruptedException, IOException {
+        compareNewDatabases(false);
+        approach(mostBehind);
+        tally.pausing();
+        stopWriters(pause);
+        Thread.sleep(SETTLE_MILLIS);
+        comparison.streamsWithGroups().take().ifPresentOrElse(keys -> keys.forEach(changed::add), changed::addAllKeys);
+        compareNewDatabases(repairs);
+        settle(repairs);
+    }
+
+    private void compareNewDatabases(boolean repairs) throws InterruptedException {
+        for (DatabasePair pair : comparison.databases()) {
+            if (!databases.contains(pair)) {
+                databases.add(pair);
+                compareAll(pair, repairs);
+            }
+        }
+    }
+
+    /** The changes during a long scan would not fit into memory, so they are compared in between. */
+    private void compareAll(DatabasePair pair, boolean repairs) throws InterruptedException {
+        comparison.compareAll(pair, treatment(repairs), () -> {
+            if (differing.hasAll()) {
+                throw new SourceException(ExitCode.FINDINGS, "too many keys differ for a short pause");
+            } else if (changed.isHalfFull()) {
+                Optional<Set<Bytes>> keys = changed.take();
+                if (keys.isPresent()) {
+                    compare(keys.get(), repairs);
+                } else {
+                    changed.addAllKeys();
+                }
+            }
+        });
+    }
+
+    private void compare(Set<Bytes> keys, boolean repairs) throws InterruptedException {
+        for (DatabasePair pair : databases) {
+            comparison.compare(pair, keys, treatment(repairs));
+        }
+    }
+
+    private Treatment treatment(boolean repairs) {
+        return new Treatment(repairs, difference -> {
+            differing.add(difference.key());
+            tally.differs(difference);
+        });
+    }
+
+    /** Afterwards the tally has the differences of this round alone. */
+    private void round(boolean repairs) throws InterruptedException {
+        changes.catchUp();
+        differing.take().ifPresentOrElse(keys -> keys.forEach(changed::add), changed::addAllKeys);
+        Optional<Set<Bytes>> keys = changed.take();
+        tally.beginRound(keys.isEmpty());
+        if (keys.isPresent()) {
+            compare(keys.get(), repairs);
+        } else {
+            for (DatabasePair pair : databases) {
+                compareAll(pair, repairs);
+            }
+        }
+        changes.catchUp();
+    }
+
+    /** Returns when few keys are left, and further rounds would not leave much fewer. */
+    private void approach(int mostBehind) throws InterruptedException {
+        long least = Long.MAX_VALUE;
+        for (int idle = 0; idle < IDLE_ROUNDS; ) {
+            round(false);
+            long behind = (long) differing.size() + changed.size();
+            if (behind <= mostBehind && behind >= least - least / 4) {
+                return;
+            } else if (behind >= least) {
+                idle++;
+                Thread.sleep(SETTLE_MILLIS);
+            } else {
+                idle = 0;
+                least = behind;
+            }
+        }
+        throw new SourceException(
+                ExitCode.FINDINGS,
+                "more than " + DisplayText.count(mostBehind, "key differs or changes", "keys differ or change")
+                        + ", and --max-behind allows no more");
+    }
+
+    /** What the command prints goes to standard error, since standard output is for the result. */
+    private static void stopWriters(String command) throws IOException, InterruptedException {
+        int exitCode = new ProcessBuilder("sh", "-c", "exec >&2; " + command)
+                .inheritIO()
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start()
+                .waitFor();
+        if (exitCode != 0) {
+            throw new SourceException(
+                    ExitCode.CONDITION_FAILED, "the command of --pause has ended with the exit code " + exitCode);
+        }
+    }
+
+    /** Ends with a round, but not the first, in which no key has differed, or when the rounds gain nothing. */
+    private void settle(boolean repairs) throws InterruptedException {
+        round(repairs);
+        long least = Long.MAX_VALUE;
+        for (int idle = 0; idle < IDLE_ROUNDS; ) {
+            Thread.sleep(SETTLE_MILLIS);
+            long repairedBefore = tally.repaired();
+            round(repairs);
+            long found = differing.size() + tally.repaired() - repairedBefore;
+            if (found == 0) {
+                return;
+            }
+            idle = found < least ? 0 : idle + 1;
+            least = Math.min(least, found);
+        }
+        if (differing.size() == 0) {
+            throw new SourceException(ExitCode.FINDINGS, "keys still change, so --pause has not stopped all writers");
+        }
+    }
+}
