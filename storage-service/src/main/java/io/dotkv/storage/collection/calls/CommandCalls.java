@@ -198,7 +198,8 @@ public final class CommandCalls {
                             command,
                             row,
                             id,
-                            CommandTask.instantOf(request, found.shard().clock().wallMillis(), 0));
+                            CommandSteps.instantOf(
+                                    request, found.shard().clock().wallMillis(), 0));
         } catch (DamagedRowException | EngineException e) {
             return null;
         }
