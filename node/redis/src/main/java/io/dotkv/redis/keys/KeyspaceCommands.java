@@ -54,16 +54,17 @@ final class KeyspaceCommands {
     }
 
     static CommandSpec reading(String name, int arity, Handler.Local handler) {
-        Handler.OnKeys nested =
-                (session, request, keyspace) -> beforeListing(keyspace).thenCompose(_ -> handler.run(session, request));
+        Handler.OnKeys nested = (session, request, keyspace) ->
+                beforeListing(keyspace).thenCompose(_ -> afterPops(handler).run(session, request));
         return new CommandSpec(
                 name, arity, Set.of(Flag.READONLY), KeyPositions.NONE, new Handler.TwoWays(afterPops(handler), nested));
     }
 
     private static CommandSpec listing(String name, int arity, Lister lister) {
         Handler.Local alone = afterPops((session, request) -> lister.run(session, request, () -> {}));
-        Handler.OnKeys nested = (session, request, keyspace) ->
-                beforeListing(keyspace).thenCompose(_ -> lister.run(session, request, keyspace::requireTimeToList));
+        Handler.OnKeys nested = (session, request, keyspace) -> beforeListing(keyspace)
+                .thenCompose(_ -> afterPops((_, _) -> lister.run(session, request, keyspace::requireTimeToList))
+                        .run(session, request));
         return new CommandSpec(
                 name, arity, Set.of(Flag.READONLY), KeyPositions.NONE, new Handler.TwoWays(alone, nested));
     }

@@ -96,8 +96,9 @@ class DeliveryTest {
             assertThat(other.read()).isEqualTo(reply);
         }
 
-        @Test
-        void aPushDoesNotWaitForTheRemovalOfItsElementButAListingDoes() {
+        @ParameterizedTest
+        @CsvSource({"DBSIZE, 0", "MULTI|DBSIZE|RANDOMKEY|EXEC, 'OK|QUEUED|QUEUED|[0, null]'"})
+        void aPushDoesNotWaitForTheRemovalOfItsElementButAListingDoes(String listing, String replies) {
             SessionClient worker = redis.client();
             SessionClient producer = redis.client();
             worker.send("BRPOP q 0");
@@ -105,14 +106,14 @@ class DeliveryTest {
             redis.delayCommands(Claim::isEndedBy, Duration.ofSeconds(1));
 
             producer.send("LPUSH q a");
-            producer.send("DBSIZE");
+            List.of(listing.split("[|]")).forEach(producer::send);
             redis.pass(A_MOMENT);
 
             assertThat(producer.hasReply()).isTrue();
             assertThat(producer.read()).isEqualTo("1");
             assertThat(worker.read()).isEqualTo("[q, a]");
-            assertThat(producer.hasReply()).isFalse();
-            assertThat(producer.read()).isEqualTo("0");
+            List.of(replies.split("[|]"))
+                    .forEach(reply -> assertThat(producer.read()).isEqualTo(reply));
         }
 
         @Test
