@@ -17,6 +17,7 @@ livenessProbe: {tcpSocket: {port: grpc}}
 service: {type: NodePort, annotations: {team: shop}}
 redis:
   enabled: true
+  cluster: true
   strictDatabase: 15
   caches: [{database: 0, maxmemory: 512mb, policy: allkeys-lru}]
 metrics: {podMonitor: {enabled: true, labels: {release: prometheus}}}

@@ -97,6 +97,8 @@ podDisruptionBudget:
 redis:
   # Serves the Redis protocol on port 6379, with the TLS and the users of the gRPC port.
   enabled: false
+  # Answers as a Redis cluster, for clients in cluster mode.
+  cluster: false
   # The number of the database with the strict keys: 1 to 15, or none. Empty leaves it as it is, at first 1.
   strictDatabase: ""
   # Databases that evict keys, such as [{database: 2, maxmemory: 512mb, policy: allkeys-lru}]. Taking one off the list

@@ -95,6 +95,9 @@ spec:
             {{- end }}
             {{- if (.Values.redis).enabled }}
             - --redis=*:6379
+            {{- if .Values.redis.cluster }}
+            - --redis-cluster
+            {{- end }}
             {{- with .Values.redis.strictDatabase }}
             - --redis-strict-database={{ . }}
             {{- end }}

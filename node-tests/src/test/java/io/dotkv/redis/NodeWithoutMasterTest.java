@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class NodeWithoutMasterTest {
 
     @Test
-    void itSendsSentinelClientsAwayAndAnswersAllOthers(@TempDir Path data) throws IOException {
+    void itSendsSentinelAndClusterClientsAwayAndAnswersAllOthers(@TempDir Path data) throws IOException {
         try (ServerSocket seed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 EmbeddedNode node = start(data, seed.getLocalPort());
                 RespClient asking = RespClient.to(node.redisPort());
@@ -31,6 +31,9 @@ final class NodeWithoutMasterTest {
             assertThat(other.call("CLIENT", "SETINFO", "lib-name", "redis-py")).isEqualTo("OK");
             assertThat(other.text("SENTINEL", "MASTERS")).contains("s_down,o_down,master");
             assertThat(other.text("INFO")).contains("loading:1", "dotkv_home:\r\n");
+            assertThat(other.text("CLUSTER", "SLOTS")).startsWith("-CLUSTERDOWN");
+            assertThat(other.text("CLUSTER", "INFO")).contains("cluster_state:fail");
+            assertThat(other.text("GET", "key")).startsWith("-TRYAGAIN");
             assertThat(asking.rest()).isEmpty();
             assertThat(lettuce.rest()).isEmpty();
         }
@@ -45,6 +48,7 @@ final class NodeWithoutMasterTest {
                 List.of(
                         "--listen=127.0.0.1:" + port,
                         "--redis=127.0.0.1:0",
+                        "--redis-cluster",
                         "--name=n1",
                         "--seeds=127.0.0.1:" + seedPort,
                         "--expect=3",

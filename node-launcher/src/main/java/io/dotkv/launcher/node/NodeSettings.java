@@ -220,12 +220,14 @@ record NodeSettings(
             Consistency level,
             boolean runsScripts,
             boolean redelivers,
+            boolean isClusterMode,
             OptionalInt strictDatabase,
             DeclaredCaches caches,
             LocalSentinel.Options sentinel) {
 
         private void addSharedTo(Map<String, String> shared) {
             strictDatabase.ifPresent(number -> shared.put("redis-strict-database", KeyspaceSettings.shown(number)));
+            shared.put("redis-cluster", Boolean.toString(isClusterMode));
             if (!caches.equals(DeclaredCaches.NONE)) {
                 shared.put("redis-maxmemory", caches.sizes().toString());
                 shared.put("redis-maxmemory-policy", caches.policies().toString());

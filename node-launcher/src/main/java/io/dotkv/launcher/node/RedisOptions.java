@@ -55,11 +55,18 @@ final class RedisOptions {
     private boolean redelivers;
 
     @Option(
+            names = "--redis-cluster",
+            fallbackValue = "true",
+            description = "Answer as a Redis cluster, for clients in cluster mode. Every node still takes every key. "
+                    + "Give it to all nodes.")
+    private boolean isClusterMode;
+
+    @Option(
             names = "--redis-advertise",
             paramLabel = "HOST:PORT",
             converter = HostPortConverter.class,
             description =
-                    "Address of the Redis port that SENTINEL tells clients. Default: that of --redis, with the host of "
+                    "Address of the Redis port that SENTINEL and CLUSTER tell clients. Default: that of --redis, with the host of "
                             + "--advertise in place of a wildcard.")
     private @Nullable HostPort advertise;
 
@@ -123,6 +130,7 @@ final class RedisOptions {
                 level,
                 !noScripts,
                 redelivers,
+                isClusterMode,
                 strict,
                 caches.caches(strict.orElse(KeyspaceSettings.DEFAULT.strictDatabase())),
                 sentinel()));

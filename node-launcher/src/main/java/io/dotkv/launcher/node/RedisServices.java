@@ -6,6 +6,7 @@ import io.dotkv.net.HostPort;
 import io.dotkv.redis.blocking.UnconfirmedPops;
 import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.connection.CacheParameters;
+import io.dotkv.redis.connection.ClusterCommand;
 import io.dotkv.redis.connection.ConnectionCommands;
 import io.dotkv.redis.connection.LocalSentinel;
 import io.dotkv.redis.connection.NodeFacts;
@@ -115,6 +116,7 @@ final class RedisServices {
                 Objects.requireNonNullElse(Node.class.getPackage().getImplementationVersion(), "unknown"),
                 settings.layout().role().zone(),
                 diskOf(settings.storage()),
+                choice.isClusterMode(),
                 this::port,
                 Connections.bound(FileLimits.ofProcess(), settings.memory()),
                 () -> Node.isServing(layers.replication()) && isReady(),
@@ -141,6 +143,9 @@ final class RedisServices {
 
         this.sentinel = new LocalSentinel(layers.bus(), port, facts, choice.sentinel(), ports.watches());
         ConnectionCommands.addTo(commands, port, facts, parameters(facts, events), observation, sentinel);
+        if (choice.isClusterMode()) {
+            sessions.redirection(new ClusterCommand(sentinel, facts));
+        }
         var _ = layers.members().watch(view -> {
             observation.follow(view);
             sentinel.follow(view);
@@ -195,7 +200,7 @@ final class RedisServices {
                 ConfigParameter.fixed("appendfsync", !isDurable ? "no" : isSynced ? "always" : "everysec"),
                 ConfigParameter.fixed("save", ""),
                 ConfigParameter.fixed("databases", DatabaseKeys.COUNT),
-                ConfigParameter.fixed("cluster-enabled", "no"),
+                ConfigParameter.fixed("cluster-enabled", choice.isClusterMode() ? "yes" : "no"),
                 ConfigParameter.fixed("maxclients", facts.maxConnections()),
                 new CacheParameters(register).size(),
                 new CacheParameters(register).policy(),

@@ -10,13 +10,13 @@ import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code COMMAND}, from the table of commands and the {@link CommandDocs}. */
@@ -25,10 +25,12 @@ final class CommandCommand implements Handler.Local {
     private static final int MAX_NAMES = 1024;
 
     private final CommandTable table;
+    private final boolean isClusterMode;
     private final Subcommands subcommands = new Subcommands("command");
 
-    CommandCommand(CommandTable table) {
+    CommandCommand(CommandTable table, boolean isClusterMode) {
         this.table = table;
+        this.isClusterMode = isClusterMode;
         subcommands.addForSession("COUNT", 0, 0, (_, _) -> Reply.of(table.all().size()));
         subcommands.addForSession("INFO [<name> ...]", 0, MAX_NAMES, (_, names) -> info(names));
         subcommands.addForSession("DOCS [<name> ...]", 0, MAX_NAMES, (_, names) -> docs(names));
@@ -47,7 +49,7 @@ final class CommandCommand implements Handler.Local {
     private Reply info(List<Bytes> names) {
         return Reply.array(
                 names.isEmpty()
-                        ? table.all().stream().map(CommandCommand::describe).toList()
+                        ? table.all().stream().map(this::describe).toList()
                         : names.stream().map(name -> describe(table.find(name))).toList());
     }
 
@@ -59,16 +61,13 @@ final class CommandCommand implements Handler.Local {
                                 : names.stream().map(Argument::option));
     }
 
-    private static Reply describe(@Nullable CommandSpec command) {
+    private Reply describe(@Nullable CommandSpec command) {
         if (command == null) {
             return Reply.NIL;
         }
         KeyPositions keys = command.keys();
-        List<Reply> flags = Stream.concat(
-                        command.flags().stream().flatMap(flag -> nameOf(flag).stream()),
-                        keys.countAt() != 0 ? Stream.of("movablekeys") : Stream.empty())
-                .<Reply>map(Reply.Status::new)
-                .toList();
+        List<Reply> flags =
+                flagsOf(command).stream().<Reply>map(Reply.Status::new).toList();
         Reply none = new Reply.Items(Reply.Shape.SET, List.of());
         return Reply.array(List.of(
                 Reply.text(command.name()),
@@ -81,6 +80,19 @@ final class CommandCommand implements Handler.Local {
                 none,
                 none,
                 none));
+    }
+
+    private List<String> flagsOf(CommandSpec command) {
+        List<String> flags = new ArrayList<>();
+        command.flags().forEach(flag -> nameOf(flag).ifPresent(flags::add));
+        if (command.keys().countAt() != 0) {
+            flags.add("movablekeys");
+        }
+        // By this flag, redis-py finds the slot of a command that has a channel and no key.
+        if (isClusterMode && CommandDocs.get().categoriesOf(command).anyMatch("pubsub"::equals)) {
+            flags.add("pubsub");
+        }
+        return flags;
     }
 
     /** Of the flags that Redis has too. */

@@ -74,7 +74,7 @@ public final class ConnectionCommands {
                                 "client", -2, new ClientCommand(port).subcommands(observation, sentinel), NO_SCRIPT),
                         CommandSpec.local("sentinel", -2, sentinel.subcommands(), NO_SCRIPT),
                         immediate("role", 1, (session, _) -> sentinel.role(clientOf(session)), NO_SCRIPT),
-                        CommandSpec.local("command", -1, new CommandCommand(table)),
+                        CommandSpec.local("command", -1, new CommandCommand(table, node.isClusterMode())),
                         // An administrator can always take the threshold of BUSY back.
                         CommandSpec.local("config", -2, config, NO_SCRIPT, WHILE_BUSY),
                         CommandSpec.local(
@@ -92,7 +92,13 @@ public final class ConnectionCommands {
                                 NO_SCRIPT,
                                 NO_MULTI))
                 .forEach(table::add);
-        addSimpleOnes(table);
+        if (node.isClusterMode()) {
+            table.add(CommandSpec.local("cluster", -2, new ClusterCommand(local, node).subcommands(), NO_SCRIPT));
+            table.add(immediate("asking", 1, (_, _) -> Reply.OK));
+        } else {
+            table.add(immediate("cluster", -2, (_, request) -> noCluster(request), NO_SCRIPT));
+        }
+        addSimpleOnes(table, node);
         new DiskCommands(node.disk(), node.isServing()).addTo(table);
     }
 
@@ -101,7 +107,7 @@ public final class ConnectionCommands {
         return Subcommands.require(session, Access.Role.ADMIN).thenCompose(_ -> monitors.start(session));
     }
 
-    private static void addSimpleOnes(CommandTable table) {
+    private static void addSimpleOnes(CommandTable table, NodeFacts node) {
         List.of(
                         immediate("ping", -1, ConnectionCommands::ping, WHILE_SUBSCRIBED),
                         immediate(
@@ -116,13 +122,19 @@ public final class ConnectionCommands {
                                 new Handler.TwoWays(
                                         (_, _) -> time(Instant.now()),
                                         (_, _, keyspace) -> time(keyspace.time(Instant.now())))),
-                        immediate("cluster", -2, (_, request) -> noCluster(request), NO_SCRIPT),
                         immediate("readonly", 1, (_, _) -> Reply.OK),
                         immediate("readwrite", 1, (_, _) -> Reply.OK),
                         immediate("replicaof", 3, (_, request) -> replicaOf(request), NO_SCRIPT),
                         immediate("slaveof", 3, (_, request) -> replicaOf(request), NO_SCRIPT),
                         immediate("auth", -2, ConnectionCommands::auth, NO_AUTH, WHILE_BUSY, NO_SCRIPT, NO_MULTI),
-                        immediate("hello", -1, ConnectionCommands::hello, NO_AUTH, WHILE_BUSY, NO_SCRIPT, NO_MULTI),
+                        immediate(
+                                "hello",
+                                -1,
+                                (session, request) -> hello(session, request, node.mode()),
+                                NO_AUTH,
+                                WHILE_BUSY,
+                                NO_SCRIPT,
+                                NO_MULTI),
                         immediate(
                                 "quit",
                                 -1,
@@ -206,7 +218,7 @@ public final class ConnectionCommands {
         return Reply.OK;
     }
 
-    private static Reply hello(Session session, Request request) {
+    private static Reply hello(Session session, Request request, String mode) {
         List<Bytes> words = request.words();
         ClientConnection client = clientOf(session);
         long protocol = words.size() == 1
@@ -237,16 +249,16 @@ public final class ConnectionCommands {
         }
         client.profile().setName(name);
         session.protocol((int) protocol);
-        return greeting(protocol, client.id());
+        return greeting(protocol, client.id(), mode);
     }
 
-    private static Reply greeting(long protocol, long id) {
+    private static Reply greeting(long protocol, long id, String mode) {
         Map<String, Reply> fields = new LinkedHashMap<>();
         fields.put("server", Reply.text("dotkv"));
         fields.put("version", Reply.text(NodeFacts.REDIS_VERSION));
         fields.put("proto", Reply.of(protocol));
         fields.put("id", Reply.of(id));
-        fields.put("mode", Reply.text("standalone"));
+        fields.put("mode", Reply.text(mode));
         fields.put("role", Reply.text("master"));
         fields.put("modules", Reply.array(List.of()));
         return mapOf(fields);

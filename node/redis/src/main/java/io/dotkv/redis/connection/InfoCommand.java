@@ -6,6 +6,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.cluster.ShardReplies;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.port.ClientConnection;
 import io.dotkv.redis.port.RedisPort;
@@ -135,7 +136,7 @@ final class InfoCommand implements Handler.Local {
         sections.put("Commandstats", counters::commandStats);
         sections.put("Errorstats", counters::errorStats);
         sections.put("Latencystats", counters::latencyStats);
-        sections.put("Cluster", () -> List.of("cluster_enabled:0"));
+        sections.put("Cluster", () -> List.of("cluster_enabled:" + (node.isClusterMode() ? 1 : 0)));
         sections.put("Keyspace", () -> keyspace(session, sizes));
         return sections;
     }
@@ -174,7 +175,7 @@ final class InfoCommand implements Handler.Local {
                 "role:master",
                 "connected_slaves:0",
                 "master_failover_state:no-failover",
-                "master_repl_offset:0",
+                "master_repl_offset:" + (node.isClusterMode() ? ShardReplies.OFFSET : 0),
                 "repl_backlog_active:0",
                 "dotkv_home:" + node.peers().home().get().map(NodeId::name).orElse("")));
         List<RegionLag> lags = node.lags().get();
@@ -193,7 +194,7 @@ final class InfoCommand implements Handler.Local {
         String mode = session.connection() instanceof ClientConnection client
                         && client.profile().isOfSentinel()
                 ? "sentinel"
-                : "standalone";
+                : node.mode();
         Duration uptime = Duration.ofNanos(System.nanoTime() - startedNanos);
         return List.of(
                 "redis_version:" + NodeFacts.REDIS_VERSION,

@@ -64,11 +64,21 @@ public final class LocalSentinel {
     /**
      * What the node tells clients at one moment.
      *
+     * @param candidates the master, and then the nodes that would follow it
      * @param others the other sentinels
      * @param own the address that this node offers
      * @param isAdvertised whether the operator has given that address
      */
-    record Answer(Optional<HostPort> master, List<HostPort> others, HostPort own, boolean isAdvertised) {
+    record Answer(List<HostPort> candidates, List<HostPort> others, HostPort own, boolean isAdvertised) {
+
+        Optional<HostPort> master() {
+            return candidates.stream().findFirst();
+        }
+
+        /** Whether clients are served at the address of this node. */
+        boolean isServing() {
+            return candidates.contains(own);
+        }
 
         /**
          * The address of a node for a client whose connection has arrived at {@code reached}. If all nodes run on one
@@ -128,8 +138,9 @@ public final class LocalSentinel {
         return choice.hasDismissed() && !names.all().isEmpty() ? Optional.of(answer()) : Optional.empty();
     }
 
-    private Answer answer() {
-        return new Answer(choice.master(), choice.others(), own, options.advertised.isPresent());
+    /** The answer by the last look. */
+    synchronized Answer answer() {
+        return new Answer(choice.candidates(), choice.others(), own, options.advertised.isPresent());
     }
 
     private synchronized void lookAgainAndAgain() {

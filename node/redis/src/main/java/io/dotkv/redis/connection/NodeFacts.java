@@ -20,6 +20,7 @@ import java.util.function.Supplier;
  *
  * @param version of DotKV
  * @param zone empty if the node has none
+ * @param isClusterMode whether it answers clients as a node of a Redis cluster
  * @param port on which the Redis port listens
  * @param isServing whether it takes commands on keys
  * @param lags those between regions; none without regions
@@ -29,6 +30,7 @@ public record NodeFacts(
         String version,
         String zone,
         Disk disk,
+        boolean isClusterMode,
         IntSupplier port,
         int maxConnections,
         BooleanSupplier isServing,
@@ -39,6 +41,11 @@ public record NodeFacts(
 
     /** The version of Redis whose commands and replies are meant. Libraries choose their commands by it. */
     static final String REDIS_VERSION = "7.2.4";
+
+    /** The mode in {@code HELLO} and {@code INFO}. */
+    String mode() {
+        return isClusterMode ? "cluster" : "standalone";
+    }
 
     /** When a write of this node reaches its disk. */
     public enum Disk {

@@ -5,7 +5,6 @@ import io.dotkv.net.HostPort;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -67,9 +66,12 @@ public final class MasterChoice {
         reconnectedByNanos = nowNanos;
     }
 
-    /** Empty if this node cannot serve, and knows of no node that may. */
-    public Optional<HostPort> master() {
-        return candidates.stream().findFirst().map(Offer::address);
+    /**
+     * The master, and then the nodes that would follow it. This node is among them only if it serves. Empty if this
+     * node cannot serve, and knows of no node that may.
+     */
+    public List<HostPort> candidates() {
+        return candidates.stream().map(Offer::address).toList();
     }
 
     /** Whether this node has sent its clients away, and has not served since. */

@@ -215,8 +215,13 @@ final class Dispatcher {
 
     private void end(Reply reply, CommandSpec command, long nanos) {
         if (!isStopped) {
-            session.ended(Source.CLIENT, command, backlog.getFirst(), reply, nanos);
-            answer(reply, command);
+            Request request = backlog.getFirst();
+            session.ended(Source.CLIENT, command, request, reply, nanos);
+            answer(
+                    reply instanceof Reply.Failed error
+                            ? node.redirection().insteadOf(session, command, request, error)
+                            : reply,
+                    command);
         }
     }
 

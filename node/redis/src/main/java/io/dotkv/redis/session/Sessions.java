@@ -17,6 +17,7 @@ public final class Sessions {
     private final BusyCheck busy;
     private final IntPredicate isFull;
     private ProgramRoute route = ProgramRoute.HERE;
+    private Redirection redirection = Redirection.NONE;
 
     public Sessions(Databases databases) {
         this(databases, new CommandTable(), CommandObserver.NONE, (_, _, _) -> null, _ -> false);
@@ -43,6 +44,15 @@ public final class Sessions {
 
     ProgramRoute route() {
         return route;
+    }
+
+    /** Sets which errors send a client to another node, before the first session opens. */
+    public void redirection(Redirection ofErrors) {
+        redirection = ofErrors;
+    }
+
+    Redirection redirection() {
+        return redirection;
     }
 
     BusyCheck busy() {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.net.HostPort;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The address of a master, for a client whose connection has arrived at 192.0.2.1. */
@@ -13,7 +12,7 @@ final class SentinelAddressesTest {
     private static String told(String master, String own, boolean isAdvertised, String other) {
         HostPort address = HostPort.parse(master);
         return new LocalSentinel.Answer(
-                        Optional.of(address), List.of(HostPort.parse(other)), HostPort.parse(own), isAdvertised)
+                        List.of(address), List.of(HostPort.parse(other)), HostPort.parse(own), isAdvertised)
                 .addressFor("192.0.2.1:6381", address)
                 .toString();
     }

@@ -155,7 +155,7 @@ final class MasterChoiceTest {
         }
 
         String master() {
-            return choice.master().map(HostPort::host).orElse("");
+            return choice.candidates().stream().findFirst().map(HostPort::host).orElse("");
         }
 
         String others() {

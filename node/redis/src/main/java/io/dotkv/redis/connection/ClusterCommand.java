@@ -1,0 +1,98 @@
+package io.dotkv.redis.connection;
+
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.cluster.HashSlots;
+import io.dotkv.redis.cluster.Shard;
+import io.dotkv.redis.cluster.ShardReplies;
+import io.dotkv.redis.connection.LocalSentinel.Answer;
+import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.port.ClientConnection;
+import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.Redirection;
+import io.dotkv.redis.session.Session;
+import java.util.List;
+
+/**
+ * {@code CLUSTER} and {@code MOVED} of a node in cluster mode. They name the nodes that its sentinel knows. Any thread.
+ */
+public record ClusterCommand(LocalSentinel sentinel, NodeFacts node) implements Redirection {
+
+    Subcommands subcommands() {
+        Subcommands all = new Subcommands("cluster");
+        all.add("INFO", 0, 0, (client, _) -> info(client));
+        all.add("SLOTS", 0, 0, (client, _) -> replies(client).slots());
+        all.add("SHARDS", 0, 0, (client, _) -> replies(client).shards());
+        all.add("NODES", 0, 0, (client, _) -> replies(client).nodes());
+        for (String word : List.of("REPLICAS", "SLAVES")) {
+            all.add(
+                    word + " <node-id>",
+                    1,
+                    1,
+                    (client, words) -> replies(client).replicasOf(Subcommands.text(words.getFirst())));
+        }
+        all.add("MYID", 0, 0, (_, _) -> Reply.text(Shard.idOf(sentinel.answer().own())));
+        all.add(
+                "KEYSLOT <key>",
+                1,
+                1,
+                (_, words) -> Reply.of(HashSlots.of(words.getFirst().array())));
+        return all;
+    }
+
+    /**
+     * A node that cannot serve sends a command with keys on, if the command has changed nothing. After
+     * {@code TRYAGAIN}, cluster clients would stay at this node.
+     */
+    @Override
+    public Reply insteadOf(Session session, CommandSpec command, Request request, Reply.Failed error) {
+        if (!Errors.hasCode(error, Errors.NOT_APPLIED) || !(session.connection() instanceof ClientConnection client)) {
+            return error;
+        }
+        Answer answer = sentinel.answer();
+        if (answer.isServing() || answer.candidates().isEmpty()) {
+            return error;
+        }
+        List<Bytes> keys = command.keys().in(request);
+        return keys.isEmpty()
+                ? error
+                : replies(client, answer).moved(keys.getFirst().array());
+    }
+
+    /** After an error, libraries ask their next node. Some would take an empty list for the truth. */
+    private ShardReplies replies(ClientConnection client) {
+        Answer answer = sentinel.ask(List.of());
+        CommandException.unless(!answer.candidates().isEmpty(), "CLUSTERDOWN This node knows of no node that serves.");
+        return replies(client, answer);
+    }
+
+    private ShardReplies replies(ClientConnection client, Answer answer) {
+        String peer = client.login().peer();
+        Shard shard = node.peers().home().get().isPresent()
+                ? Shard.ofFirst(answer.candidates(), answer.own())
+                : Shard.ofHost(peer.substring(0, peer.lastIndexOf(':')), answer.candidates(), answer.own());
+        return new ShardReplies(shard, address -> answer.addressFor(client.localAddress(), address));
+    }
+
+    private Reply info(ClientConnection client) {
+        Answer answer = sentinel.ask(List.of());
+        int known = answer.candidates().isEmpty()
+                ? 1
+                : replies(client, answer).shard().members().size();
+        int served = answer.isServing() ? HashSlots.COUNT : 0;
+        return Reply.text(String.join(
+                "\r\n",
+                "cluster_state:" + (answer.isServing() ? "ok" : "fail"),
+                "cluster_slots_assigned:" + HashSlots.COUNT,
+                "cluster_slots_ok:" + served,
+                "cluster_slots_pfail:0",
+                "cluster_slots_fail:" + (HashSlots.COUNT - served),
+                "cluster_known_nodes:" + known,
+                "cluster_size:1",
+                "cluster_current_epoch:0",
+                "cluster_my_epoch:0",
+                ""));
+    }
+}
