@@ -5,16 +5,19 @@ const Redis = require("ioredis");
 const { Queue, Worker } = require("bullmq");
 
 const [url, rate, run] = process.argv.slice(2);
-const JOBS_PER_SECOND = 25;
+const WRITES_PER_JOB = 100;
 const KEYS = 5000;
 const MOST_IN_FLIGHT = 200;
 const databases = new Map([0, 2].map((number) => [number, new Redis(`${url}/${number}`)]));
 const queue = new Queue("jobs", { connection: { url } });
 const worker = new Worker("jobs", async (job) => note("jobs-run", job.id), { connection: { url }, concurrency: 5 });
+const files = new Map();
 const inFlight = new Set();
+let isAfterSnapshot = run > 1;
 
 function note(file, line) {
-  fs.appendFileSync(file, `${line}\n`);
+  if (!files.has(file)) files.set(file, fs.openSync(file, "a"));
+  fs.writeSync(files.get(file), `${line}\n`);
 }
 
 function track(promise) {
@@ -22,12 +25,13 @@ function track(promise) {
   promise.then(() => inFlight.delete(promise));
 }
 
-// None of these depends on chance or on the time, so that a replay gives the same keys.
+// None of these depends on chance or on the time, so that a replay gives the same keys. The rare ones are those for
+// which a pipeline has to wait: they have two keys, change a group, or select another database.
 function commandOf(n) {
   const key = (Math.floor(n / 20) * 7919) % KEYS;
   const few = key % 50;
-  const group = (...words) => [0, ...words.map((word) => word.replace("@", `w:stream:${few % 3}`))];
-  return [
+  const stream = `w:stream:${key % 3}`;
+  const usual = [
     [0, "SET", `w:string:${key}`, `${run}-${n}`],
     [0, "INCR", `w:counter:${few}`],
     [0, "SET", `w:brief:${key}`, n],
@@ -38,24 +42,38 @@ function commandOf(n) {
     [0, "SADD", `w:set:${few}`, n % 300],
     [0, "ZINCRBY", `w:zset:${few}`, 0.25, n % 90],
     [0, "PFADD", `w:visitors:${few}`, n],
-    [0, "SET", `w:draft:${key}`, n],
-    [0, "RENAME", `w:draft:${key}`, `w:final:${key}`],
-    group("XADD", "@", `${run}-${n}`, "n", `${n}`),
-    group("XREADGROUP", "GROUP", "g", `c${n % 3}`, "COUNT", "1", "STREAMS", "@", ">"),
-    group("XACK", "@", "g", n % 100 < 20 ? "0-1" : `${run}-${n - 2}`),
     [0, "SETBIT", `w:bits:${few}`, n % 9999, 1],
     [0, "HSETEX", `w:codes:${few}`, "EX", 90000, "FIELDS", 1, `f${n % 7}`, n],
+    [0, "SET", `w:draft:${key}`, n, "EX", 90000],
+    [0, "XADD", stream, `${run}-${n}`, "n", n],
+  ];
+  const rare = [
+    [0, "RENAME", `w:draft:${key}`, `w:final:${key}`],
+    [0, "XREADGROUP", "GROUP", "g", `c${n % 3}`, "COUNT", 5, "STREAMS", stream, ">"],
+    [0, "XACK", stream, "g", ...Array.from({ length: 40 }, (_, back) => `${run}-${Math.max(1, n - 3 - 60 * back)}`)],
     [2, "SET", `w:session:${key}`, n, "EX", 90000],
     [2, "DEL", `w:session:${(key * 3) % KEYS}`],
     [2, "APPEND", `w:log:${few}`, `${n},`],
-  ][n % 20];
+  ];
+  return [...usual, ...(n % 400 < 20 ? rare : usual)][n % 20];
 }
 
-async function write(n) {
-  const [database, ...words] = commandOf(n);
+async function write([database, ...words]) {
   note("writes", JSON.stringify([database, ...words]));
   await databases.get(database).call(...words);
   note(`times-${run}`, Date.now());
+}
+
+// RedisShake 4.2 cannot read a snapshot with consumer groups or with fields that expire. So these begin after it.
+function writeNumber(n) {
+  const log = !isAfterSnapshot && n % 100 === 0 && fs.existsSync("in.log") ? fs.readFileSync("in.log") : "";
+  if (/syncing (rdb|aof)/.test(log)) {
+    isAfterSnapshot = true;
+    [0, 1, 2].forEach((stream) => track(write([0, "XGROUP", "CREATE", `w:stream:${stream}`, "g", "$", "MKSTREAM"])));
+  }
+  const command = commandOf(n);
+  const isTooEarly = !isAfterSnapshot && /XREADGROUP|XACK|HSETEX/.test(command[1]);
+  track(write(isTooEarly ? [0, "INCR", "w:early"] : command));
 }
 
 async function addJob(n) {
@@ -64,21 +82,14 @@ async function addJob(n) {
   note("jobs-added", jobId);
 }
 
-async function main() {
-  for (let stream = 0; stream < 3; stream++) {
-    const words = ["XGROUP", "CREATE", `w:stream:${stream}`, "g", "0", "MKSTREAM"];
-    if (!(await databases.get(0).exists(words[2]))) {
-      note("writes", JSON.stringify([0, ...words]));
-      await databases.get(0).call(...words);
-    }
-  }
+function main() {
   const began = Date.now();
   let writes = 0;
   let jobs = 0;
   const timer = setInterval(() => {
     const seconds = (Date.now() - began) / 1000;
-    while (rate > 0 && jobs < seconds * JOBS_PER_SECOND && inFlight.size < MOST_IN_FLIGHT) track(addJob(jobs++));
-    while (writes < seconds * rate && inFlight.size < MOST_IN_FLIGHT) track(write(writes++));
+    while (jobs < (seconds * rate) / WRITES_PER_JOB && inFlight.size < MOST_IN_FLIGHT) track(addJob(jobs++));
+    while (writes < seconds * rate && inFlight.size < MOST_IN_FLIGHT) writeNumber(writes++);
   }, 10);
   process.on("SIGTERM", async () => {
     clearInterval(timer);

@@ -35,6 +35,7 @@ import io.dotkv.cli.strict.LeaseCommand;
 import io.dotkv.cli.strict.LockCommand;
 import io.dotkv.cli.strict.NextCommand;
 import io.dotkv.cli.strict.StrictCommand;
+import io.dotkv.launcher.precheck.PrecheckCommand;
 import io.dotkv.transfer.DumpCommand;
 import io.dotkv.transfer.LoadCommand;
 import io.dotkv.transfer.compare.CompareCommand;
@@ -78,6 +79,7 @@ final class ClientCommands {
             TokenCommand.class,
             LoadCommand.class,
             DumpCommand.class,
+            PrecheckCommand.class,
             ImportCommand.class,
             CompareCommand.class,
             BackupCommand.class,
@@ -93,6 +95,7 @@ final class ClientCommands {
         return ALL.containsAll(commands)
                 && !commands.contains(CertCommand.class)
                 && !commands.contains(CompareCommand.class)
+                && !commands.contains(PrecheckCommand.class)
                 && !commands.contains(ContextCommand.class);
     }
 }

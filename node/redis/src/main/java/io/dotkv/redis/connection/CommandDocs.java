@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The groups, the syntax and the summaries of the commands, from the resource {@code commands.txt}. Any thread. */
-final class CommandDocs {
+public final class CommandDocs {
     private static final Supplier<CommandDocs> READ = Suppliers.memoize(CommandDocs::new);
     private static final Pattern COMMAND = Pattern.compile("([a-z_|-]+) ?(.*?): (.*)");
     private static final Pattern SHORTHAND = Pattern.compile("<[A-Z]+>");
@@ -58,6 +58,16 @@ final class CommandDocs {
     /** Reads them at the first call, since most nodes are never asked. */
     static CommandDocs get() {
         return READ.get();
+    }
+
+    /** Whether the port has a command or subcommand, named in lower case, such as {@code client|id}. */
+    public static boolean has(String name) {
+        return get().byName.containsKey(name);
+    }
+
+    /** Whether the second word of this command is a subcommand. */
+    public static boolean hasSubcommands(String name) {
+        return !get().byName.subMap(name + "|", name + "|~").isEmpty();
     }
 
     private static List<String> lines() {

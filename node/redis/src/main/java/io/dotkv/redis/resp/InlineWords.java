@@ -10,7 +10,7 @@ import java.util.List;
  * Splits an inline command, as a person types it. White space separates words. Double quotes know the escapes of C and
  * {@code \xHH}; single quotes know only {@code \'}. A closing quote ends its word.
  */
-final class InlineWords {
+public final class InlineWords {
 
     private final byte[] line;
     private final int length;
@@ -22,7 +22,7 @@ final class InlineWords {
     }
 
     /** @throws BadFrameException if the quotes are not balanced */
-    static List<Bytes> of(byte[] line, int length) {
+    public static List<Bytes> of(byte[] line, int length) {
         return new InlineWords(line, length).all();
     }
 

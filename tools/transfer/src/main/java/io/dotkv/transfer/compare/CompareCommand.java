@@ -6,11 +6,12 @@ import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Interruption;
 import io.dotkv.cli.option.OutputOption;
+import io.dotkv.transfer.compare.KeyspaceComparison.Repair;
 import io.dotkv.transfer.redis.Primaries;
 import io.dotkv.transfer.redis.RedisAddress;
+import io.dotkv.transfer.redis.RedisTls;
 import io.dotkv.transfer.redis.SourceException;
 import io.dotkv.transfer.redis.SourceTls;
-import io.dotkv.transfer.redis.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -121,7 +122,7 @@ public final class CompareCommand extends ConsoleCommand {
         RedisAddress source = RedisAddress.of(urls.getFirst(), sourceTls.files(), console, patience);
         RedisAddress target = RedisAddress.of(
                 urls.getLast(),
-                new TlsFiles("target", targetAuthorities, targetCertificate, targetKey),
+                new RedisTls("target", targetAuthorities, targetCertificate, targetKey),
                 console,
                 patience);
         Optional<DatabasePair> only = Optional.of(new DatabasePair(source.database(), target.database()))
@@ -146,16 +147,17 @@ public final class CompareCommand extends ConsoleCommand {
         requireSense(source, target, settings.only());
         tally.expect(pattern.equals("*") ? keysOf(source, settings.only()) : 0);
         KeySet changed = new KeySet();
-        try (Comparison comparison = new Comparison(source, target, settings, tally);
-                ChangedKeys changes = new ChangedKeys(changed, pattern)) {
+        Repair repair = repairs ? Repair.VERIFIED : Repair.NONE;
+        try (KeyspaceComparison comparison = new KeyspaceComparison(source, target, settings, tally);
+                ChangeTracking changes = new ChangeTracking(changed, pattern)) {
             if (pause == null) {
                 for (DatabasePair pair : comparison.databases()) {
-                    comparison.compareAll(pair, new Comparison.Treatment(repairs, tally::differs), () -> {});
+                    comparison.compareAll(pair, new KeyspaceComparison.Treatment(repair, tally::differs), () -> {});
                 }
             } else {
                 changes.follow(source);
                 changes.follow(target);
-                new Switchover(comparison, changes, changed, tally).run(pause, mostBehind, repairs);
+                new Switchover(comparison, changes, changed, tally).run(pause, mostBehind, repair);
             }
         }
         source.requireUnchanged();

@@ -62,10 +62,10 @@ final class KeyComparison implements AutoCloseable {
     }
 
     /** Makes the target equal to the source in these keys, and returns the differences that are left. */
-    List<Difference> repair(List<Difference> differences) {
+    List<Difference> repair(List<Difference> differences, boolean verifies) {
         List<Bytes> keys = differences.stream().map(Difference::key).toList();
         Map<Bytes, String> failures = new KeyRepair(source, target).copy(keys);
-        return compare(keys).stream()
+        return compare(verifies ? keys : List.copyOf(failures.keySet())).stream()
                 .map(left -> failures.containsKey(left.key())
                         ? difference(
                                 left.key(),

@@ -3,7 +3,8 @@ package io.dotkv.transfer.compare;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.client.data.Bytes;
-import io.dotkv.transfer.compare.Comparison.Treatment;
+import io.dotkv.transfer.compare.KeyspaceComparison.Repair;
+import io.dotkv.transfer.compare.KeyspaceComparison.Treatment;
 import io.dotkv.transfer.redis.SourceException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,15 +28,15 @@ final class Switchover {
     /** The time for the last writes to arrive, and to be told of. */
     private static final long SETTLE_MILLIS = 250;
 
-    private final Comparison comparison;
-    private final ChangedKeys changes;
+    private final KeyspaceComparison comparison;
+    private final ChangeTracking changes;
     private final KeySet changed;
     private final CompareTally tally;
     private final KeySet differing = new KeySet();
     private final List<DatabasePair> databases = new ArrayList<>();
 
     /** @param changed the set that {@code changes} fills */
-    Switchover(Comparison comparison, ChangedKeys changes, KeySet changed, CompareTally tally) {
+    Switchover(KeyspaceComparison comparison, ChangeTracking changes, KeySet changed, CompareTally tally) {
         this.comparison = comparison;
         this.changes = changes;
         this.changed = changed;
@@ -43,35 +44,35 @@ final class Switchover {
     }
 
     /** @param mostBehind the pause begins only when at most so many keys are left to compare */
-    void run(String pause, int mostBehind, boolean repairs) throws InterruptedException, IOException {
-        compareNewDatabases(false);
+    void run(String pause, int mostBehind, Repair repair) throws InterruptedException, IOException {
+        compareNewDatabases(Repair.NONE);
         approach(mostBehind);
         tally.pausing();
         stopWriters(pause);
         Thread.sleep(SETTLE_MILLIS);
         comparison.streamsWithGroups().take().ifPresentOrElse(keys -> keys.forEach(changed::add), changed::addAllKeys);
-        compareNewDatabases(repairs);
-        settle(repairs);
+        compareNewDatabases(repair);
+        settle(repair);
     }
 
-    private void compareNewDatabases(boolean repairs) throws InterruptedException {
+    private void compareNewDatabases(Repair repair) throws InterruptedException {
         for (DatabasePair pair : comparison.databases()) {
             if (!databases.contains(pair)) {
                 databases.add(pair);
-                compareAll(pair, repairs);
+                compareAll(pair, repair);
             }
         }
     }
 
     /** The changes during a long scan would not fit into memory, so they are compared in between. */
-    private void compareAll(DatabasePair pair, boolean repairs) throws InterruptedException {
-        comparison.compareAll(pair, treatment(repairs), () -> {
+    private void compareAll(DatabasePair pair, Repair repair) throws InterruptedException {
+        comparison.compareAll(pair, treatment(repair), () -> {
             if (differing.hasAll()) {
                 throw new SourceException(ExitCode.FINDINGS, "too many keys differ for a short pause");
             } else if (changed.isHalfFull()) {
                 Optional<Set<Bytes>> keys = changed.take();
                 if (keys.isPresent()) {
-                    compare(keys.get(), repairs);
+                    compare(keys.get(), repair);
                 } else {
                     changed.addAllKeys();
                 }
@@ -79,30 +80,30 @@ final class Switchover {
         });
     }
 
-    private void compare(Set<Bytes> keys, boolean repairs) throws InterruptedException {
+    private void compare(Set<Bytes> keys, Repair repair) throws InterruptedException {
         for (DatabasePair pair : databases) {
-            comparison.compare(pair, keys, treatment(repairs));
+            comparison.compare(pair, keys, treatment(repair));
         }
     }
 
-    private Treatment treatment(boolean repairs) {
-        return new Treatment(repairs, difference -> {
+    private Treatment treatment(Repair repair) {
+        return new Treatment(repair, difference -> {
             differing.add(difference.key());
             tally.differs(difference);
         });
     }
 
     /** Afterwards the tally has the differences of this round alone. */
-    private void round(boolean repairs) throws InterruptedException {
+    private void round(Repair repair) throws InterruptedException {
         changes.catchUp();
         differing.take().ifPresentOrElse(keys -> keys.forEach(changed::add), changed::addAllKeys);
         Optional<Set<Bytes>> keys = changed.take();
         tally.beginRound(keys.isEmpty());
         if (keys.isPresent()) {
-            compare(keys.get(), repairs);
+            compare(keys.get(), repair);
         } else {
             for (DatabasePair pair : databases) {
-                compareAll(pair, repairs);
+                compareAll(pair, repair);
             }
         }
         changes.catchUp();
@@ -112,7 +113,7 @@ final class Switchover {
     private void approach(int mostBehind) throws InterruptedException {
         long least = Long.MAX_VALUE;
         for (int idle = 0; idle < IDLE_ROUNDS; ) {
-            round(false);
+            round(Repair.NONE);
             long behind = (long) differing.size() + changed.size();
             if (behind <= mostBehind && behind >= least - least / 4) {
                 return;
@@ -144,13 +145,14 @@ final class Switchover {
     }
 
     /** Ends with a round, but not the first, in which no key has differed, or when the rounds gain nothing. */
-    private void settle(boolean repairs) throws InterruptedException {
-        round(repairs);
+    private void settle(Repair repair) throws InterruptedException {
+        // The target tells of the repaired keys, so the next round verifies them.
+        round(repair == Repair.NONE ? repair : Repair.UNVERIFIED);
         long least = Long.MAX_VALUE;
         for (int idle = 0; idle < IDLE_ROUNDS; ) {
             Thread.sleep(SETTLE_MILLIS);
             long repairedBefore = tally.repaired();
-            round(repairs);
+            round(repair);
             long found = differing.size() + tally.repaired() - repairedBefore;
             if (found == 0) {
                 return;

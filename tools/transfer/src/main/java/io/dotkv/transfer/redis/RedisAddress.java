@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSocketFactory;
@@ -35,7 +36,7 @@ public final class RedisAddress {
 
     private record Sentinels(List<SourceUrl> urls, String master) {}
 
-    private RedisAddress(String text, @Nullable Sentinels sentinels, TlsFiles tls, Console console, Duration patience) {
+    private RedisAddress(String text, @Nullable Sentinels sentinels, RedisTls tls, Console console, Duration patience) {
         this.side = tls.side();
         this.url = withLogin(SourceUrl.parse(text), side, console);
         this.namesDatabase = text.matches(".*/\\d+") && !text.matches(".*://\\d+");
@@ -45,7 +46,7 @@ public final class RedisAddress {
     }
 
     /** Connects to nothing yet. The login of a URL with Sentinels is that of their master. */
-    public static RedisAddress of(String text, TlsFiles tls, Console console, Duration patience) {
+    public static RedisAddress of(String text, RedisTls tls, Console console, Duration patience) {
         Matcher found = OF_SENTINELS.matcher(text);
         if (!found.matches()) {
             refuse(text.matches("(?is)\\w+[+-]sentinel://.*"), "the URL must have the form " + FORMS);
@@ -81,6 +82,16 @@ public final class RedisAddress {
 
     public boolean namesDatabase() {
         return namesDatabase;
+    }
+
+    /** Whether it has a password, or uses TLS. */
+    public boolean hasLogin() {
+        return !url.password().isEmpty() || url.isTls();
+    }
+
+    /** The name under which the Sentinels know the master, if the URL has Sentinels. */
+    public Optional<String> masterName() {
+        return Optional.ofNullable(sentinels).map(Sentinels::master);
     }
 
     /** @throws SourceException if no Sentinel names a master */

@@ -19,7 +19,7 @@ public final class SourceTls {
     @Option(names = "--source-key", paramLabel = "FILE", description = "PEM key of --source-cert.")
     private @Nullable Path key;
 
-    public TlsFiles files() {
-        return new TlsFiles("source", authorities, certificate, key);
+    public RedisTls files() {
+        return new RedisTls("source", authorities, certificate, key);
     }
 }

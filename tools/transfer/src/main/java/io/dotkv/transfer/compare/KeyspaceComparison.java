@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Finds the keys to compare, and hands them to workers in batches. One thread calls it. */
-final class Comparison implements AutoCloseable {
+final class KeyspaceComparison implements AutoCloseable {
 
     private static final int BATCH_KEYS = 200;
 
@@ -31,14 +31,22 @@ final class Comparison implements AutoCloseable {
     private final KeySet streamsWithGroups = new KeySet();
 
     /** What is done with the keys that differ. */
-    record Treatment(boolean repairs, Consumer<Difference> left) {}
+    record Treatment(Repair repair, Consumer<Difference> left) {}
+
+    enum Repair {
+        NONE,
+        /** A key that was copied is compared again at once. */
+        VERIFIED,
+        /** Only the keys that could not be copied are compared again. */
+        UNVERIFIED
+    }
 
     /** Work of the scanning thread between two pages. */
     interface Interlude {
         void run() throws InterruptedException;
     }
 
-    Comparison(Primaries source, Primaries target, CompareSettings settings, CompareTally tally) {
+    KeyspaceComparison(Primaries source, Primaries target, CompareSettings settings, CompareTally tally) {
         this.source = source;
         this.target = target;
         this.settings = settings;
@@ -104,7 +112,9 @@ final class Comparison implements AutoCloseable {
         Thread.startVirtualThread(() -> {
             try {
                 List<Difference> found = task.apply(worker);
-                List<Difference> left = treatment.repairs ? worker.repair(found) : found;
+                List<Difference> left = treatment.repair == Repair.NONE
+                        ? found
+                        : worker.repair(found, treatment.repair == Repair.VERIFIED);
                 tally.repaired(found.size() - left.size());
                 left.forEach(treatment.left);
             } catch (RuntimeException failed) {

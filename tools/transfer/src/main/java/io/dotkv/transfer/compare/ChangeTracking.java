@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
  * server, tells of flushes, and ends the connection if a message may be lost. It names no database. A thread reads each
  * connection; one thread calls the methods.
  */
-final class ChangedKeys implements AutoCloseable {
+final class ChangeTracking implements AutoCloseable {
 
     private static final long POLL_NANOS = 50_000_000;
 
@@ -29,7 +29,7 @@ final class ChangedKeys implements AutoCloseable {
     private volatile boolean isClosed;
 
     /** @param changed gets the keys that match the pattern */
-    ChangedKeys(KeySet changed, String pattern) {
+    ChangeTracking(KeySet changed, String pattern) {
         this.changed = changed;
         this.pattern = io.dotkv.kernel.Bytes.utf8(pattern);
     }

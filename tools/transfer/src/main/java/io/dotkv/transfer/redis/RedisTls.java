@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param side what the options and variables call that Redis, such as "source"
  */
-public record TlsFiles(
+public record RedisTls(
         String side,
         @Nullable Path authorities,
         @Nullable Path certificate,

@@ -1,0 +1,56 @@
+package io.dotkv.launcher.precheck;
+
+import io.dotkv.client.data.Bytes;
+import io.dotkv.commands.rdb.RdbFile;
+import io.dotkv.commands.rdb.RdbItem;
+import io.dotkv.commands.rdb.ValueSize;
+import io.dotkv.launcher.precheck.Findings.Topic;
+import io.dotkv.transfer.redis.KeySize;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Looks at an RDB file, with one element in memory at a time. */
+record FileSurvey(Path path, RedisUsage usage, PrecheckReport report) {
+
+    void run() throws IOException {
+        CommandRules rules = new CommandRules(usage);
+        SortedSet<String> modules = new TreeSet<>();
+        usage.notes.add(Topic.UNREADABLE, "a file does not tell which commands are in use. A running server does.");
+        long fileBytes = Files.size(path);
+        try (InputStream in = Files.newInputStream(path)) {
+            RdbFile file = RdbFile.open(in);
+            for (RdbItem item = file.next(); item != null; item = file.next()) {
+                switch (item) {
+                    case RdbItem.RdbKey key -> measure(file, key);
+                    case RdbItem.ForeignKey key -> usage.add(empty(key.database(), key.name(), key.type()));
+                    case RdbItem.LibrarySource library ->
+                        rules.library(new String(library.source().array(), StandardCharsets.UTF_8));
+                    case RdbItem.ModuleData data -> modules.add(data.module());
+                }
+                report.showProgress(file::position, fileBytes);
+            }
+        }
+        modules.forEach(rules::module);
+    }
+
+    /** A key that has expired counts too, since the application writes such keys. */
+    private void measure(RdbFile file, RdbItem.RdbKey key) throws IOException {
+        AtomicReference<KeySize> size = new AtomicReference<>(
+                empty(key.database(), key.name(), key.kind().typeName()));
+        ValueSize read = file.readValue(
+                1,
+                element -> size.setPlain(size.getPlain()
+                        .plus(element.name().length(), element.value().length())));
+        usage.add(read.isWhole() ? size.getPlain() : size.getPlain().plus(0, KeyRules.MAX_VALUE_BYTES + 1));
+    }
+
+    private static KeySize empty(int database, io.dotkv.kernel.Bytes name, String type) {
+        return KeySize.of(database, Bytes.copyOf(name.array()), type);
+    }
+}
