@@ -1,7 +1,8 @@
 package io.dotkv.security;
 
 /**
- * The word of a node that it has authenticated a client. It holds no secret, so it counts only from another node.
+ * A statement of a node that it has authenticated a client. It holds no secret, so it is believed only if it comes from
+ * a node.
  *
  * @param name of the user; empty for a client without credentials
  * @param isNode whether the name is that of a node, whose certificate the client has

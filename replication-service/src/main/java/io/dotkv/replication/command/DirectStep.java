@@ -152,7 +152,10 @@ final class DirectStep extends Timers.Alarm {
         }
     }
 
-    /** Whatever has run is undone, since a program commits nothing after a failure. */
+    /**
+     * Reports the step as not applied. That is right even if it has run, because a program commits nothing after a
+     * failure, and so is undone.
+     */
     private void fail(Failure.Reason reason, String words) {
         Failure failure = new Failure(
                 reason, CommandCoordination.subjectOf(operation.commands().getFirst()) + words);

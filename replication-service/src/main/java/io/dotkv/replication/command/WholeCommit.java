@@ -75,7 +75,10 @@ final class WholeCommit extends RunningCoordination<Runnable> {
         step.run();
     }
 
-    /** Without enough replicas the writes are better undone: a commit would keep their keys from later writes. */
+    /**
+     * Asks for the commit, unless too few replicas are reachable. The writes are then left to be undone, because after
+     * a commit their keys would take no writes until a second replica has them.
+     */
     private void ask() {
         Topology topology = Objects.requireNonNull(port.topology().get());
         Failure tooFew = new TopologyTargets(topology, commit.level(), lag)

@@ -35,7 +35,10 @@ public record PackedSpread(
         RunningCoordination<?> owner) {
     private static final long MAX_PACKED_BYTES = 2 * StagedWrites.MAX_WHOLE_BYTES;
 
-    /** The level among the replicas of the home. Which of them are in the own zone is left to the single writes. */
+    /**
+     * The level that the one call to each replica of the home must reach. A quorum of the own zone is not counted here,
+     * but later for each single write.
+     */
     static Consistency levelAtHome(Topology topology, Consistency level) {
         return isOfZone(topology, level) ? Consistency.ONE : level.in(topology.hasRegions());
     }

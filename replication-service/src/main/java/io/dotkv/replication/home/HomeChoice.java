@@ -10,10 +10,12 @@ final class HomeChoice {
 
     static final long REST_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** A lower load gains too little from the home. */
+    /** A node with fewer commands than this in a window does not ask for the home, because it would gain too little. */
     static final long LEAST_LOAD = 25;
 
-    /** At the end of the first window, the others may not have reported yet. */
+    /**
+     * For how many windows in a row a node must lead. After only one, the others may not have reported their load yet.
+     */
     private static final int LEADING_WINDOWS = 2;
 
     private int ledWindows;

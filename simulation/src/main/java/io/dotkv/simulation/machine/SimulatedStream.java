@@ -30,7 +30,7 @@ public final class SimulatedStream {
         connection.serve(0, _ -> task.run());
     }
 
-    /** The stream may be found broken over it. */
+    /** Sends a message to the server. The network may break the stream at this moment. */
     public void toServer(String what, Runnable arrival) {
         if (network.weather().resets(network.random())) {
             connection.breakOff("it was found broken");

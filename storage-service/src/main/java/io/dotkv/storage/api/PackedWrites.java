@@ -81,7 +81,10 @@ public final class PackedWrites {
         return new PackedWrites(Lists.transform(groups, PackedWrites::join));
     }
 
-    /** A clear mark costs an index least if it comes before the elements, so control rows are the first parts. */
+    /**
+     * Joins the writes of one key. Control rows come first among the parts, because an index has less work if it gets a
+     * clear mark before the elements.
+     */
     private static Write join(List<Write> ofKey) {
         if (ofKey.size() == 1) {
             return ofKey.getFirst();

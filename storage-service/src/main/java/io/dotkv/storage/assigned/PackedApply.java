@@ -91,7 +91,7 @@ final class PackedApply implements Task {
         return places.getFirst().replica();
     }
 
-    /** If it may not, the task has been refused, or waits for a program. */
+    /** Whether all writes can be staged now. If not, the task has been refused, or it waits for a program. */
     private boolean mayStage() throws DamagedRowException {
         for (int index = 0; index < places.size(); index++) {
             Delta delta = request.writes().all().get(index).delta();

@@ -56,7 +56,10 @@ final class ProgramRecords {
                 .array();
     }
 
-    /** Those of earlier processes. A program whose record is damaged reaches the other replicas by pulls. */
+    /**
+     * Reads the records that earlier processes have left. A program whose record is damaged reaches the other replicas
+     * by pulls.
+     */
     synchronized List<Stored> load() {
         List<Stored> found = new ArrayList<>();
         try (Cursor records = engine.scan(START, END)) {

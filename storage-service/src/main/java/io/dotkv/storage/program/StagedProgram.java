@@ -92,7 +92,7 @@ public final class StagedProgram implements RollbackLog.Writer {
         replicas.put(replica, shard);
     }
 
-    /** Those that it has written, with their shards. */
+    /** The replicas to which the program has written, with their shards. */
     public synchronized SequencedMap<Replica, Shard> replicas() {
         return new LinkedHashMap<>(replicas);
     }

@@ -49,10 +49,10 @@ public final class StagedPrograms {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int LEASE_TICKS = 5;
 
-    /** For so long the replication of a program is left to its coordinator. */
+    /** For this many ticks, only its coordinator sends a committed program to other replicas. */
     private static final int COORDINATOR_TICKS = 2;
 
-    /** With so much in all programs, only small ones go on. With twice as much, none does. */
+    /** When all programs together hold this many bytes, only small ones can write more. At twice as many, none can. */
     private static final long FULL_BYTES = 64 << 20;
 
     private static final long SMALL_BYTES = 1 << 20;
@@ -64,7 +64,10 @@ public final class StagedPrograms {
     private final Map<Long, StagedProgram> openByHolder = new ConcurrentHashMap<>();
     private final Map<Key, StagedProgram> byKey = new ConcurrentHashMap<>();
     private final Set<StagedProgram> all = new LinkedHashSet<>();
-    /** Those of earlier processes. They can share keys, because an obsolete record stays for a moment. */
+    /**
+     * The programs that earlier processes have committed. Two of them can have the same key, because an obsolete record
+     * stays on disk for a moment.
+     */
     private final List<StagedProgram> recovered = new CopyOnWriteArrayList<>();
 
     private final AtomicLong heldBytes = new AtomicLong();

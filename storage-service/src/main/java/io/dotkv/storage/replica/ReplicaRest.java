@@ -10,7 +10,10 @@ import java.util.concurrent.TimeUnit;
  * <p>One thread, the shard's.
  */
 final class ReplicaRest {
-    /** Longer than a replica must be quiet before its log is pruned. */
+    /**
+     * For how long a replica is visited each second after its last use. That is longer than the quiet time after which
+     * its log is pruned.
+     */
     static final long AWAKE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     static final long LONGEST_REST_NANOS = TimeUnit.SECONDS.toNanos(10);

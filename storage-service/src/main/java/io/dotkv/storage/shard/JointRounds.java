@@ -24,7 +24,7 @@ public final class JointRounds {
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private long waitingBytes;
 
-    /** Those of the present round; empty between two rounds. */
+    /** The shards of the present round. Empty between two rounds. */
     private List<Shard> members = List.of();
 
     private int missing;
@@ -40,7 +40,7 @@ public final class JointRounds {
 
     private record Waiting(Task task, Collection<Shard> shards, long sizeBytes) {}
 
-    /** Is made before the shards start. */
+    /** Must be called before the shards start. */
     public JointRounds(List<Shard> all, ShardSettings settings, EngineHealth engineHealth) {
         this.all = List.copyOf(all);
         this.settings = settings;

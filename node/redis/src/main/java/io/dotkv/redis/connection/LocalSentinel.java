@@ -138,7 +138,7 @@ public final class LocalSentinel {
         return choice.hasDismissed() && !names.all().isEmpty() ? Optional.of(answer()) : Optional.empty();
     }
 
-    /** The answer by the last look. */
+    /** The answer as of the last time that this node has checked the other nodes. */
     synchronized Answer answer() {
         return new Answer(choice.candidates(), choice.others(), own, options.advertised.isPresent());
     }

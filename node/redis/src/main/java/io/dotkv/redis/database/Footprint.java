@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * What a program leaves with its {@link Requester}, and what therefore returns from the home with its reply.
+ * What a {@link Requester} notes about a program while it runs. The home sends these notes back with the reply.
  *
  * @param copies see {@link Requester#copies}
  * @param fed the keys to which it has added elements that blocked clients may wait for

@@ -33,15 +33,20 @@ final class HeldLatches {
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** Most waits for named keys are only a queue, which the probes of all its members would slow down. */
+    /**
+     * The slower tick of a program that waits for the keys that it names. Such a program is usually just waiting its
+     * turn, and frequent probes by all that wait would slow the queue down.
+     */
     private static final long PATIENT_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
     private static final long RENEW_NANOS = TimeUnit.MILLISECONDS.toNanos(RunCommands.LATCH_MILLIS) / 4;
 
-    /** A wait is probed at each of so many ticks, and then only once in so many. */
+    /** A wait is probed at each of its first five ticks, and then at every fifth. */
     private static final int TICKS_OF_PROBE = 5;
 
-    /** Well below the deadline of the writers that wait. */
+    /**
+     * How long a user who may not write a key can hold its latch. It is well below the deadline of writers that wait.
+     */
     private static final long READER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long MAX_BYTES = 16 << 20;
@@ -57,13 +62,13 @@ final class HeldLatches {
     /** One key of each group, by the name of the group. */
     private final LinkedHashMap<Bytes, Key> groups = new LinkedHashMap<>();
 
-    /** Without those that are the name of one of these groups. */
+    /** The keys that commands have latched. A key that is itself the name of one of the groups is left out. */
     private final LinkedHashSet<Key> keys = new LinkedHashSet<>();
 
     /** The commands for the latches that the present step has yet to take. */
     private List<Command> untaken = List.of();
 
-    /** How many of the last groups it is still asking for. */
+    /** How many groups, counted from the last one, are not latched yet. */
     private int untakenGroups;
 
     private long takenAtMillis;
@@ -82,14 +87,14 @@ final class HeldLatches {
 
     private int waitedTicks;
 
-    /** That of the present wait, once the wait has been probed. */
+    /** The probe of the present wait. Null until that wait is first probed. */
     private @Nullable DeadlockProbe probe;
 
     private Maintenance underWay = Maintenance.NONE;
     private boolean isProbeDue;
     private boolean isReleaseDue;
 
-    /** The call beside the steps. There is one at a time. */
+    /** The kind of call that maintains the latches while the steps go on. At most one is under way. */
     private enum Maintenance {
         NONE,
         /** A renewal, or a repeated release. */
@@ -177,7 +182,7 @@ final class HeldLatches {
         hasWritten = true;
     }
 
-    /** Releases them at a time, whatever the program does then. Its further steps fail with the error. */
+    /** Sets a time at which the latches are released in any case. Later steps then fail with this error. */
     void endAt(long nanos, String error) {
         requireHeld();
         if (nanos < limitNanos) {
@@ -190,7 +195,7 @@ final class HeldLatches {
         return whyReleased != null;
     }
 
-    /** Throws the reason for their release. */
+    /** If the latches have been released, throws an error that says why. */
     void requireHeld() {
         if (whyReleased != null) {
             throw new CommandException(whyReleased);
@@ -214,7 +219,7 @@ final class HeldLatches {
         return hasGivenWay;
     }
 
-    /** Those that commands have latched. */
+    /** The keys that commands have latched. */
     List<Key> keys() {
         return List.copyOf(keys);
     }

@@ -19,7 +19,10 @@ import java.util.Objects;
  */
 final class PostponedRemovals {
 
-    /** A script that keeps returning to such keys would otherwise wait for the disks in each round of its loop. */
+    /**
+     * After a script has used keys with postponed removals this often, its removals run at once. A loop would otherwise
+     * wait for the disks in each round.
+     */
     private static final int MAX_RETURNS = 64;
 
     private static final long FULL_BYTES = 1 << 20;

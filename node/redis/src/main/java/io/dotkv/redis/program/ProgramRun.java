@@ -37,7 +37,7 @@ public final class ProgramRun {
     /** The error of a step after the last. */
     public static final String ENDED = "ERR the script or transaction has ended";
 
-    /** The time of a script. A command that lists keys would take much longer by itself. */
+    /** A program that lists keys gets the time limit of a script. Outside a program, a listing may take much longer. */
     private static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private enum Task {
@@ -136,7 +136,10 @@ public final class ProgramRun {
         removeNext(removals.takeAll());
     }
 
-    /** A script that a fault has ended may not have put its elements elsewhere, so they stay where they are. */
+    /**
+     * Ends the run. If a fault has ended the script, its postponed removals are dropped, because it may not have added
+     * their elements to another key.
+     */
     private void finish(Reply reply) {
         if (latches.hasGivenWay() || (isWhole() && isFaultOfNode(reply))) {
             return;
@@ -149,7 +152,10 @@ public final class ProgramRun {
         }
     }
 
-    /** A script can end with an error of its own that has such a code. The errors of a node end with their reason. */
+    /**
+     * Tells a fault from an error that the script has made up with the same code. Only the errors of a node end with a
+     * reason in parentheses.
+     */
     private static boolean isFaultOfNode(Reply reply) {
         return ErrorCodes.isFault(reply) && ((Reply.Failed) reply).text().endsWith(")");
     }
@@ -158,7 +164,7 @@ public final class ProgramRun {
         return terms.mode() == CommitMode.WHOLE;
     }
 
-    /** Removals are staged once they cannot survive a fault without the other changes. */
+    /** Stages these removals next. Changes that a fault could lose while the removals stay are committed first. */
     private void removeNext(List<Command> due) {
         if (!due.isEmpty()) {
             doNext(Task.REMOVE);
@@ -227,7 +233,10 @@ public final class ProgramRun {
         return (ProgramStep.Run) Objects.requireNonNull(step);
     }
 
-    /** A user who may not write gets no means to hold up the scripts of others. */
+    /**
+     * Asks for the common latch, if the run needs it. A user who may not write does not get it, and so cannot hold up
+     * the scripts of others.
+     */
     private @Nullable ProgramEffect takeTurn(long nowNanos) {
         Key key = terms.takesTurns() && turn == null ? firstKey() : null;
         if (key == null || !facts.mayWrite(key)) {
@@ -439,7 +448,7 @@ public final class ProgramRun {
         return isWhole() && !hasSettled;
     }
 
-    /** Those that commands have latched. */
+    /** The keys that commands have latched. */
     public List<Key> keys() {
         return latches.keys();
     }

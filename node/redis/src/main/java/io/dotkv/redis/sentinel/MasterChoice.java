@@ -30,7 +30,9 @@ public final class MasterChoice {
     /** A longer time between two looks means that this process was paused. */
     static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Clients are sent away so long after the offer has ended. The other nodes name another master by then. */
+    /**
+     * The time from the end of the own offer until clients are sent away. The other nodes name another master by then.
+     */
     static final long DISMISS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The other nodes whose disappearance is still to be announced. */
@@ -140,7 +142,10 @@ public final class MasterChoice {
         return effects;
     }
 
-    /** A peer that responds without an offer is cut off with this node. A node that starts has only the offers. */
+    /**
+     * The nodes that probably serve while this one cannot: the peers that have stopped responding. A peer that still
+     * responds is cut off together with this node. A node that has just started knows no peers, and goes by the offers.
+     */
     private List<Offer> guess(List<Offer> offers, Predicate<NodeId> responds) {
         return peers.isEmpty()
                 ? offers

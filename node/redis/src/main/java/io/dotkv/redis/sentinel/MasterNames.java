@@ -23,7 +23,10 @@ public final class MasterNames {
         }
     }
 
-    /** Takes the names that are new at the other nodes. A name that was dropped here does not return from there. */
+    /**
+     * Adds the names that are new at the other nodes. A name that this node has dropped is not added again just because
+     * others still have it.
+     */
     public void hear(List<String> elsewhere) {
         for (String name : elsewhere) {
             if (!heardBefore.contains(name) && !names.contains(name)) {

@@ -31,13 +31,16 @@ final class HomeLine implements ProgramLines.Inlet<FromHome> {
     private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** After so many ticks without an answer, no program waits for a pong. Ticks leave out a pause of this process. */
+    /**
+     * After this many ticks without an answer, programs stop waiting for a pong. No ticks pass while this process is
+     * paused.
+     */
     private static final int DOUBT_TICKS = 10;
 
-    /** After so many, the line is given up, even if the home's storage responds. */
+    /** After this many ticks without an answer, the line is given up, even if the home's storage responds. */
     private static final int LOST_TICKS = 30;
 
-    /** For so long a broken line is not replaced. */
+    /** The time for which a broken line is not replaced. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final NodeId home;
@@ -129,7 +132,7 @@ final class HomeLine implements ProgramLines.Inlet<FromHome> {
         return new ToHome.Run(lastId, homeNanos + LATE_NANOS, trip.program);
     }
 
-    /** Null if one is under way. */
+    /** The ping to send. Null if a ping is already under way. */
     private @Nullable ToHome ping() {
         ToHome ping = isPinging ? null : new ToHome.Ping();
         isPinging = true;

@@ -31,7 +31,7 @@ public final class ProgramHost {
 
     private static final String RPC = "redis";
 
-    /** What a program holds beside its requests. */
+    /** The memory that a program takes in addition to its requests. */
     private static final long VISIT_BYTES = 4 << 10;
 
     private final Sessions sessions;
@@ -102,7 +102,7 @@ public final class ProgramHost {
 
         private volatile boolean isBroken;
 
-        /** As of the last ping, which comes shortly before each program. */
+        /** Whether this node served at the last ping. A ping comes shortly before each program. */
         private volatile boolean wasServing = isServing.getAsBoolean();
 
         GuestLine(String node, Principal peer, Scheduler scheduler, Outlet<FromHome> answers) {

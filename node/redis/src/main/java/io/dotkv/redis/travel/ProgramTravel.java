@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProgramTravel implements ProgramRoute {
 
-    /** How often a program is given to a line. Each kind of refusal can be mended once. */
+    /** How often a program is given to a line at most. That allows one more attempt for each kind of refusal. */
     private static final int MAX_ATTEMPTS = 4;
 
     private final TravelPorts ports;

@@ -10,12 +10,12 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part that a node's scripts have in travelling. The lists have the requests of a program that run a script or
- * function, at least one. It is called on the scheduler of the session.
+ * What the Lua scripts of a node do when a program travels to the home. A list of requests has those of the program
+ * that run a script or function, and is never empty. The methods are called on the scheduler of the session.
  */
 public interface TravellingScripts {
 
-    /** For scripts that all nodes have, and that nobody kills. */
+    /** For scripts that are built into every node and cannot be killed. Nothing has to be done for them. */
     TravellingScripts BUILT_IN = new TravellingScripts() {};
 
     /** The texts that the requests name by their SHA-1. Null if this node would refuse one of the requests. */

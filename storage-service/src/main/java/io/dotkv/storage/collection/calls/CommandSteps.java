@@ -62,7 +62,10 @@ final class CommandSteps {
                 : onKey(command, request.id().plus(index), found, own);
     }
 
-    /** The end of a claim changes the key, and would have to wait for a program that may in turn wait for it. */
+    /**
+     * Whether a command has to wait for the claims on its key. A write of a program waits for all of them. Otherwise
+     * the end of a claim, which changes the key, would wait for the program while that may wait for the claim.
+     */
     boolean waitsForClaims(Command command, Claims claims) {
         return isUndoable(command) ? claims.has(command.key()) : claims.block(command);
     }
@@ -98,7 +101,8 @@ final class CommandSteps {
     }
 
     /**
-     * The clock also covers the lost events of earlier processes once these are retired, so it tells nothing of those.
+     * Confirms a write only if this process has made it. For an earlier process the clock proves nothing, because it
+     * also covers the lost events of a retired actor.
      */
     private Execution confirm(Command command, Replica replica, Actor own) {
         Dot dot = Execution.confirmedBy(command);

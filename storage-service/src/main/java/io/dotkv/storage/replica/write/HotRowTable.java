@@ -22,7 +22,7 @@ public final class HotRowTable {
     private static final int ENTRY_BYTES = 192;
     private static final int LEAF_BYTES = 208;
 
-    /** A row is hot when it is read so often before another key takes its place in {@link #reads}. */
+    /** A row is hot after this many reads, unless another key has taken its place in {@link #reads} in between. */
     private static final int HOT_READS = 3;
 
     private static final int READ_BITS = 2;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread. Batches reach the journal in the order of their arrival.
  */
 final class GroupCommit {
-    /** Up to this size a frame is worth the copy, and the journal can make it durable with one write. */
+    /** Batches are copied into one frame up to this size, which the journal can make durable with one write. */
     private static final int MAX_JOINED_BYTES = 512 << 10;
 
     /** Appends a frame to the journal. It is called by one thread at a time. */
@@ -85,7 +85,7 @@ final class GroupCommit {
             appendFrames(group.batches, group.sync);
         } catch (RuntimeException | Error e) {
             group.failure = e;
-            // Before the next group begins, which must not follow a gap.
+            // The failure is noted before the next group begins, so that no frame follows a missing one.
             throw checkpoints.failed(e);
         } finally {
             lock.lock();

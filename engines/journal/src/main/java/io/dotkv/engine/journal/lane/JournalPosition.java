@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Up to where the engine behind has a journal. It is stored there, with each checkpoint, as 4 bytes for the number of
- * journals and 8 for the position.
+ * The position up to which the engine behind has the writes of a journal. Each checkpoint stores it in that engine, as
+ * 4 bytes for the number of journals and 8 for the position.
  *
  * <p>The engine writes one journal, number 0. A folder of the formats 3 to 5 can have several, each with the partitions
  * whose number leaves its number as the remainder. Journals count only while number 0 has a position.

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * the {@link Checkpoints}.
  */
 final class Lanes {
-    /** Small synced batches take a block of the journal each. */
+    /** The journal may grow faster than the tables, because each small synced batch takes a whole block of it. */
     private static final int JOURNAL_BYTES_PER_TABLE_BYTE = 2;
 
     private static final long LAST_APPEND_NANOS = 1_000_000_000L;
@@ -37,7 +37,7 @@ final class Lanes {
     private final GroupCommit commits;
     private final AtomicBoolean isSealDue = new AtomicBoolean();
 
-    /** Writers share it, and whoever seals the tables holds it alone. */
+    /** Writers hold the read lock. Sealing the tables needs the write lock. */
     private final ReadWriteLock writing = new ReentrantReadWriteLock();
 
     private volatile Journal journal = Journal.discarding(0);
@@ -76,7 +76,7 @@ final class Lanes {
         journal = Journal.discarding(position.position());
     }
 
-    /** Moves a frame of that journal, which ends at a position, into the tables. Before anything else uses them. */
+    /** Adds a frame of the replayed journal to the tables. It is called before the first read or write. */
     void replay(EncodedBatch frame, long end) {
         BitSet all = new BitSet();
         all.set(0, lanes.size());
@@ -148,7 +148,7 @@ final class Lanes {
         checkpoints.orFail(journal::sync);
     }
 
-    /** Passes the range on when the engine behind has all that was written until now. */
+    /** Asks the engine behind to free the space of a range, once it has all that was written until now. */
     void reclaim(byte[] from, byte[] to) {
         lanes.get(Routing.laneOf(from, lanes.size())).reclaim(from, to);
     }
@@ -194,7 +194,10 @@ final class Lanes {
         }
     }
 
-    /** Alone, when no tables are sealed. Returns null if there is nothing for a checkpoint to do. */
+    /**
+     * Seals the open tables. The caller holds the write lock, and no tables are sealed yet. Returns null if there is
+     * nothing for a checkpoint to do.
+     */
     private @Nullable Sealed seal() {
         // After a failure the tables may lack batches of the journal.
         checkpoints.checkSound();
@@ -250,7 +253,7 @@ final class Lanes {
 
     /** Works on the engine behind while that has all that was written, and writers wait. */
     void withEmptyTables(Runnable work) {
-        // Most of it is done before the shards have to wait.
+        // This first flush does most of the work while the shards can still write.
         flush();
         alone(() -> {
             flush();

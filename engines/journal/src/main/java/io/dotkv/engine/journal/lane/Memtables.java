@@ -33,7 +33,7 @@ final class Memtables {
         return count;
     }
 
-    /** Those of all lanes at one moment. Pin them to read them. */
+    /** The tables of all lanes at one moment. Pin them before you read them. */
     List<LaneTables> all() {
         List<LaneTables> all = present.get();
         if (all.isEmpty()) {
