@@ -6,7 +6,7 @@ import io.dotkv.net.HostPort;
 import io.dotkv.redis.blocking.UnconfirmedPops;
 import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.connection.CacheParameters;
-import io.dotkv.redis.connection.ClusterCommand;
+import io.dotkv.redis.connection.ClusterModeCommand;
 import io.dotkv.redis.connection.ConnectionCommands;
 import io.dotkv.redis.connection.LocalSentinel;
 import io.dotkv.redis.connection.NodeFacts;
@@ -144,7 +144,7 @@ final class RedisServices {
         this.sentinel = new LocalSentinel(layers.bus(), port, facts, choice.sentinel(), ports.watches());
         ConnectionCommands.addTo(commands, port, facts, parameters(facts, events), observation, sentinel);
         if (choice.isClusterMode()) {
-            sessions.redirection(new ClusterCommand(sentinel, facts));
+            sessions.redirection(new ClusterModeCommand(sentinel, facts));
         }
         var _ = layers.members().watch(view -> {
             observation.follow(view);

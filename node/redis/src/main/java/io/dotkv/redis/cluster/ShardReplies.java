@@ -2,7 +2,7 @@ package io.dotkv.redis.cluster;
 
 import io.dotkv.commands.Reply;
 import io.dotkv.net.HostPort;
-import io.dotkv.redis.cluster.Shard.Member;
+import io.dotkv.redis.cluster.ClusterShard.ListedNode;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -13,11 +13,11 @@ import java.util.stream.Stream;
  *
  * @param shown gives the address under which the client reaches a node
  */
-public record ShardReplies(Shard shard, UnaryOperator<HostPort> shown) {
+public record ShardReplies(ClusterShard shard, UnaryOperator<HostPort> shown) {
     /** The replication offset of every node. Lettuce takes a replica with the offset 0 for one that has no data yet. */
     public static final int OFFSET = 1;
 
-    private static final int LAST_SLOT = HashSlots.COUNT - 1;
+    private static final int LAST_SLOT = KeySlots.COUNT - 1;
 
     /** {@code CLUSTER SLOTS}. */
     public Reply slots() {
@@ -35,7 +35,7 @@ public record ShardReplies(Shard shard, UnaryOperator<HostPort> shown) {
         return array(map(new Field("slots", array(Reply.of(0), Reply.of(LAST_SLOT))), new Field("nodes", nodes)));
     }
 
-    private Reply fieldsOf(Member member) {
+    private Reply fieldsOf(ListedNode member) {
         HostPort address = shown.apply(member.address());
         return map(
                 new Field("id", Reply.text(member.id())),
@@ -64,7 +64,7 @@ public record ShardReplies(Shard shard, UnaryOperator<HostPort> shown) {
     }
 
     /** There is no port of a cluster bus, and there are no pings and no epochs. Their fields are 0. */
-    private String lineOf(Member member) {
+    private String lineOf(ListedNode member) {
         boolean isPrimary = member.equals(shard.primary());
         String flags = (member.isOwn() ? "myself," : "")
                 + (isPrimary ? "master" : "slave")
@@ -81,11 +81,11 @@ public record ShardReplies(Shard shard, UnaryOperator<HostPort> shown) {
 
     /** The error that sends the command for a key to the primary. */
     public Reply moved(byte[] key) {
-        return new Reply.Failed("MOVED " + HashSlots.of(key) + " " + endpointOf(shard.primary()));
+        return new Reply.Failed("MOVED " + KeySlots.of(key) + " " + endpointOf(shard.primary()));
     }
 
     /** Redis writes an IPv6 address without brackets. */
-    private String endpointOf(Member member) {
+    private String endpointOf(ListedNode member) {
         HostPort address = shown.apply(member.address());
         return address.host() + ":" + address.port();
     }

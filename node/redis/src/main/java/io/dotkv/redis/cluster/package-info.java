@@ -1,6 +1,6 @@
 /**
- * What clients in cluster mode are told. A {@link io.dotkv.redis.cluster.Shard} shows the nodes of a region as one
- * primary with all {@link io.dotkv.redis.cluster.HashSlots}, and its replicas. Slots place no data in DotKV.
+ * What clients in cluster mode are told. A {@link io.dotkv.redis.cluster.ClusterShard} shows the nodes of a region as
+ * one primary with all {@link io.dotkv.redis.cluster.KeySlots}, and its replicas. Slots place no data in DotKV.
  */
 @NullMarked
 package io.dotkv.redis.cluster;

@@ -93,7 +93,7 @@ public final class ConnectionCommands {
                                 NO_MULTI))
                 .forEach(table::add);
         if (node.isClusterMode()) {
-            table.add(CommandSpec.local("cluster", -2, new ClusterCommand(local, node).subcommands(), NO_SCRIPT));
+            table.add(CommandSpec.local("cluster", -2, new ClusterModeCommand(local, node).subcommands(), NO_SCRIPT));
             table.add(immediate("asking", 1, (_, _) -> Reply.OK));
         } else {
             table.add(immediate("cluster", -2, (_, request) -> noCluster(request), NO_SCRIPT));

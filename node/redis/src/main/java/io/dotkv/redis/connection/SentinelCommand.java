@@ -3,7 +3,7 @@ package io.dotkv.redis.connection;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.net.HostPort;
-import io.dotkv.redis.cluster.Shard;
+import io.dotkv.redis.cluster.ClusterShard;
 import io.dotkv.redis.connection.LocalSentinel.Answer;
 import io.dotkv.redis.port.ClientConnection;
 import java.util.LinkedHashMap;
@@ -33,7 +33,11 @@ record SentinelCommand(LocalSentinel sentinel) {
             all.add(word + " <name>", 1, 1, (_, _) -> Reply.array(List.of()));
         }
         all.add("SENTINELS <name>", 1, 1, (client, _) -> sentinels(client));
-        all.add("MYID", 0, 0, (client, _) -> Reply.text(Shard.idOf(ownAddress(client, sentinel.ask(List.of())))));
+        all.add(
+                "MYID",
+                0,
+                0,
+                (client, _) -> Reply.text(ClusterShard.idOf(ownAddress(client, sentinel.ask(List.of())))));
         return all;
     }
 
@@ -110,7 +114,7 @@ record SentinelCommand(LocalSentinel sentinel) {
         Answer answer = sentinel.ask(List.of());
         return Reply.array(answer.others().stream()
                 .map(other -> answer.addressFor(client.localAddress(), other))
-                .map(other -> ConnectionCommands.mapOf(fieldsOf(Shard.idOf(other), other, "sentinel")))
+                .map(other -> ConnectionCommands.mapOf(fieldsOf(ClusterShard.idOf(other), other, "sentinel")))
                 .toList());
     }
 
@@ -140,7 +144,7 @@ record SentinelCommand(LocalSentinel sentinel) {
         fields.put("name", Reply.text(name));
         fields.put("ip", Reply.text(address.host()));
         fields.put("port", Reply.text(Integer.toString(address.port())));
-        fields.put("runid", Reply.text(Shard.idOf(address)));
+        fields.put("runid", Reply.text(ClusterShard.idOf(address)));
         fields.put("flags", Reply.text(flags));
         return fields;
     }

@@ -3,13 +3,13 @@ package io.dotkv.redis.cluster;
 import com.google.common.primitives.Bytes;
 
 /** The hash slots of a Redis cluster. Source: the Redis cluster specification, "Key distribution model". */
-public final class HashSlots {
+public final class KeySlots {
     public static final int COUNT = 16_384;
 
     /** That of the CRC-16 of XMODEM. */
     private static final int POLYNOMIAL = 0x1021;
 
-    private HashSlots() {}
+    private KeySlots() {}
 
     /**
      * The slot of a key. If something stands between the first opening brace and the next closing one, only that

@@ -4,8 +4,8 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
-import io.dotkv.redis.cluster.HashSlots;
-import io.dotkv.redis.cluster.Shard;
+import io.dotkv.redis.cluster.ClusterShard;
+import io.dotkv.redis.cluster.KeySlots;
 import io.dotkv.redis.cluster.ShardReplies;
 import io.dotkv.redis.connection.LocalSentinel.Answer;
 import io.dotkv.redis.database.Errors;
@@ -18,7 +18,7 @@ import java.util.List;
 /**
  * {@code CLUSTER} and {@code MOVED} of a node in cluster mode. They name the nodes that its sentinel knows. Any thread.
  */
-public record ClusterCommand(LocalSentinel sentinel, NodeFacts node) implements Redirection {
+public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) implements Redirection {
 
     Subcommands subcommands() {
         Subcommands all = new Subcommands("cluster");
@@ -33,12 +33,16 @@ public record ClusterCommand(LocalSentinel sentinel, NodeFacts node) implements 
                     1,
                     (client, words) -> replies(client).replicasOf(Subcommands.text(words.getFirst())));
         }
-        all.add("MYID", 0, 0, (_, _) -> Reply.text(Shard.idOf(sentinel.answer().own())));
+        all.add(
+                "MYID",
+                0,
+                0,
+                (_, _) -> Reply.text(ClusterShard.idOf(sentinel.answer().own())));
         all.add(
                 "KEYSLOT <key>",
                 1,
                 1,
-                (_, words) -> Reply.of(HashSlots.of(words.getFirst().array())));
+                (_, words) -> Reply.of(KeySlots.of(words.getFirst().array())));
         return all;
     }
 
@@ -70,9 +74,9 @@ public record ClusterCommand(LocalSentinel sentinel, NodeFacts node) implements 
 
     private ShardReplies replies(ClientConnection client, Answer answer) {
         String peer = client.login().peer();
-        Shard shard = node.peers().home().get().isPresent()
-                ? Shard.ofFirst(answer.candidates(), answer.own())
-                : Shard.ofHost(peer.substring(0, peer.lastIndexOf(':')), answer.candidates(), answer.own());
+        ClusterShard shard = node.peers().home().get().isPresent()
+                ? ClusterShard.ofFirst(answer.candidates(), answer.own())
+                : ClusterShard.ofHost(peer.substring(0, peer.lastIndexOf(':')), answer.candidates(), answer.own());
         return new ShardReplies(shard, address -> answer.addressFor(client.localAddress(), address));
     }
 
@@ -81,14 +85,14 @@ public record ClusterCommand(LocalSentinel sentinel, NodeFacts node) implements 
         int known = answer.candidates().isEmpty()
                 ? 1
                 : replies(client, answer).shard().members().size();
-        int served = answer.isServing() ? HashSlots.COUNT : 0;
+        int served = answer.isServing() ? KeySlots.COUNT : 0;
         return Reply.text(String.join(
                 "\r\n",
                 "cluster_state:" + (answer.isServing() ? "ok" : "fail"),
-                "cluster_slots_assigned:" + HashSlots.COUNT,
+                "cluster_slots_assigned:" + KeySlots.COUNT,
                 "cluster_slots_ok:" + served,
                 "cluster_slots_pfail:0",
-                "cluster_slots_fail:" + (HashSlots.COUNT - served),
+                "cluster_slots_fail:" + (KeySlots.COUNT - served),
                 "cluster_known_nodes:" + known,
                 "cluster_size:1",
                 "cluster_current_epoch:0",

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
  *
  * @param members the primary, and then the replicas
  */
-public record Shard(List<Member> members) {
+public record ClusterShard(List<ListedNode> members) {
 
     /** @param isOwn whether this is the answering node */
-    public record Member(HostPort address, boolean isOwn, boolean isFailed) {
+    public record ListedNode(HostPort address, boolean isOwn, boolean isFailed) {
         public String id() {
             return idOf(address);
         }
@@ -31,7 +31,7 @@ public record Shard(List<Member> members) {
      *
      * @param serving at least one node, in the order of preference
      */
-    public static Shard ofFirst(List<HostPort> serving, HostPort own) {
+    public static ClusterShard ofFirst(List<HostPort> serving, HostPort own) {
         return withPrimary(serving.getFirst(), serving, own);
     }
 
@@ -39,18 +39,18 @@ public record Shard(List<Member> members) {
      * The shard of a cluster without a home. The primary is chosen by rendezvous hashing of the client's host. So the
      * hosts spread over the nodes, all nodes tell a host the same, and a failure moves only the hosts of that node.
      */
-    public static Shard ofHost(String clientHost, List<HostPort> serving, HostPort own) {
+    public static ClusterShard ofHost(String clientHost, List<HostPort> serving, HostPort own) {
         Comparator<HostPort> byWeight = Comparator.comparingLong(node -> Hashing.murmur3_128()
                 .hashUnencodedChars(clientHost + " " + node)
                 .asLong());
         return withPrimary(Collections.max(serving, byWeight), serving, own);
     }
 
-    private static Shard withPrimary(HostPort primary, List<HostPort> serving, HostPort own) {
-        return new Shard(Stream.of(List.of(primary), serving, List.of(own))
+    private static ClusterShard withPrimary(HostPort primary, List<HostPort> serving, HostPort own) {
+        return new ClusterShard(Stream.of(List.of(primary), serving, List.of(own))
                 .flatMap(List::stream)
                 .distinct()
-                .map(address -> new Member(address, address.equals(own), !serving.contains(address)))
+                .map(address -> new ListedNode(address, address.equals(own), !serving.contains(address)))
                 .toList());
     }
 
@@ -62,11 +62,11 @@ public record Shard(List<Member> members) {
                 .substring(0, 40);
     }
 
-    public Member primary() {
+    public ListedNode primary() {
         return members.getFirst();
     }
 
-    public List<Member> replicas() {
+    public List<ListedNode> replicas() {
         return members.subList(1, members.size());
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class ShardTest {
+final class ClusterShardTest {
     private static final HostPort A = new HostPort("a", 1);
     private static final HostPort B = new HostPort("::1", 2);
 
@@ -28,23 +28,24 @@ final class ShardTest {
         "foo{{bar}}zap, 4015"
     })
     void aKeyHasTheSlotThatRedisGivesIt(String key, int slot) {
-        assertThat(HashSlots.of(key.getBytes(UTF_8))).isEqualTo(slot);
+        assertThat(KeySlots.of(key.getBytes(UTF_8))).isEqualTo(slot);
     }
 
     @Test
     void aNodeThatDoesNotServeListsItselfAsFailedAndSendsKeysOn() {
-        ShardReplies replies = new ShardReplies(Shard.ofFirst(List.of(B), A), UnaryOperator.identity());
-        String primary = Shard.idOf(B);
+        ShardReplies replies = new ShardReplies(ClusterShard.ofFirst(List.of(B), A), UnaryOperator.identity());
+        String primary = ClusterShard.idOf(B);
 
         assertThat(replies.nodes())
-                .isEqualTo(Reply.text(primary + " ::1:2@0 master - 0 0 0 connected 0-16383\n" + Shard.idOf(A)
+                .isEqualTo(Reply.text(primary + " ::1:2@0 master - 0 0 0 connected 0-16383\n" + ClusterShard.idOf(A)
                         + " a:1@0 myself,slave,fail " + primary + " 0 0 0 connected\n"));
         assertThat(replies.moved("123456789".getBytes(UTF_8))).isEqualTo(new Reply.Failed("MOVED 12739 ::1:2"));
     }
 
     @Test
     void nodesBehindOneAddressAreOneNode() {
-        assertThat(Shard.ofFirst(List.of(A, A, A), A).members()).containsExactly(new Shard.Member(A, true, false));
+        assertThat(ClusterShard.ofFirst(List.of(A, A, A), A).members())
+                .containsExactly(new ClusterShard.ListedNode(A, true, false));
     }
 
     @Test
@@ -55,10 +56,10 @@ final class ShardTest {
         Set<HostPort> used = new HashSet<>();
 
         for (int host = 0; host < 50; host++) {
-            HostPort before = Shard.ofHost("192.0.2." + host, five, five.getFirst())
+            HostPort before = ClusterShard.ofHost("192.0.2." + host, five, five.getFirst())
                     .primary()
                     .address();
-            HostPort after = Shard.ofHost("192.0.2." + host, four, five.getLast())
+            HostPort after = ClusterShard.ofHost("192.0.2." + host, four, five.getLast())
                     .primary()
                     .address();
             assertThat(after).isIn(four.contains(before) ? List.of(before) : four);
