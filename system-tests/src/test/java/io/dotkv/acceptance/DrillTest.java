@@ -67,7 +67,7 @@ final class DrillTest {
             authority.node(node.name());
             node.secured(certs.resolve(node.name()), certs.resolve("clients"))
                     .withRedis()
-                    .with("--redis-redeliver")
+                    .with("--redis-redeliver", "--redis-cluster")
                     .start();
         };
     }
@@ -81,13 +81,20 @@ final class DrillTest {
         workloads.add(new PoppedJobs(faults));
         try (Clients clients = new Clients(workloads, random)) {
             clients.awaitProgress();
+            ClusterProbes.awaitOnly(nodes);
+            ClusterProbes.checkGreeting(nodes.getFirst());
             for (int round = 0; round < ROUNDS; round++) {
-                faults.killOne(clients::awaitProgress);
+                faults.killOne(() -> {
+                    clients.awaitProgress();
+                    ClusterProbes.awaitOnly(nodes.stream()
+                            .filter(node -> !faults.isVictim(node))
+                            .toList());
+                });
                 clients.awaitProgress();
                 faults.pauseOne();
                 clients.awaitProgress();
                 if (network != null) {
-                    faults.cutOne(network);
+                    faults.cutOne(network, ClusterProbes::awaitRedirection);
                     clients.awaitProgress();
                 }
                 faults.killAtOnce(round == 0 ? nodes.size() : 1 + random.nextInt(nodes.size()));

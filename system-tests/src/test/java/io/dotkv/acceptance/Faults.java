@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 
 /** What {@link DrillTest} does to nodes. After each fault, all nodes know that all are alive. */
 final class Faults {
@@ -69,10 +70,16 @@ final class Faults {
     }
 
     void cutOne(CutNetwork network) {
+        cutOne(network, _ -> {});
+    }
+
+    /** @param atTheEnd gets the node while it is still cut off */
+    void cutOne(CutNetwork network, Consumer<RunningNode> atTheEnd) {
         int number = 1 + nodes.indexOf(choose(1).getFirst());
         network.cutFrom(number);
         network.cutTo(number);
         letItLast();
+        atTheEnd.accept(victims.getFirst());
         network.heal();
         end();
     }
