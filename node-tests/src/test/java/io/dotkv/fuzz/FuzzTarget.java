@@ -3,6 +3,7 @@ package io.dotkv.fuzz;
 import com.sun.management.ThreadMXBean;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.input.BadLine;
+import io.dotkv.commands.rdb.BadFileException;
 import io.dotkv.http.codec.Problem;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.redis.resp.BadFrameException;
@@ -38,7 +39,8 @@ enum FuzzTarget {
     LOAD_FILE(ClientInputs::loadFile, BadLine.class, IOException.class),
     ARGUMENTS(ClientInputs::argument, UsageException.class, TypeConversionException.class),
     HTTP_REQUESTS(HttpInputs::decode, Problem.class),
-    REDIS_REQUESTS(RedisInputs::decode, BadFrameException.class);
+    REDIS_REQUESTS(RedisInputs::decode, BadFrameException.class),
+    REDIS_FILES(RedisFileInputs::decode, BadFileException.class);
 
     static final int MAX_INPUT_BYTES = 4096;
 

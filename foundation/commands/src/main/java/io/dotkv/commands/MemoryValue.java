@@ -113,6 +113,17 @@ public final class MemoryValue implements KeyState {
         return kind == null ? null : ValueFormat.write(kind, this);
     }
 
+    /** All elements in their order. A string is one element. */
+    public Iterable<Element> elements() {
+        Kind held = kind;
+        if (held == null) {
+            return List.of();
+        }
+        return held == Kind.STRING
+                ? List.of(Element.field(Bytes.EMPTY, string))
+                : () -> walk(held, Range.ALL, false, 0);
+    }
+
     boolean hasExpiringFields() {
         return fieldsDueMillis != Long.MAX_VALUE
                 && byName.sequencedValues().stream().anyMatch(field -> field.expiresMillis() != 0);

@@ -13,6 +13,7 @@ import io.dotkv.replication.grpc.Pipelines;
 import io.dotkv.replication.grpc.ReplicationGrpcService;
 import io.dotkv.replication.grpc.ReplicationGrpcSettings;
 import io.dotkv.replication.grpc.Rpcs;
+import io.dotkv.replication.grpc.TransferGrpcService;
 import io.dotkv.replication.grpc.codec.RequestIds;
 import io.dotkv.replication.grpc.stream.StreamBudget;
 import io.dotkv.replication.link.grpc.LinkGrpcService;
@@ -38,7 +39,7 @@ import java.util.function.Supplier;
  */
 record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, Supplier<NodeIdentity> self) {
     /** @param api is that of every protocol */
-    record Offered(ClientApi api, List<LayerService> services) {}
+    record Offered(ClientApi api, TransferGrpcService transfer, List<LayerService> services) {}
 
     Offered of(LocalReplication local, Diagnostics diagnostics) {
         Clock clock = ports.clock();
@@ -54,6 +55,7 @@ record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, S
         UnreadStreams unread = new UnreadStreams(ports.scheduler());
         RequestIds requestIds = new RequestIds(ports.random());
         LayoutHeader layout = new LayoutHeader(local::layoutVersion);
+        TransferGrpcService transfer = new TransferGrpcService(rpcs, requestIds);
         List<LayerService> services = List.of(
                 LayerService.of(
                         new ReplicationGrpcService(pipelines, requestIds),
@@ -63,10 +65,11 @@ record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, S
                 LayerService.of(new CollectionGrpcService(rpcs, requestIds, local::strictDatabase), self, layout),
                 LayerService.of(new StrictGrpcService(pipelines), self),
                 LayerService.of(new LinkGrpcService(local.links(), clock), self),
+                LayerService.of(transfer, self),
                 LayerService.of(new LockGrpcService(rpcs), self),
                 LayerService.of(new BackupGrpcService(rpcs), self, unread),
                 LayerService.of(new FeedGrpcService(rpcs), self, unread));
-        return new Offered(api, services);
+        return new Offered(api, transfer, services);
     }
 
     private ReplicationGrpcSettings rpcSettings(LiveSettings live) {

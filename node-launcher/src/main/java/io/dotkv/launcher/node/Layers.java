@@ -27,6 +27,7 @@ import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.feed.ConsumerGroup;
 import io.dotkv.replication.grpc.GrpcPullPrompt;
+import io.dotkv.replication.grpc.TransferGrpcService;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.server.CallObservers;
 import io.dotkv.server.LayerService;
@@ -86,6 +87,7 @@ final class Layers {
     private @Nullable ClientApi clientApi;
     private @Nullable Bus bus;
     private @Nullable ProgramGrpcService programService;
+    private @Nullable TransferGrpcService transferService;
     private @Nullable Cluster followed;
 
     /** @param fatal is told when the process cannot go on */
@@ -229,6 +231,11 @@ final class Layers {
         return Objects.requireNonNull(programService);
     }
 
+    /** Of a process with the replication layer. */
+    TransferGrpcService transferService() {
+        return Objects.requireNonNull(transferService);
+    }
+
     LayerChannels channels() {
         return channels;
     }
@@ -360,6 +367,7 @@ final class Layers {
         ClientServices.Offered offered =
                 new ClientServices(settings, ports, metrics, this::self).of(local, diagnostics);
         clientApi = offered.api();
+        transferService = offered.transfer();
         services.addAll(offered.services());
         buildBus(members, local);
         programService = new ProgramGrpcService(ports::loopHere);

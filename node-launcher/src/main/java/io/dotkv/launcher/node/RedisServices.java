@@ -26,6 +26,7 @@ import io.dotkv.redis.pubsub.SubscriptionCounts;
 import io.dotkv.redis.script.RunningScripts;
 import io.dotkv.redis.script.ScriptCommands;
 import io.dotkv.redis.script.ScriptLimits;
+import io.dotkv.redis.script.SessionLibraryLoader;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.ConfigParameter;
 import io.dotkv.redis.session.Sessions;
@@ -137,6 +138,7 @@ final class RedisServices {
         this.host = new ProgramHost(
                 sessions, travel, () -> listening != null && facts.isServing().getAsBoolean());
         layers.programService().serve(host);
+        layers.transferService().serve(new SessionLibraryLoader(sessions, ports::loopHere));
         DataCommands.addTo(sessions, lines, unconfirmed, layers.bus().bookmarks(), layers::replicas);
 
         new PubSubCommands(layers.bus(), settings.memory().inboxBytes()).addTo(commands);

@@ -23,6 +23,7 @@ import io.dotkv.proto.security.v1.SecurityServiceGrpc;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.dotkv.proto.strict.v1.LockServiceGrpc;
 import io.dotkv.proto.strict.v1.StrictServiceGrpc;
+import io.dotkv.proto.transfer.v1.TransferServiceGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.health.v1.HealthGrpc;
 import java.util.HashMap;
@@ -140,6 +141,9 @@ final class AccessTable {
                 CollectionServiceGrpc.getAppendEntryMethod(),
                 CollectionServiceGrpc.getTrimEntriesMethod(),
                 CollectionServiceGrpc.getLoadRecordsMethod());
+        allow(READ, TransferServiceGrpc.getReadKeysMethod(), TransferServiceGrpc.getListLibrariesMethod());
+        allow(WRITE, TransferServiceGrpc.getReplaceKeysMethod());
+        allow(ADMIN, TransferServiceGrpc.getLoadLibraryMethod());
     }
 
     private void storage() {

@@ -8,6 +8,7 @@ import io.dotkv.proto.node.v1.NodeServiceGrpc;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.strict.v1.LockServiceGrpc;
 import io.dotkv.proto.strict.v1.StrictServiceGrpc;
+import io.dotkv.proto.transfer.v1.TransferServiceGrpc;
 import io.dotkv.server.connection.PeerCalls;
 import io.dotkv.server.connection.ReflectingClients;
 import io.dotkv.server.pause.HeldCalls;
@@ -41,6 +42,7 @@ public final class CallChain {
             StrictServiceGrpc.SERVICE_NAME,
             LockServiceGrpc.SERVICE_NAME,
             BackupServiceGrpc.SERVICE_NAME,
+            TransferServiceGrpc.SERVICE_NAME,
             FeedServiceGrpc.SERVICE_NAME);
 
     private final WireCompression compression;

@@ -6,6 +6,7 @@ import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.LevelOption;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.format.PageCursor;
 import io.dotkv.cli.input.BadLine;
 import io.dotkv.cli.option.ClientOptions;
@@ -22,6 +23,7 @@ import io.dotkv.client.data.DatabaseCodec;
 import io.dotkv.client.keys.Keys;
 import io.dotkv.client.keys.Scan;
 import io.dotkv.client.strict.StrictScan;
+import io.dotkv.commands.rdb.RdbVersion;
 import io.dotkv.kernel.Key;
 import io.dotkv.transfer.csv.BadCsv;
 import io.dotkv.transfer.csv.CsvWriter;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,8 +52,10 @@ import picocli.CommandLine.Option;
                     + "tab in the key, a line break anywhere) is skipped, counted and reported.",
             "csv holds one plain value of each key, as text below the header key,value. Other types, siblings,"
                     + " binary data and expiries are left out, counted and reported.",
+            "rdb is a file that Redis and Valkey load, and that import reads. It holds what Redis clients see: all"
+                    + " databases with the strict one, expiries, streams with their groups, and functions.",
             "Pages are read one after the other and are not one consistent snapshot.",
-            "Strict keys are written only with --strict, without their versions. Load them with --strict."
+            "In the other formats, strict keys are written only with --strict, without their versions. Load them with --strict."
         },
         exitCodeList = {
             "0:everything was written",
@@ -100,7 +105,15 @@ public final class DumpCommand extends ConsoleCommand {
             names = "--format",
             paramLabel = "FORMAT",
             description = "Output format: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
-    private FileFormat format = FileFormat.JSONL;
+    private DumpFormat format = DumpFormat.JSONL;
+
+    @Option(
+            names = "--rdb-version",
+            paramLabel = "NUMBER",
+            description =
+                    "With rdb: 11 for Redis 7.2 and later and for Valkey, which is the default; 80 for Valkey 9, or"
+                            + " 12 for Redis 7.4, which also hold the expiries of fields; 10 for Redis 7.0; 9 for Redis 5.")
+    private @Nullable Integer rdbVersion;
 
     @Mixin
     private CsvWriter csv = new CsvWriter();
@@ -116,7 +129,7 @@ public final class DumpCommand extends ConsoleCommand {
             names = "--database",
             paramLabel = "NUMBER",
             converter = DatabaseOption.InRange.class,
-            description = "Only this database, 0 to 15. Default: all with jsonl, otherwise 0.")
+            description = "Only this database, 0 to 15. Default: all with jsonl and rdb, otherwise 0.")
     private @Nullable Integer database;
 
     @Mixin
@@ -153,16 +166,20 @@ public final class DumpCommand extends ConsoleCommand {
     public Integer call() throws IOException {
         refuse(pageSize < 1 || pageSize > MAX_PAGE_SIZE, "--page-size is 1 to " + MAX_PAGE_SIZE + ", not " + pageSize);
         refuse(
-                csv.isGiven() && format != FileFormat.CSV,
+                csv.isGiven() && format != DumpFormat.CSV,
                 "--delimiter, --no-header, --bom and --verbatim need --format csv");
         refuse(
                 missingFrom != null && (!local || strict.isGiven()),
                 "--missing-from needs --local, and does not read strict keys");
+        RdbVersion version = rdbVersion();
         missing = Optional.ofNullable(missingFrom).map(MissingWrites::read);
         if (!console.bytes().lockFile()) {
             console.say(
                     "another process loads, or dumps into, the file that is the standard output. Nothing was written.");
             return ExitCode.REFUSED;
+        }
+        if (format == DumpFormat.RDB) {
+            return dumpRdb(version);
         }
         try (DotKv db = options.open()) {
             missing.ifPresent(writes -> refuse(
@@ -182,16 +199,47 @@ public final class DumpCommand extends ConsoleCommand {
         return finish();
     }
 
+    private RdbVersion rdbVersion() {
+        boolean isRdb = format == DumpFormat.RDB;
+        refuse(rdbVersion != null && !isRdb, "--rdb-version needs --format rdb");
+        refuse(isRdb && (local || siblings == Siblings.ALL), "--format rdb takes no --local and no --siblings all");
+        refuse(isRdb && console.screen().seesAnswers(), "rdb is binary: send it to a file, with > dump.rdb");
+        int number = Objects.requireNonNullElse(rdbVersion, RdbVersion.REDIS_7_2.number());
+        return Stream.of(RdbVersion.values())
+                .filter(version -> version.number() == number)
+                .findFirst()
+                .orElseThrow(() -> new UsageException("--rdb-version is 9, 10, 11, 12 or 80, not " + number));
+    }
+
+    private int dumpRdb(RdbVersion version) throws IOException {
+        try (DotKv db = options.open();
+                RdbDump dump = new RdbDump(db, level.level(), version, console)) {
+            dump.begin(database == null && !strict.isGiven() && prefix.text().isEmpty());
+            if (strict.isGiven()) {
+                dump.writeStrict(0, strictKeys(db));
+            } else if (database != null) {
+                dump.write(source(db, database));
+            } else {
+                for (int number = 0;
+                        number < DatabaseCodec.COUNT && prefixIn(number).size() <= Key.MAX_BYTES;
+                        number++) {
+                    dump.writeAsRedisShows(number, prefixIn(number), source(db, number), strictKeys(db));
+                }
+            }
+            return dump.finish();
+        }
+    }
+
     private void dump(DotKv db, int number) throws IOException {
         PageCursor<DumpEntry> source = source(db, number);
         LargeKeys large = local ? new LocalElements(localScan(db, number)) : new ClusterElements(db, level.level());
         while (source.hasNext()) {
             List<DumpEntry> page = source.next();
-            if (!hasBegun && format == FileFormat.CSV) {
+            if (!hasBegun && format == DumpFormat.CSV) {
                 console.data().writeBytes(csv.head());
             }
             hasBegun = true;
-            if (format != FileFormat.JSONL && database == null && number != 0 && !page.isEmpty()) {
+            if (format != DumpFormat.JSONL && database == null && number != 0 && !page.isEmpty()) {
                 otherDatabases.add(number);
                 return;
             }
@@ -202,7 +250,7 @@ public final class DumpCommand extends ConsoleCommand {
                 }
                 entries++;
                 write(
-                        format == FileFormat.JSONL
+                        format == DumpFormat.JSONL
                                 ? entry
                                 : entry.withKey(entry.name()).withNumberAsValue(),
                         large);
@@ -238,9 +286,7 @@ public final class DumpCommand extends ConsoleCommand {
 
     private PageCursor<DumpEntry> source(DotKv db, int number) {
         if (strict.isGiven()) {
-            StrictScan scan = StrictScan.prefix(prefix.text()).withPageSize(Math.min(pageSize, MOST_GROUPS));
-            return PageCursor.of(scan, StrictScan::after, db.strict(Codec.binary())::page)
-                    .map(DumpEntry::of);
+            return strictKeys(db);
         } else if (local) {
             LocalScan scan = localScan(db, number);
             return new PageCursor<>(after -> scan.page(after, missing));
@@ -252,13 +298,19 @@ public final class DumpCommand extends ConsoleCommand {
                 scan -> IncrementedKeys.marked(keys, keys.contentPage(scan)));
     }
 
+    private PageCursor<DumpEntry> strictKeys(DotKv db) {
+        StrictScan scan = StrictScan.prefix(prefix.text()).withPageSize(Math.min(pageSize, MOST_GROUPS));
+        return PageCursor.of(scan, StrictScan::after, db.strict(Codec.binary())::page)
+                .map(DumpEntry::of);
+    }
+
     private LocalScan localScan(DotKv db, int number) {
         return new LocalScan(db, options.only("--local looks at one node"), prefixIn(number), pageSize);
     }
 
     /** The elements of large collections go first, because their first line replaces the key. */
     private void write(DumpEntry entry, LargeKeys large) throws IOException {
-        if (format != FileFormat.JSONL || entry.content().large().isEmpty()) {
+        if (format != DumpFormat.JSONL || entry.content().large().isEmpty()) {
             write(entry);
             return;
         }
@@ -283,6 +335,7 @@ public final class DumpCommand extends ConsoleCommand {
         lastConflict = conflict ? entry.key() : lastConflict;
         switch (format) {
             case JSONL -> line(conflict && siblings == Siblings.NEWEST ? entry.newest() : entry);
+            case RDB -> throw new IllegalStateException("RDB has no lines");
             case TSV, CSV -> {
                 expiring += entry.hasExpiringValue() ? 1 : 0;
                 typed += entry.hasTypes() ? 1 : 0;
@@ -297,7 +350,7 @@ public final class DumpCommand extends ConsoleCommand {
 
     private void line(DumpEntry entry) throws IOException {
         try {
-            if (format == FileFormat.CSV) {
+            if (format == DumpFormat.CSV) {
                 console.data()
                         .writeBytes(csv.row(
                                 entry.key().toByteArray(),
@@ -316,7 +369,7 @@ public final class DumpCommand extends ConsoleCommand {
 
     /** Says what was left out. What was asked for is no failure. */
     private int finish() {
-        boolean all = siblings == Siblings.ALL || (siblings == null && format == FileFormat.JSONL);
+        boolean all = siblings == Siblings.ALL || (siblings == null && format == DumpFormat.JSONL);
         if (conflicts > 0) {
             console.say(DisplayText.count(conflicts, "key has", "keys have") + " several values, written concurrently; "
                     + (all ? "all were written." : "the newest was written; --siblings all writes each."));
@@ -343,7 +396,7 @@ public final class DumpCommand extends ConsoleCommand {
         }
         boolean complete = typed == 0
                 && otherDatabases.isEmpty()
-                && (expiring == 0 || format != FileFormat.CSV)
+                && (expiring == 0 || format != DumpFormat.CSV)
                 && unwritable == 0
                 && (conflicts == 0 || siblings != null || all);
         if (!complete) {

@@ -2,7 +2,7 @@ package io.dotkv.transfer;
 
 import java.util.Locale;
 
-/** What {@code --format} names: a {@link Format} of lines, or CSV, whose rows may span lines. */
+/** What {@code --format} of a load names: a {@link Format} of lines, or CSV, whose rows may span lines. */
 enum FileFormat {
     JSONL,
     TSV,

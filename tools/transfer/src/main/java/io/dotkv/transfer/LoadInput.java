@@ -2,6 +2,7 @@ package io.dotkv.transfer;
 
 import io.dotkv.cli.input.BadLine;
 import io.dotkv.cli.input.TextInput;
+import io.dotkv.transfer.aof.RedisFiles;
 import io.dotkv.transfer.csv.BadCsv;
 import io.dotkv.transfer.csv.CsvLayout;
 import io.dotkv.transfer.csv.CsvReadOptions;
@@ -62,6 +63,10 @@ sealed interface LoadInput {
     static LoadInput of(InputStream raw, Path file, @Nullable FileFormat format, CsvReadOptions csv)
             throws IOException, BadLine {
         TextInput text = TextInput.unpacked(raw);
+        Optional<String> ofRedis = RedisFiles.kindOf(text.asUtf8(Optional.empty()));
+        if (ofRedis.isPresent()) {
+            throw new BadLine("the input is " + ofRedis.get() + " of Redis. Give it to dotkv import");
+        }
         if (format == null || format == FileFormat.CSV) {
             Optional<Charset> encoding = text.markedEncoding().or(csv::encoding);
             try {

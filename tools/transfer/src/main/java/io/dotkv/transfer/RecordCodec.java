@@ -16,19 +16,21 @@ public final class RecordCodec {
         return of(StreamRecords.encode(record));
     }
 
-    static StoredRecord of(Element element) {
+    public static StoredRecord of(Element element) {
         return new StoredRecord(
                 LocalScan.bytes(element.name()), LocalScan.bytes(element.rank()), LocalScan.bytes(element.value()));
     }
 
     /** Empty if it is no record of a stream. */
     static Optional<StreamRecord> decode(StoredRecord record) {
-        return Optional.of(new Element(stored(record.name()), stored(record.rank()), stored(record.value())))
-                .filter(StreamRecords::isValid)
-                .map(StreamRecords::decode);
+        return Optional.of(elementOf(record)).filter(StreamRecords::isValid).map(StreamRecords::decode);
     }
 
     public static io.dotkv.kernel.Bytes stored(Bytes bytes) {
         return io.dotkv.kernel.Bytes.wrap(bytes.toByteArray());
+    }
+
+    static Element elementOf(StoredRecord record) {
+        return new Element(stored(record.name()), stored(record.rank()), stored(record.value()));
     }
 }

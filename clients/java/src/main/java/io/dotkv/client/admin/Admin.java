@@ -5,6 +5,7 @@ import io.dotkv.client.admin.cluster.ClusterAdmin;
 import io.dotkv.client.admin.node.NodeAdmin;
 import io.dotkv.client.admin.security.SecurityAdmin;
 import io.dotkv.client.admin.storage.StorageAdmin;
+import io.dotkv.client.admin.transfer.TransferAdmin;
 import io.dotkv.client.call.Endpoint;
 
 /**
@@ -54,5 +55,10 @@ public final class Admin {
     /** Backups and restores. */
     public BackupAdmin backups() {
         return new BackupAdmin(async.backups());
+    }
+
+    /** Whole keys and functions in bulk. */
+    public TransferAdmin transfer() {
+        return new TransferAdmin(async.transfer());
     }
 }

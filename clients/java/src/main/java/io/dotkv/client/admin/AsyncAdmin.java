@@ -5,6 +5,7 @@ import io.dotkv.client.admin.cluster.AsyncClusterAdmin;
 import io.dotkv.client.admin.node.AsyncNodeAdmin;
 import io.dotkv.client.admin.security.AsyncSecurityAdmin;
 import io.dotkv.client.admin.storage.AsyncStorageAdmin;
+import io.dotkv.client.admin.transfer.AsyncTransferAdmin;
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.Caller;
 
@@ -40,5 +41,10 @@ public final class AsyncAdmin {
     /** See {@link Admin#backups}. */
     public AsyncBackupAdmin backups() {
         return new AsyncBackupAdmin(caller);
+    }
+
+    /** See {@link Admin#transfer}. */
+    public AsyncTransferAdmin transfer() {
+        return new AsyncTransferAdmin(caller);
     }
 }

@@ -81,6 +81,11 @@ public final class Sessions {
         return new Session(this, connection, caller, null);
     }
 
+    /** Opens a session without a connection, for a call that has come by another protocol. */
+    public Session openFor(Scheduler scheduler, RequestContext context) {
+        return open(new NoConnection(), scheduler, context);
+    }
+
     /** Opens a session without a connection, for one program of another node's client. */
     public Session openFor(Guest guest, Scheduler scheduler, RequestContext context) {
         Requester caller = databases.newRequester(scheduler);

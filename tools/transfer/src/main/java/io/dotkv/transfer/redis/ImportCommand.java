@@ -11,6 +11,9 @@ import io.dotkv.cli.option.StrictOption;
 import io.dotkv.client.DotKv;
 import io.dotkv.transfer.Compatibility;
 import io.dotkv.transfer.TargetOptions;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -24,9 +27,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Copies one database of a running Redis or Valkey, or all, with types and expiry.",
+            "Copies the keys of a running Redis or Valkey, of an RDB file, or of append-only files.",
+            "Of a server it takes one database, or all. Of files it takes all databases and the functions, and checks "
+                    + "the files before it writes anything.",
             "It takes strings, hashes, sets, sorted sets, lists, and streams with their groups. Each key replaces the one of its name, so an "
-                    + "import can be repeated. It only reads the source, and takes no snapshot: stop the writers "
+                    + "import can be repeated. It only reads the source, and takes no snapshot of a server: stop the writers "
                     + "first for an exact copy.",
             "Keys that it cannot take are listed on standard error: types of modules, "
                     + "and keys or values that are too large. A source in cluster mode is refused.",
@@ -39,17 +44,18 @@ import picocli.CommandLine.Parameters;
             ExitCode.LINE_USAGE,
             "4:unavailable: the source or the cluster could not be reached; run it again",
             "5:unknown outcome: the cluster did not answer a write; run it again",
-            "6:refused: some keys were left out, or the source refuses the import",
+            "6:refused: something was left out, a file is damaged or cut, or the source refuses the import",
             ExitCode.LINE_INTERNAL
         })
 public final class ImportCommand extends ConsoleCommand {
 
     /* A list, because the parser would print a word that is too many, with the password in it. */
     @Parameters(
-            paramLabel = "URL",
+            paramLabel = "SOURCE",
             arity = "1..*",
             hideParamSyntax = true,
-            description = "The source: " + SourceUrl.FORM + ".")
+            description =
+                    "An RDB file, an append-only file, their folder, - for standard input, or " + SourceUrl.FORM + ".")
     private List<String> urls = List.of();
 
     @Option(
@@ -82,6 +88,9 @@ public final class ImportCommand extends ConsoleCommand {
     private boolean allDatabases;
 
     @Mixin
+    private FileOptions files = new FileOptions();
+
+    @Mixin
     private SourceTls tls = new SourceTls();
 
     @Mixin
@@ -99,13 +108,33 @@ public final class ImportCommand extends ConsoleCommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        refuse(urls.size() > 1, "import takes one URL");
+        refuse(urls.size() > 1, "import takes one URL, file or folder");
         refuse(inFlight < 1 || inFlight > 1_000, "--in-flight is 1 to 1000, not " + inFlight);
-        ImportScope scope = new ImportScope(pattern, allDatabases, inFlight, console::say);
-        try (ImportSource source = live(scope);
+        boolean isUrl = isUrl(urls.getFirst());
+        refuse(isUrl && files.isGiven(), "--source-database and --salvage are for files");
+        boolean takesAll = allDatabases || (!isUrl && database == null && !strict.isGiven() && !files.namesDatabase());
+        ImportScope scope = new ImportScope(pattern, takesAll, inFlight, console::say);
+        try (ImportSource source = isUrl ? live(scope) : file(scope);
                 DotKv db = open()) {
-            return copy(source, db);
+            return copy(source, takesAll, db);
         }
+    }
+
+    /** A malformed URL is one too: no message shows that, because it may have a password. */
+    private static boolean isUrl(String source) {
+        return source.matches("(?s).*[:@].*") && !new File(source).exists();
+    }
+
+    private ImportSource file(ImportScope scope) {
+        Path path = Path.of(urls.getFirst());
+        refuse(
+                !urls.getFirst().equals("-") && Files.notExists(path),
+                path + " does not exist. The URL of a server has the form " + SourceUrl.FORM);
+        refuse(
+                allDatabases && (database != null || strict.isGiven() || files.namesDatabase()),
+                "--all-databases takes no --database, --source-database or --strict");
+        refuse(files.database() < 0, "--source-database is not negative");
+        return new FileSource(path, files, scope, console);
     }
 
     private ImportSource live(ImportScope scope) {
@@ -116,13 +145,14 @@ public final class ImportCommand extends ConsoleCommand {
         return new LiveSource(url, scope);
     }
 
-    private int copy(ImportSource source, DotKv db) throws InterruptedException {
+    private int copy(ImportSource source, boolean takesAll, DotKv db) throws InterruptedException {
         boolean isStrict = strict.isGiven();
         ImportTally tally = survey(source);
         try (Interruption interruption = Interruption.showing(() -> interrupt(tally))) {
             try (Importer importer = new Importer(
-                    number -> allDatabases ? number : Objects.requireNonNullElse(database, 0),
+                    number -> takesAll ? number : Objects.requireNonNullElse(database, 0),
                     into -> isStrict ? new StrictTarget(db) : new OrdinaryTarget(db, to.level(), into),
+                    db.admin().transfer()::loadLibrary,
                     inFlight,
                     tally)) {
                 importer.copyAll(source);

@@ -30,6 +30,8 @@ final class ImportTally {
     private final Tally<NotImported.Why> skipped = new Tally<>();
     private final List<Map<String, Object>> listed = new ArrayList<>();
     private final Map<Integer, Bytes> keyOfDatabase = new TreeMap<>();
+    private final List<String> missing = new ArrayList<>();
+    private long libraries;
     private long elements;
     private long vanished;
     private int database;
@@ -86,6 +88,20 @@ final class ImportTally {
         }
     }
 
+    synchronized void libraryImported() {
+        libraries++;
+    }
+
+    synchronized void say(String sentence) {
+        progress.say(sentence);
+    }
+
+    /** Something other than a single key is left out. The import goes on. */
+    synchronized void missing(String sentence) {
+        progress.say(sentence.replaceFirst("(?<![.?])$", "."));
+        missing.add(sentence);
+    }
+
     /** The import cannot go on. The first reason is told; an unknown outcome always decides the exit code. */
     synchronized void stop(int exitCode, String sentence) {
         if (stoppedWith == ExitCode.OK) {
@@ -96,7 +112,7 @@ final class ImportTally {
 
     /** The import cannot begin. */
     synchronized void refuse(int exitCode, String sentence) {
-        progress.say(sentence + ". Nothing was imported.");
+        progress.say(sentence.replaceFirst("(?<![.?])$", ".") + " Nothing was imported.");
         stoppedWith = exitCode;
     }
 
@@ -119,8 +135,8 @@ final class ImportTally {
     /** Prints the result, and returns the exit code. */
     synchronized int finish(Output form) {
         progress.close();
-        new TransferReport(imported.total())
-                .field("complete", !isStopped())
+        TransferReport report = new TransferReport(imported.total())
+                .field("complete", !isStopped() && missing.isEmpty())
                 .count("imported", "imported", imported.total())
                 .parts("importedByKind", imported)
                 .count("elements", "elements", elements)
@@ -128,8 +144,10 @@ final class ImportTally {
                 .count("skipped", "skipped", skipped.total())
                 .parts("skippedByReason", skipped)
                 .field("skippedKeys", listed)
+                .field("missing", missing);
+        (libraries == 0 ? report.field("libraries", 0) : report.count("libraries", "libraries", libraries))
                 .time(System.nanoTime() - startNanos)
                 .print(console, form);
-        return isStopped() || skipped.total() == 0 ? stoppedWith : ExitCode.REFUSED;
+        return isStopped() || (skipped.total() == 0 && missing.isEmpty()) ? stoppedWith : ExitCode.REFUSED;
     }
 }

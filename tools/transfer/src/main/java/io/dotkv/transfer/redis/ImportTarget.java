@@ -1,6 +1,7 @@
 package io.dotkv.transfer.redis;
 
 import io.dotkv.transfer.redis.SourceKey.SourceItem;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.IntConsumer;
 
@@ -14,4 +15,21 @@ interface ImportTarget {
      * @param counted is told the number of elements of each page of a collection that is written
      */
     void replace(SourceKey key, List<SourceItem> first, IntConsumer counted);
+
+    /** Whether {@link #replaceAll} is of use. */
+    default boolean takesBatches() {
+        return false;
+    }
+
+    /**
+     * Replaces small keys with few calls. It blocks.
+     *
+     * @return for the first keys, at least one, whether each was replaced. If not, {@link #replace} finds out why
+     */
+    default List<Boolean> replaceAll(List<WholeKey> keys) {
+        return Collections.nCopies(keys.size(), false);
+    }
+
+    /** A key with its only page, which is not empty. */
+    record WholeKey(SourceKey key, List<SourceItem> page) {}
 }

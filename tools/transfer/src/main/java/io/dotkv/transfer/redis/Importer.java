@@ -1,12 +1,16 @@
 package io.dotkv.transfer.redis;
 
 import io.dotkv.cli.api.ExitCode;
+import io.dotkv.client.admin.transfer.TransferAdmin;
 import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.ErrorCode;
 import io.dotkv.client.call.RefusedException;
+import io.dotkv.client.collections.StoredKind;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.transfer.Compatibility;
+import io.dotkv.transfer.redis.ImportTarget.WholeKey;
 import io.dotkv.transfer.redis.SourceKey.SourceItem;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
@@ -24,6 +29,13 @@ import java.util.function.Supplier;
  */
 final class Importer implements AutoCloseable {
 
+    /** A batch is full at so many elements or bytes. It takes the places of several keys. */
+    private static final int BATCH_ELEMENTS = 2_000;
+
+    private static final int BATCH_BYTES = 512 << 10;
+    private static final int BATCH_PLACES = 4;
+
+    private final Consumer<Bytes> libraries;
     private final IntUnaryOperator databases;
     private final IntFunction<ImportTarget> targets;
     private final int mostInFlight;
@@ -37,11 +49,22 @@ final class Importer implements AutoCloseable {
     /** Changes only while no key is in flight. */
     private ImportTarget target;
 
+    private List<WholeKey> batch = new ArrayList<>();
+    private long batchElements;
+    private long batchBytes;
+
     /**
      * @param databases for a database of the source, the one that gets its keys
      * @param targets writes into a database
+     * @param libraries stores the source of a library
      */
-    Importer(IntUnaryOperator databases, IntFunction<ImportTarget> targets, int mostInFlight, ImportTally tally) {
+    Importer(
+            IntUnaryOperator databases,
+            IntFunction<ImportTarget> targets,
+            Consumer<Bytes> libraries,
+            int mostInFlight,
+            ImportTally tally) {
+        this.libraries = libraries;
         this.databases = databases;
         this.targets = targets;
         this.mostInFlight = mostInFlight;
@@ -55,6 +78,7 @@ final class Importer implements AutoCloseable {
         try {
             if (!tally.isStopped()) {
                 source.read(this);
+                sendBatch();
             }
         } catch (SourceException gone) {
             tally.stop(gone.exitCode(), String.valueOf(gone.getMessage()));
@@ -67,6 +91,7 @@ final class Importer implements AutoCloseable {
 
     /** Waits for the keys in flight. The next keys are of this database of the source. */
     void select(int database) throws InterruptedException {
+        sendBatch();
         places.acquire(mostInFlight);
         places.release(mostInFlight);
         int into = databases.applyAsInt(database);
@@ -96,7 +121,7 @@ final class Importer implements AutoCloseable {
         places.acquire();
         workers.execute(() -> {
             try {
-                copy(name, open);
+                guard(name, () -> open.get().ifPresentOrElse(this::copy, tally::vanished));
             } finally {
                 inFlight.remove(name);
                 ended.run();
@@ -105,9 +130,97 @@ final class Importer implements AutoCloseable {
         });
     }
 
-    private void copy(Bytes name, Supplier<Optional<SourceKey>> open) {
+    /** Takes a key whose one page is in memory, and has no further ones. It is written together with the next keys. */
+    void addWhole(SourceKey key, List<SourceItem> page) {
+        if (page.isEmpty()) {
+            tally.vanished();
+            return;
+        }
+        batch.add(new WholeKey(key, page));
+        batchElements += page.size();
+        for (SourceItem item : page) {
+            batchBytes += item.sizeBytes();
+        }
+        if (!target.takesBatches()
+                || batch.size() == TransferAdmin.MAX_KEYS
+                || batchElements >= BATCH_ELEMENTS
+                || batchBytes >= BATCH_BYTES) {
+            sendBatch();
+        }
+    }
+
+    private void sendBatch() {
+        List<WholeKey> keys = batch;
+        batch = new ArrayList<>();
+        batchElements = 0;
+        batchBytes = 0;
+        if (keys.isEmpty() || tally.isStopped()) {
+            return;
+        }
+        int taken = Math.min(mostInFlight, keys.size() == 1 ? 1 : BATCH_PLACES);
+        places.acquireUninterruptibly(taken);
+        workers.execute(() -> {
+            try {
+                guard(keys.getFirst().key().name(), () -> write(keys));
+            } finally {
+                places.release(taken);
+            }
+        });
+    }
+
+    private void write(List<WholeKey> keys) {
+        for (int done = 0; done < keys.size() && !tally.isStopped(); ) {
+            for (boolean isReplaced : target.replaceAll(keys.subList(done, keys.size()))) {
+                WholeKey whole = keys.get(done++);
+                SourceKey key = whole.key();
+                if (isReplaced) {
+                    tally.elements(key.kind() == StoredKind.STRING ? 0 : key.elementsIn(whole.page()));
+                    tally.imported(key.name(), key.kind());
+                } else if (!tally.isStopped()) {
+                    guard(key.name(), () -> replace(key, whole.page()));
+                }
+            }
+        }
+    }
+
+    /** Stores a library of functions. One that the cluster refuses is left out. */
+    void addLibrary(String name, Bytes source) {
         try {
-            open.get().ifPresentOrElse(this::copy, tally::vanished);
+            if (!tally.isStopped()) {
+                libraries.accept(source);
+                tally.libraryImported();
+            }
+        } catch (RefusedException refused) {
+            tally.missing("the library " + name + " was not imported: " + refused.getMessage());
+        } catch (DotKvException failure) {
+            tally.stop(ExitCode.of(failure), String.valueOf(failure.getMessage()));
+        }
+    }
+
+    /** A key of the source has expired. */
+    void vanished() {
+        tally.vanished();
+    }
+
+    /** A key of the source cannot be taken. */
+    void skip(Bytes name, NotImported why) {
+        if (!tally.isStopped()) {
+            tally.skipped(name, why.why(), String.valueOf(why.getMessage()));
+        }
+    }
+
+    /** Something other than a single key cannot be taken, which the exit code tells. */
+    void missing(String sentence) {
+        tally.missing(sentence);
+    }
+
+    void say(String sentence) {
+        tally.say(sentence);
+    }
+
+    private void guard(Bytes name, Runnable copy) {
+        try {
+            copy.run();
         } catch (NotImported left) {
             tally.skipped(name, left.why(), String.valueOf(left.getMessage()));
         } catch (SourceException gone) {
@@ -127,10 +240,14 @@ final class Importer implements AutoCloseable {
             if (first.isEmpty()) {
                 tally.vanished();
             } else {
-                target.replace(key, first, this::written);
-                tally.imported(key.name(), key.kind());
+                replace(key, first);
             }
         }
+    }
+
+    private void replace(SourceKey key, List<SourceItem> first) {
+        target.replace(key, first, this::written);
+        tally.imported(key.name(), key.kind());
     }
 
     /** A large collection does not go on after the import has stopped. */

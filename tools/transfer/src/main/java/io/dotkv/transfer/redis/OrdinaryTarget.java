@@ -4,20 +4,27 @@ import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.transfer.KeyPart;
+import io.dotkv.client.admin.transfer.TransferAdmin;
 import io.dotkv.client.call.Consistency;
 import io.dotkv.client.call.ErrorCode;
 import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.call.UnknownOutcomeException;
 import io.dotkv.client.collections.CollectionKeys;
 import io.dotkv.client.collections.StoredKind;
+import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.keys.Keys;
 import io.dotkv.client.keys.PutOptions;
+import io.dotkv.kernel.collections.Element;
 import io.dotkv.transfer.CollectionWriter;
 import io.dotkv.transfer.Compatibility;
 import io.dotkv.transfer.LongStrings;
+import io.dotkv.transfer.RecordCodec;
 import io.dotkv.transfer.redis.SourceKey.SourceItem;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,15 +35,22 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
- * Writes ordinary keys. Each is deleted first: a list would be doubled otherwise, and a string would be added to a
- * counter. A collection is visible while it is written, and is deleted again when a part of it cannot be taken.
+ * Writes ordinary keys. A batch replaces each of its keys in one step. A single key is deleted first: a list would be
+ * doubled otherwise, and a string would be added to a counter. A collection is visible while it is written, and is
+ * deleted again when a part of it cannot be taken.
  */
 final class OrdinaryTarget implements ImportTarget {
 
     private final Keys<Bytes, Bytes> strings;
     private final CollectionKeys<Bytes, Bytes> collections;
+    private final TransferAdmin transfer;
+    private final Consistency level;
+    private final Bytes prefix;
 
     OrdinaryTarget(DotKv db, Consistency level, int database) {
+        this.transfer = db.admin().transfer();
+        this.level = level;
+        this.prefix = Codec.binary().inDatabase(database).encode(Bytes.EMPTY);
         strings = db.keys(Codec.binary().inDatabase(database), Codec.binary()).withConsistency(level);
         collections = db.collections(Codec.binary().inDatabase(database), Codec.binary())
                 .withConsistency(level);
@@ -63,6 +77,35 @@ final class OrdinaryTarget implements ImportTarget {
             var _ = collections.delete(key.name());
             throw Compatibility.needsUpgrade(incomplete) ? key.needsUpgrade() : incomplete;
         }
+    }
+
+    @Override
+    public boolean takesBatches() {
+        return true;
+    }
+
+    /** A batch is refused as a whole for one of its keys, and by a node of an earlier release. */
+    @Override
+    public List<Boolean> replaceAll(List<WholeKey> keys) {
+        try {
+            return transfer.replace(Lists.transform(keys, this::partOf), level);
+        } catch (RefusedException _) {
+            return Collections.nCopies(keys.size(), false);
+        }
+    }
+
+    private KeyPart partOf(WholeKey whole) {
+        SourceKey key = whole.key();
+        StoredKind kind = key.kind();
+        return KeyPart.whole(
+                prefix.concat(key.name()),
+                kind,
+                Lists.transform(whole.page(), item -> switch (kind) {
+                    case STRING, LIST -> new StoredRecord(Bytes.EMPTY, Bytes.EMPTY, item.first());
+                    case SORTED_SET -> RecordCodec.of(Element.scored(RecordCodec.stored(item.first()), item.score()));
+                    case SET, HASH, STREAM -> item.record();
+                }),
+                key.expiresAt().map(Instant::toEpochMilli).orElse(0L));
     }
 
     /** The expiry is set early in case the import is stopped, and again in case it has passed between two pages. */

@@ -1,0 +1,216 @@
+package io.dotkv.transfer;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
+import io.dotkv.cli.api.Console;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.format.PageCursor;
+import io.dotkv.cli.format.Progress;
+import io.dotkv.cli.format.TypeNames;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.Consistency;
+import io.dotkv.client.call.ErrorCode;
+import io.dotkv.client.call.RefusedException;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Codec;
+import io.dotkv.client.data.DatabaseCodec;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.MemoryValue;
+import io.dotkv.commands.rdb.RdbFileWriter;
+import io.dotkv.commands.rdb.RdbItem;
+import io.dotkv.commands.rdb.RdbVersion;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Writes a dump in RDB, and says what the file lacks. One thread. */
+final class RdbDump implements AutoCloseable {
+
+    private static final int SHOWN = 10;
+
+    private final DotKv db;
+    private final RedisView view;
+    private final RdbVersion version;
+    private final Progress progress;
+    private final RdbFileWriter file;
+    private final Console console;
+    private final List<String> missing = new ArrayList<>();
+    private long keys;
+    private long conflicts;
+    private long incomplete;
+    private long withoutFieldExpiries;
+    private boolean isFinished;
+
+    RdbDump(DotKv db, Consistency level, RdbVersion version, Console console) {
+        this.db = db;
+        this.view = new RedisView(db, level);
+        this.version = version;
+        this.console = console;
+        this.progress = new Progress(console);
+        this.file = new RdbFileWriter(version, piece -> console.bytes().write(piece.array(), 0, piece.length()));
+    }
+
+    /** A node of an earlier release refuses this, before anything is written. */
+    void begin(boolean takesFunctions) {
+        List<Bytes> libraries = libraries();
+        if (takesFunctions && version.hasFunctions()) {
+            libraries.forEach(source -> file.library(RecordCodec.stored(source)));
+        } else if (takesFunctions && !libraries.isEmpty()) {
+            missing.add("the functions were skipped: they need RDB version 10 or later.");
+        }
+    }
+
+    /** A cluster has no functions until all its nodes know them. */
+    private List<Bytes> libraries() {
+        try {
+            return db.admin().transfer().libraries();
+        } catch (RefusedException refused) {
+            if (refused.reason().equals("UPGRADE_UNFINISHED")) {
+                return List.of();
+            }
+            throw refused;
+        }
+    }
+
+    /**
+     * Writes one of all databases. That with the number of the strict one has the strict keys, or if there are none,
+     * its hidden ordinary keys: a file with one name twice cannot be loaded.
+     *
+     * @param prefix of the ordinary keys that are read
+     */
+    void writeAsRedisShows(int number, Bytes prefix, PageCursor<DumpEntry> ordinary, PageCursor<DumpEntry> strict)
+            throws IOException {
+        try {
+            long before = keys;
+            if (number != 0 && isStrict(number, prefix)) {
+                writeStrict(number, strict);
+            }
+            if (keys == before) {
+                write(ordinary);
+            } else if (Iterators.any(ordinary, page -> !page.isEmpty())) {
+                missing.add("database " + number
+                        + " has the strict keys. Its hidden ordinary keys were skipped: dump them with --database "
+                        + number + ".");
+            }
+        } catch (RefusedException refused) {
+            if (number == 0 || refused.code() != ErrorCode.PERMISSION_DENIED) {
+                throw refused;
+            }
+            missing.add("database " + number + " was skipped: you may not read it.");
+        }
+    }
+
+    private boolean isStrict(int number, Bytes prefix) {
+        Bytes name = prefix.size()
+                        > Codec.binary().inDatabase(number).encode(Bytes.EMPTY).size()
+                ? prefix
+                : prefix.concat(Bytes.of("any"));
+        return db.collections(Codec.binary(), Codec.binary()).isHidden(name);
+    }
+
+    /** Writes ordinary keys, each into its database. */
+    void write(PageCursor<DumpEntry> scan) throws IOException {
+        while (scan.hasNext()) {
+            List<DumpEntry> page = scan.next().stream()
+                    .filter(entry -> !entry.content().isEmpty())
+                    .toList();
+            for (DumpEntry entry : page) {
+                conflicts += entry.plainValues().size() > 1 ? 1 : 0;
+                if (!RedisView.showsAll(entry)) {
+                    lacks(
+                            entry.key(),
+                            "was skipped in whole or in part: Redis clients do not see all of its types "
+                                    + TypeNames.of(entry.content().types()));
+                }
+            }
+            view.read(page, this::write);
+        }
+    }
+
+    /** A collection is one value of a strict key. */
+    void writeStrict(int number, PageCursor<DumpEntry> scan) {
+        while (scan.hasNext()) {
+            for (DumpEntry entry : scan.next()) {
+                MemoryValue value = MemoryValue.decode(
+                        RecordCodec.stored(entry.plainValues().getFirst()),
+                        entry.expiryOfValue(0).map(Instant::toEpochMilli).orElse(0L),
+                        io.dotkv.kernel.Bytes.EMPTY);
+                Kind kind = value.kind();
+                long nowMillis = System.currentTimeMillis();
+                Iterable<Element> live = Iterables.filter(
+                        value.elements(),
+                        each -> kind != Kind.HASH || each.expiresMillis() == 0 || each.expiresMillis() > nowMillis);
+                if (kind != null && !Iterables.isEmpty(live)) {
+                    write(
+                            new RdbItem.RdbKey(number, RecordCodec.stored(entry.key()), value.expiresMillis(), kind),
+                            live);
+                }
+            }
+        }
+    }
+
+    private void write(Bytes key, Kind kind, long expiresMillis, Iterable<Element> elements) {
+        write(
+                new RdbItem.RdbKey(
+                        DatabaseCodec.databaseOf(key),
+                        RecordCodec.stored(DatabaseCodec.nameOf(key)),
+                        expiresMillis,
+                        kind),
+                elements);
+    }
+
+    private void write(RdbItem.RdbKey key, Iterable<Element> elements) {
+        try {
+            withoutFieldExpiries += file.key(key, elements) ? 0 : 1;
+            keys++;
+        } catch (CommandException cannot) {
+            lacks(
+                    LocalScan.bytes(key.name()),
+                    "was skipped: " + String.valueOf(cannot.getMessage()).replaceFirst("^ERR ", ""));
+        }
+        if (progress.isDue()) {
+            progress.keys(keys, "written");
+        }
+    }
+
+    private void lacks(Bytes key, String why) {
+        if (++incomplete <= SHOWN) {
+            progress.say(DisplayText.line(DatabaseCodec.nameOf(key)) + " " + why + ".");
+        }
+    }
+
+    /** Ends the file, and returns the exit code. */
+    int finish() {
+        file.finish();
+        console.bytes().flush();
+        isFinished = true;
+        if (conflicts > 0) {
+            progress.say(DisplayText.count(conflicts, "key has", "keys have")
+                    + " several values, written concurrently; the one that Redis clients see was written.");
+        }
+        if (incomplete > 0) {
+            missing.add(DisplayText.count(incomplete, "key is", "keys are")
+                    + " missing or incomplete. --format jsonl holds all types.");
+        }
+        if (withoutFieldExpiries > 0) {
+            missing.add(DisplayText.count(withoutFieldExpiries, "hash has", "hashes have")
+                    + " fields that expire, and that stay for ever in RDB version " + version.number()
+                    + ". Choose --rdb-version 80 for Valkey 9, or 12 for Redis 7.4 and later.");
+        }
+        missing.forEach(progress::say);
+        return missing.isEmpty() ? ExitCode.OK : ExitCode.REFUSED;
+    }
+
+    @Override
+    public void close() {
+        progress.close();
+        if (!isFinished) {
+            console.say("the dump is incomplete, and no server loads it: it ended after "
+                    + DisplayText.count(keys, "key", "keys") + ".");
+        }
+    }
+}

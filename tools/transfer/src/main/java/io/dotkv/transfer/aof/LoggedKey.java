@@ -1,0 +1,139 @@
+package io.dotkv.transfer.aof;
+
+import io.dotkv.commands.Allowance;
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.MemoryValue;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key in memory while a log is replayed. Nothing expires meanwhile, because a later command may have removed the
+ * expiry in time. One thread.
+ */
+public final class LoggedKey {
+
+    /** Commands run at this time, which is before every expiry. */
+    private static final long FROZEN_MILLIS = 1;
+
+    private static final Key ANY = Key.of("any");
+    private static final int LOADED_BYTES = 1 << 20;
+    private static final int LOADED_WORDS = 3_000;
+    private static final int KEY_OVERHEAD_BYTES = 400;
+    private static final int ELEMENT_OVERHEAD_BYTES = 300;
+
+    private final MemoryValue value = new MemoryValue();
+    private @Nullable String loss;
+
+    /** Why it is not known what the key holds, if that is so. */
+    public Optional<String> loss() {
+        return Optional.ofNullable(loss);
+    }
+
+    /** The first reason stays. */
+    void lose(String why) {
+        run("del");
+        loss = loss == null ? why : loss;
+    }
+
+    /** Null if it holds nothing. */
+    public @Nullable Kind kind() {
+        return value.kind();
+    }
+
+    boolean isAbsent() {
+        return kind() == null && loss == null;
+    }
+
+    public long expiresMillis() {
+        return value.expiresMillis();
+    }
+
+    /** In their order. A string is one element. */
+    public Iterable<Element> elements() {
+        return value.elements();
+    }
+
+    /** About how much memory it takes. It walks the elements. */
+    long sizeBytes() {
+        long bytes = KEY_OVERHEAD_BYTES;
+        for (Element element : elements()) {
+            bytes += kind() == Kind.STRING ? element.sizeBytes() : sizeOf(element);
+        }
+        return bytes;
+    }
+
+    static long sizeOf(Element element) {
+        return ELEMENT_OVERHEAD_BYTES + element.sizeBytes();
+    }
+
+    Reply run(String verb, Bytes... arguments) {
+        return run(verb, List.of(arguments));
+    }
+
+    /** @throws CommandException for an error reply */
+    Reply run(String verb, List<Bytes> arguments) {
+        return runAt(FROZEN_MILLIS, verb, arguments);
+    }
+
+    /** For a verb that reads the clock. An expiry that has passed is set aside meanwhile. */
+    Reply runNow(String verb, List<Bytes> arguments) {
+        long nowMillis = System.currentTimeMillis();
+        long expiry = expiresMillis();
+        if (expiry == 0 || expiry > nowMillis) {
+            return runAt(nowMillis, verb, arguments);
+        }
+        run("persist");
+        Reply reply = runAt(nowMillis, verb, arguments);
+        if (expiresMillis() == 0) {
+            run("pexpireat", Argument.of(expiry));
+        }
+        return reply;
+    }
+
+    private Reply runAt(long millis, String verb, List<Bytes> arguments) {
+        RandomGenerator random = ThreadLocalRandom.current();
+        Reply reply = value.run(
+                        new Command(Verbs.named(verb), ANY, arguments),
+                        millis,
+                        new CommandId(random.nextLong(), random.nextLong()),
+                        Allowance.MAX_BYTES)
+                .reply();
+        if (reply instanceof Reply.Failed(String error)) {
+            throw new CommandException(error);
+        }
+        return reply;
+    }
+
+    /** Fills an empty key. Without elements it stays empty. */
+    LoggedKey fill(Kind kind, Iterable<Element> elements, long expiresMillis) {
+        List<Bytes> options = List.of(
+                Bytes.utf8(kind.name()),
+                Argument.of(0),
+                Argument.of(expiresMillis == 0 ? 0 : Math.max(expiresMillis, FROZEN_MILLIS + 1)));
+        for (Iterator<Element> rest = elements.iterator(); rest.hasNext(); ) {
+            List<Bytes> words = new ArrayList<>(options);
+            for (long bytes = 0; rest.hasNext() && bytes < LOADED_BYTES && words.size() < LOADED_WORDS; ) {
+                Element element = rest.next();
+                Collections.addAll(words, element.name(), element.rank(), element.value());
+                bytes += element.sizeBytes();
+            }
+            run(Verbs.LOAD.name(), words);
+        }
+        return this;
+    }
+}

@@ -1,0 +1,70 @@
+package io.dotkv.transfer.aof;
+
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Runs the commands on a stream that are more than one verb. They note when consumers were seen. */
+final class LoggedStreams {
+
+    private LoggedStreams() {}
+
+    static void run(LoggedCommand command, LoggedKey key) {
+        switch (command.name()) {
+            case "xadd", "xtrim" -> addAndTrim(command, key);
+            case "xgroup" -> {
+                String verb = ".xgroup-" + command.option(1);
+                CommandException.unless(Verbs.find(verb) != null, "ERR unknown subcommand");
+                if (command.option(1).matches("destroy|delconsumer")) {
+                    inSteps(key, verb, command.from(3));
+                } else {
+                    key.runNow(verb, command.from(3));
+                }
+            }
+            default -> key.runNow("." + command.name(), command.from(2));
+        }
+    }
+
+    /** In a log every trim is exact, but it may still have the {@code LIMIT} of an approximate one. */
+    private static void addAndTrim(LoggedCommand command, LoggedKey key) {
+        List<Bytes> trim = new ArrayList<>();
+        List<Bytes> add = new ArrayList<>();
+        int at = 2;
+        while (at < command.words().size() && command.option(at).matches("nomkstream|keepref|limit|maxlen|minid")) {
+            switch (command.option(at++)) {
+                case "nomkstream" -> add.add(command.word(at - 1));
+                case "keepref" -> {}
+                case "limit" -> at++;
+                default -> {
+                    trim.add(command.word(at - 1));
+                    at += command.option(at).matches("[=~]") ? 1 : 0;
+                    trim.add(command.word(at++));
+                }
+            }
+        }
+        if (command.name().equals("xadd")) {
+            add.addAll(command.from(at));
+            key.runNow("xadd", add);
+        } else {
+            trim.addAll(command.from(at));
+        }
+        if (!trim.isEmpty()) {
+            inSteps(key, ".xtrim", trim);
+        }
+    }
+
+    /** Such a verb takes the total so far, and replies with the new total and whether it has more to do. */
+    private static void inSteps(LoggedKey key, String verb, List<Bytes> arguments) {
+        List<Bytes> words = new ArrayList<>(arguments);
+        words.addFirst(Argument.of(0));
+        for (boolean hasMore = true; hasMore; ) {
+            List<Reply> step = ((Reply.Items) key.run(verb, words)).items();
+            words.set(0, Argument.of(((Reply.Int) step.getFirst()).value()));
+            hasMore = step.getLast().equals(Reply.of(true));
+        }
+    }
+}
