@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AofReader {
 
-    private static final Pattern BEGINNING = Pattern.compile("(#TS:\\d+\r?\n)*\\*\\d+\r?\n\\$\\d+\r?\n");
+    private static final Pattern BEGINNING = Pattern.compile("(#TS:\\d+\\s+)*\\*\\d+\\s+\\$\\d+\\s");
     private static final int MAX_DIGITS = 18;
 
     private final InputStream in;
@@ -81,10 +81,8 @@ public final class AofReader {
     }
 
     private @Nullable LoggedCommand next() throws IOException {
-        while (hasByte() && "#\r\n".indexOf(buffer[at]) >= 0) {
-            for (int skipped = 0; skipped != '\n' && hasByte(); ) {
-                skipped = nextByte();
-            }
+        for (boolean isAnnotation = false; hasByte() && (isAnnotation || "# \t\r\n".indexOf(buffer[at]) >= 0); at++) {
+            isAnnotation = buffer[at] == '#' || (isAnnotation && buffer[at] != '\n');
         }
         if (!hasByte()) {
             return null;
@@ -110,7 +108,8 @@ public final class AofReader {
             require(next >= '0' && next <= '9' && ++digits <= MAX_DIGITS, "a length is no number");
             number = 10 * number + (next - '0');
         }
-        require(digits > 0 && nextByte() == '\n', "a length is no number");
+        require(digits > 0, "a length is no number");
+        require(nextByte() == '\n', "a line lacks its line feed. Was the file copied as text?");
         return number;
     }
 

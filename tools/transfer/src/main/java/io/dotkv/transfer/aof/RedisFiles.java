@@ -56,13 +56,13 @@ public final class RedisFiles implements AutoCloseable {
     /** Opens a file, the files of a manifest, or those of the one manifest in a folder. */
     public void open(Path given) throws IOException {
         Path file = Files.isDirectory(given) ? chosenIn(given) : given;
-        if (!Manifest.isNamed(file) && !Files.isRegularFile(file)) {
+        if (!AofManifest.isNamed(file) && !Files.isRegularFile(file)) {
             try (InputStream pipe = Files.newInputStream(file)) {
                 copy(file.toString(), pipe);
             }
             return;
         }
-        for (Path part : Manifest.isNamed(file) ? Manifest.filesOf(file) : List.of(file)) {
+        for (Path part : AofManifest.isNamed(file) ? AofManifest.filesOf(file) : List.of(file)) {
             Optional<String> trouble = FileErrors.reading(part);
             if (trouble.isPresent()) {
                 throw new BadFileException(trouble.get());
@@ -76,13 +76,13 @@ public final class RedisFiles implements AutoCloseable {
     public static boolean isPartOfMore(Path file) throws IOException {
         return Files.isRegularFile(file)
                 && file.toString().matches("(?s).*\\.\\d+\\.(base|incr)\\.(rdb|aof)")
-                && !Manifest.in(file.toAbsolutePath().resolveSibling("")).isEmpty();
+                && !AofManifest.in(file.toAbsolutePath().resolveSibling("")).isEmpty();
     }
 
     /** As Redis does, it prefers append-only files to a snapshot. */
     private static Path chosenIn(Path folder) throws IOException {
-        List<Path> manifests = new ArrayList<>(Manifest.in(folder));
-        manifests.addAll(Manifest.in(folder.resolve("appendonlydir")));
+        List<Path> manifests = new ArrayList<>(AofManifest.in(folder));
+        manifests.addAll(AofManifest.in(folder.resolve("appendonlydir")));
         if (manifests.size() > 1) {
             throw new BadFileException(folder + " has several manifests. Name one of " + manifests);
         }

@@ -8,12 +8,14 @@ import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.transfer.RecordCodec;
 import io.dotkv.transfer.redis.SourceKey.SourceItem;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +56,24 @@ final class FileKey implements SourceKey {
         this.expiresMillis = expiresMillis;
     }
 
-    void add(Element element) {
+    /** Gives the elements of a key. */
+    interface Elements {
+        /** @return why the key cannot be taken, if that is so */
+        Optional<NotImported> passTo(Consumer<Element> elements) throws IOException;
+    }
+
+    /** Reads the key to its end. If that fails, what was written of it is deleted. */
+    void read(Elements elements) throws IOException {
+        Optional<NotImported> flaw =
+                Optional.of(new NotImported(NotImported.Why.UNREADABLE, "the file was not read to the end of the key"));
+        try {
+            flaw = elements.passTo(this::add);
+        } finally {
+            flaw.ifPresentOrElse(this::fail, this::finish);
+        }
+    }
+
+    private void add(Element element) {
         if (kind == Kind.HASH
                 && element.expiresMillis() != 0
                 && element.expiresMillis() <= System.currentTimeMillis()) {
@@ -76,8 +95,7 @@ final class FileKey implements SourceKey {
         };
     }
 
-    /** All elements were added. */
-    void finish() {
+    private void finish() {
         if (!isBegun && pageBytes <= PAGE_BYTES) {
             end(null);
             importer.addWhole(this, page);
@@ -87,8 +105,7 @@ final class FileKey implements SourceKey {
         }
     }
 
-    /** The key cannot be read to its end. What was written of it is deleted. */
-    void fail(NotImported why) {
+    private void fail(NotImported why) {
         if (!isBegun) {
             importer.skip(name, why);
         }

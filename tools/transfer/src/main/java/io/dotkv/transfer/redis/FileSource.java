@@ -13,6 +13,7 @@ import io.dotkv.commands.rdb.RdbFile;
 import io.dotkv.commands.rdb.RdbItem;
 import io.dotkv.commands.rdb.ValueSize;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.transfer.TransferReport;
 import io.dotkv.transfer.aof.LogReplay;
@@ -29,6 +30,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -186,7 +188,7 @@ final class FileSource implements ImportSource {
         } else if (item instanceof RdbItem.RdbKey key && isUnchanged(key.database(), key.name(), importer)) {
             FileKey pages = begin(key.name(), key.kind(), key.expiresMillis(), importer);
             if (pages != null) {
-                copy(file, pages);
+                pages.read(elements -> readValue(file, elements));
             }
         }
     }
@@ -237,46 +239,39 @@ final class FileSource implements ImportSource {
         return null;
     }
 
-    private static void copy(RdbFile file, FileKey pages) throws IOException {
-        NotImported failure =
-                new NotImported(NotImported.Why.UNREADABLE, "the file was not read to the end of the key");
-        try {
-            ValueSize size = file.readValue(ThreadLocalRandom.current().nextLong(), pages::add);
-            failure = size.isWhole()
-                    ? null
-                    : new NotImported(
-                            NotImported.Why.TOO_LARGE,
-                            "a value has " + size.largestBytes() + " bytes, more than any node takes");
-        } finally {
-            if (failure == null) {
-                pages.finish();
-            } else {
-                pages.fail(failure);
-            }
-        }
+    private static Optional<NotImported> readValue(RdbFile file, Consumer<Element> elements) throws IOException {
+        ValueSize size = file.readValue(ThreadLocalRandom.current().nextLong(), elements);
+        return size.isWhole()
+                ? Optional.empty()
+                : Optional.of(new NotImported(
+                        NotImported.Why.TOO_LARGE,
+                        "a value has " + size.largestBytes() + " bytes, more than any node takes"));
     }
 
     private void readChanged(Importer importer) throws IOException {
         LogReplay replay = new LogReplay(files, log, Runtime.getRuntime().maxMemory() / 2);
         while (replay.hasNext()) {
-            replay.next(damage.isPresent())
-                    .forEach((database, keys) -> keys.forEach((name, key) -> {
-                        if (!importer.isStopped() && selects(database, name, importer)) {
-                            copy(name, key, importer);
-                        }
-                    }));
+            for (var database : replay.next(damage.isPresent()).entrySet()) {
+                for (var key : database.getValue().entrySet()) {
+                    if (!importer.isStopped() && selects(database.getKey(), key.getKey(), importer)) {
+                        copy(key.getKey(), key.getValue(), importer);
+                    }
+                }
+            }
         }
     }
 
-    private static void copy(io.dotkv.kernel.Bytes name, LoggedKey key, Importer importer) {
+    private static void copy(io.dotkv.kernel.Bytes name, LoggedKey key, Importer importer) throws IOException {
         key.loss()
                 .ifPresent(why ->
                         importer.skip(Bytes.copyOf(name.array()), new NotImported(NotImported.Why.UNREADABLE, why)));
         Kind kind = key.kind();
         FileKey pages = kind == null ? null : begin(name, kind, key.expiresMillis(), importer);
         if (pages != null) {
-            key.elements().forEach(pages::add);
-            pages.finish();
+            pages.read(elements -> {
+                key.elements().forEach(elements);
+                return Optional.empty();
+            });
         }
     }
 

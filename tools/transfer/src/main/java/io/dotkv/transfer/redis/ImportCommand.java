@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
                     + "import can be repeated. It only reads the source, and takes no snapshot of a server: stop the writers "
                     + "first for an exact copy.",
             "Keys that it cannot take are listed on standard error: types of modules, "
-                    + "and keys or values that are too large. A source in cluster mode is refused.",
+                    + "and keys or values that are too large.",
             "The variables DOTKV_SOURCE_USER and DOTKV_SOURCE_PASSWORD give what the URL leaves out. Prefer them: "
                     + "other users of the machine can see a command line."
         },

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The file in which Redis 7 and later list their append-only files. */
-final class Manifest {
+final class AofManifest {
 
     private static final String SUFFIX = ".manifest";
     private static final int MAX_BYTES = 1 << 20;
@@ -29,10 +29,10 @@ final class Manifest {
 
     private static final Pattern ESCAPE = Pattern.compile("\\\\(?:x(\\p{XDigit}{2})|(.))");
 
-    private Manifest() {}
+    private AofManifest() {}
 
     static boolean isNamed(Path file) {
-        return file.toString().endsWith(SUFFIX);
+        return file.toString().toLowerCase(Locale.ROOT).endsWith(SUFFIX);
     }
 
     /** The manifests in a folder, without the one that Redis writes before it replaces its manifest. */
