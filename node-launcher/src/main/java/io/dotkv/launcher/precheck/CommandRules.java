@@ -18,8 +18,9 @@ final class CommandRules {
     private static final Pattern OF_OPERATORS = Pattern.compile("(acl|config|latency|memory|module|cluster)\\|.*"
             + "|client\\|pause|bgrewriteaof|bgsave|save|shutdown|debug|failover|migrate|restore-asking|psync|sync");
 
-    /** What servers and libraries send by themselves, and only to a server that asks for it. */
-    private static final Pattern OF_PROTOCOL = Pattern.compile("replconf|asking|host:?|post|.*\\|help");
+    /** What only a Redis needs or leads its clients to send, and what DotKV answers in cluster mode. */
+    private static final Pattern OF_PROTOCOL =
+            Pattern.compile("replconf|asking|host:?|post|.*\\|help|cluster\\|(?!(get|count)keysinslot).*");
 
     private static final Pattern LIBRARY_NAME = Pattern.compile("\\A#!.*?name=(\\w+)");
     private static final Pattern COMMENT = Pattern.compile("(?m)^\\s*--.*$");

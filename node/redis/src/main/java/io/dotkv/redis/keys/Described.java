@@ -79,14 +79,31 @@ record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
         return Requester.repeat(() -> pageAt.apply(cursor[0]).thenCompose(reply -> {
             List<Reply> parts = ReplyParts.items(reply);
             cursor[0] = ReplyParts.bytes(parts.getFirst());
-            List<Element> page = Lists.partition(ReplyParts.items(parts.get(3)), 3).stream()
-                    .map(three -> new Element(
-                            ReplyParts.bytes(three.get(0)),
-                            ReplyParts.bytes(three.get(1)),
-                            ReplyParts.bytes(three.get(2))))
-                    .toList();
-            return reader.apply(page).thenApply(more -> more && !cursor[0].isEmpty());
+            return reader.apply(elementsOf(parts)).thenApply(more -> more && !cursor[0].isEmpty());
         }));
+    }
+
+    private static List<Element> elementsOf(List<Reply> parts) {
+        return Lists.partition(ReplyParts.items(parts.get(3)), 3).stream()
+                .map(three -> new Element(
+                        ReplyParts.bytes(three.get(0)), ReplyParts.bytes(three.get(1)), ReplyParts.bytes(three.get(2))))
+                .toList();
+    }
+
+    /**
+     * All elements of a key that exists, if one command gets them, which needs no latch. There are none if the key is
+     * too large for that, has changed its kind, or cannot be read.
+     */
+    CompletionStage<List<Element>> readAtOnce(Keyspace keyspace) {
+        if (kind != Kind.STRING && size > PAGE_ELEMENTS) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        Bytes name = Bytes.utf8(Objects.requireNonNull(kind).name());
+        return keyspace.run(Command.of(Verbs.PAGE, key, name, Bytes.EMPTY, Argument.of(PAGE_ELEMENTS)))
+                .thenApply(reply -> reply instanceof Reply.Items parts
+                                && ReplyParts.bytes(parts.items().getFirst()).isEmpty()
+                        ? elementsOf(parts.items())
+                        : List.of());
     }
 
     /** The scores of some names in a set or sorted set: 1 in a set, and NaN for one that is absent. */

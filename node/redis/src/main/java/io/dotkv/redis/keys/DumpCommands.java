@@ -13,12 +13,15 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.database.Database;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.rdb.PayloadBudget;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
+import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
 import io.dotkv.replication.api.Access;
@@ -27,21 +30,69 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** {@code DUMP} and {@code RESTORE}. A payload is checked whole before the first part of it is written. */
 final class DumpCommands {
 
+    /** No payload is a status. */
+    private static final Reply NEEDS_LATCH = new Reply.Status("latch");
+
     private DumpCommands() {}
 
     static void addTo(CommandTable table) {
-        table.add(CommandSpec.program("dump", 2, KeyPositions.FIRST, DumpCommands::dump, Flag.READONLY));
+        table.add(new CommandSpec(
+                "dump",
+                2,
+                Set.of(Flag.READONLY),
+                KeyPositions.FIRST,
+                new Handler.TwoWays(DumpCommands::dumpAlone, DumpCommands::dump)));
         table.add(CommandSpec.program("restore", -4, KeyPositions.FIRST, DumpCommands::restore, Flag.WRITE));
     }
 
     private static CompletionStage<Described> describe(Request request, Keyspace keyspace) {
         return Described.all(KeyPositions.FIRST.in(request), keyspace).thenApply(List::getFirst);
+    }
+
+    /** Tools that copy a database dump its keys one after the other, so a small key does without a latch. */
+    private static CompletionStage<Reply> dumpAlone(Session session, Request request) {
+        Database database = session.databases().get(session.database());
+        List<Bytes> keys = KeyPositions.FIRST.in(request);
+        Supplier<CompletionStage<Reply>> latched = () -> database.run(
+                session.caller(), new Scope(keys, false, false), keyspace -> dump(session, request, keyspace));
+        if (database.isStrict()) {
+            return latched.get();
+        }
+        return database.run(
+                        session.caller(),
+                        new Scope(keys, true, false),
+                        keyspace -> dumpAtOnce(session, request, keyspace))
+                .thenCompose(reply -> reply.equals(NEEDS_LATCH)
+                        ? CompletableFuture.completedFuture(reply)
+                                .thenComposeAsync(_ -> latched.get(), session.scheduler()::execute)
+                        : CompletableFuture.completedFuture(reply));
+    }
+
+    private static CompletionStage<Reply> dumpAtOnce(Session session, Request request, Keyspace keyspace) {
+        PayloadBudget budget = new PayloadBudget(session.databases().room(), request.sizeBytes());
+        return describe(request, keyspace)
+                .thenCompose(source -> source.kind() == null
+                        ? CompletableFuture.<Reply>completedFuture(Reply.NIL)
+                        : source.readAtOnce(keyspace)
+                                .thenApply(all -> all.isEmpty()
+                                        ? NEEDS_LATCH
+                                        : payloadOf(
+                                                source,
+                                                all.stream().map(budget::keep).toList(),
+                                                budget)))
+                .whenComplete((_, _) -> budget.release());
+    }
+
+    private static Reply payloadOf(Described source, List<Element> all, PayloadBudget budget) {
+        return Reply.of(new DumpedValue(Objects.requireNonNull(source.kind()), all).encode(budget));
     }
 
     private static CompletionStage<Reply> dump(Session session, Request request, Keyspace keyspace) {
@@ -52,9 +103,7 @@ final class DumpCommands {
                             page.forEach(element -> all.add(budget.keep(element)));
                             return CompletableFuture.completedFuture(true);
                         })
-                        .thenApply(_ -> all.isEmpty()
-                                ? Reply.NIL
-                                : Reply.of(new DumpedValue(Objects.requireNonNull(source.kind()), all).encode(budget))))
+                        .thenApply(_ -> all.isEmpty() ? Reply.NIL : payloadOf(source, all, budget)))
                 .whenComplete((_, _) -> budget.release());
     }
 

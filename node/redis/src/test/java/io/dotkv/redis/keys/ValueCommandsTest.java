@@ -62,6 +62,17 @@ class ValueCommandsTest {
                 .isEqualTo("[2, 2]");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {3, 1_001})
+    void onlyTheDumpOfALargeKeyTakesALatch(int elements) {
+        SessionClient client = redis.client();
+        client.expect("RPUSH k" + " v".repeat(elements) + " > " + elements);
+        int before = redis.operations(0);
+        String payload = client.call("DUMP k");
+        assertThat(redis.operations(0) - before == 2).isEqualTo(elements == 3);
+        assertThat(client.exec("DUMP k")).isEqualTo("[" + payload + "]");
+    }
+
     @Test
     void aRestoredKeyIsIdleUntilItIsReadOrWritten() {
         SessionClient client = redis.client();
