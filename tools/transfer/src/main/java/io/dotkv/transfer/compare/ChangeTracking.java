@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Hears which keys change, through {@code CLIENT TRACKING}. Unlike keyspace notifications, that needs no setting at the
@@ -25,7 +26,7 @@ final class ChangeTracking implements AutoCloseable {
     private final KeySet changed;
     private final io.dotkv.kernel.Bytes pattern;
     private final List<SourceConnection> connections = new ArrayList<>();
-    private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
+    private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
     private volatile boolean isClosed;
 
     /** @param changed gets the keys that match the pattern */

@@ -18,6 +18,13 @@ record Expiry(long leftMillis, long readNanos) {
         return leftMillis < -1;
     }
 
+    /** From now on, as RESTORE takes it: 0 for never. */
+    long timeToLiveMillis() {
+        return leftMillis == -1
+                ? 0
+                : Math.max(1, leftMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - readNanos));
+    }
+
     boolean isWithin(long millis) {
         return leftMillis != -1 && leftMillis <= millis;
     }

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Copies keys to the target with DUMP and RESTORE, and deletes there those that the source lacks. One thread. */
 final class KeyRepair {
@@ -26,9 +25,18 @@ final class KeyRepair {
 
     /** Returns why keys could not be copied. */
     Map<Bytes, String> copy(List<Bytes> keys) {
+        Map<Bytes, Expiry> expiries = expiriesOf(keys);
         for (Bytes key : keys) {
             try {
-                unsent.put(key, commandFor(key));
+                Expiry known = expiries.get(key);
+                unsent.put(
+                        key,
+                        commandFor(
+                                key,
+                                known != null
+                                        ? known
+                                        : Expiry.in(SourceConnection.number(
+                                                source.serverOf(key).call("PTTL", key)))));
             } catch (NotImported error) {
                 failures.put(key, String.valueOf(error.getMessage()));
             }
@@ -40,16 +48,28 @@ final class KeyRepair {
         return failures;
     }
 
-    private List<?> commandFor(Bytes key) {
-        List<@Nullable Object> replies =
-                source.serverOf(key).calls(List.of(List.of("DUMP", key), List.of("PTTL", key)));
-        long leftMillis = SourceConnection.number(replies.getLast());
-        if (replies.getFirst() == null || leftMillis < -1) {
+    /**
+     * A node answers many of these commands in one step. After an error there are none, and each key is asked alone.
+     */
+    private Map<Bytes, Expiry> expiriesOf(List<Bytes> keys) {
+        Map<Bytes, Expiry> expiries = new HashMap<>();
+        try {
+            source.ask(keys, key -> List.of("PTTL", key))
+                    .forEach((key, left) -> expiries.put(key, Expiry.in(SourceConnection.number(left))));
+            return expiries;
+        } catch (NotImported _) {
+            return Map.of();
+        }
+    }
+
+    private List<?> commandFor(Bytes key, Expiry expiry) {
+        Object dumped = expiry.isGone() ? null : source.serverOf(key).call("DUMP", key);
+        if (dumped == null) {
             return List.of("DEL", key);
         }
-        Bytes payload = SourceConnection.bytes(replies.getFirst());
+        Bytes payload = SourceConnection.bytes(dumped);
         unsentBytes += payload.size();
-        return List.of("RESTORE", key, leftMillis == -1 ? 0 : Math.max(1, leftMillis), payload, "REPLACE");
+        return List.of("RESTORE", key, expiry.timeToLiveMillis(), payload, "REPLACE");
     }
 
     private void flush() {

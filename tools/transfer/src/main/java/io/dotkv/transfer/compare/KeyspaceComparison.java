@@ -15,6 +15,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the keys to compare, and hands them to workers in batches. One thread calls it. */
 final class KeyspaceComparison implements AutoCloseable {
@@ -27,7 +28,7 @@ final class KeyspaceComparison implements AutoCloseable {
     private final CompareTally tally;
     private final Semaphore places;
     private final Map<DatabasePair, Deque<KeyComparison>> idle = new HashMap<>();
-    private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
+    private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
     private final KeySet streamsWithGroups = new KeySet();
 
     /** What is done with the keys that differ. */

@@ -49,7 +49,7 @@ public final class LiveSizes {
                     List<Future<?>> tasks = new ArrayList<>();
                     for (List<Bytes> share : Lists.partition(keys, keys.size() / CONNECTIONS + 1)) {
                         SourceConnection server = connections.get(tasks.size());
-                        tasks.add(workers.submit(() -> measure(server, database, share)));
+                        tasks.add(workers.submit(() -> measureKeys(server, database, share)));
                     }
                     await(tasks);
                     return true;
@@ -78,7 +78,7 @@ public final class LiveSizes {
         }
     }
 
-    private void measure(SourceConnection server, int database, List<Bytes> keys) {
+    private void measureKeys(SourceConnection server, int database, List<Bytes> keys) {
         server.beginAnew();
         List<KeySize> found = new ArrayList<>();
         try {
@@ -102,7 +102,7 @@ public final class LiveSizes {
             if (keys.size() == 1) {
                 unreadable.accept(KeySize.of(database, keys.getFirst(), ""), String.valueOf(error.getMessage()));
             } else {
-                keys.forEach(key -> measure(server, database, List.of(key)));
+                keys.forEach(key -> measureKeys(server, database, List.of(key)));
             }
         }
     }
