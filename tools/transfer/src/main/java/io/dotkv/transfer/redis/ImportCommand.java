@@ -54,8 +54,8 @@ public final class ImportCommand extends ConsoleCommand {
             paramLabel = "SOURCE",
             arity = "1..*",
             hideParamSyntax = true,
-            description =
-                    "An RDB file, an append-only file, their folder, - for standard input, or " + SourceUrl.FORM + ".")
+            description = "An RDB file, an append-only file, their folder, - for standard input, or "
+                    + RedisAddress.FORMS + ".")
     private List<String> urls = List.of();
 
     @Option(
