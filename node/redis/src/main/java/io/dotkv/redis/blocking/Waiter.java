@@ -40,6 +40,9 @@ final class Waiter {
     private Scheduler.Cancellable timeout = () -> {};
     private Scheduler.Cancellable poll = () -> {};
 
+    /** Whether its one reply is decided. The answer completes later if elements still have to be removed. */
+    private boolean hasReply;
+
     /** What the last attempt has claimed, if anything. */
     private Pop.@Nullable Claimed claimed;
 
@@ -129,7 +132,7 @@ final class Waiter {
 
     /** It reads first: the pop of an idle waiter could otherwise have an unknown outcome at each fault. */
     private CompletionStage<Boolean> attempt(Key key, LongPredicate isTurn, Consumer<CompletionStage<?>> caused) {
-        if (answer.isDone() || session.isClosed()) {
+        if (hasReply || session.isClosed()) {
             return CompletableFuture.completedFuture(true);
         }
         return run(new Scope(List.of(key.bytes()), true, false), keyspace -> keyspace.run(pop.look(key)))
@@ -196,13 +199,14 @@ final class Waiter {
     }
 
     private void answer(Reply reply) {
-        if (!answer.isDone()) {
+        if (!hasReply) {
             stopWaiting();
             answer.complete(reply);
         }
     }
 
     private void stopWaiting() {
+        hasReply = true;
         timeout.cancel();
         poll.cancel();
         lines.leave(this, database, pop.sources());

@@ -97,6 +97,25 @@ class DeliveryTest {
         }
 
         @ParameterizedTest
+        @CsvSource(delimiter = '|', textBlock = """
+                BRPOP q 0.5    | LPUSH q a  | [q, a]
+                BZPOPMIN q 0.5 | ZADD q 1 a | [q, a,
+                """)
+        void aTimeThatEndsDuringTheDeliveryGivesNoSecondReply(String pop, String push, String reply) {
+            SessionClient worker = redis.client();
+            worker.send(pop);
+            redis.pass(Duration.ofMillis(300));
+            redis.delayCommands(command -> !command.verb().writes(), Duration.ofMillis(400));
+
+            redis.client().send(push);
+            redis.pass(Duration.ofSeconds(2));
+
+            assertThat(worker.read()).startsWith(reply);
+            assertThat(worker.hasReply()).isFalse();
+            worker.expect("EXISTS q > 0");
+        }
+
+        @ParameterizedTest
         @CsvSource({"DBSIZE, 0", "MULTI|DBSIZE|RANDOMKEY|EXEC, 'OK|QUEUED|QUEUED|[0, null]'"})
         void aPushDoesNotWaitForTheRemovalOfItsElementButAListingDoes(String listing, String replies) {
             SessionClient worker = redis.client();
