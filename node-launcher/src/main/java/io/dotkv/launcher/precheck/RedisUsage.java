@@ -1,6 +1,7 @@
 package io.dotkv.launcher.precheck;
 
 import io.dotkv.transfer.redis.KeySize;
+import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -19,7 +20,7 @@ final class RedisUsage {
     final SortedMap<String, String> parameters = new TreeMap<>();
 
     /** The databases that clients have selected, also those without keys. */
-    final SortedSet<Integer> selected = new TreeSet<>();
+    final NavigableSet<Integer> selected = new TreeSet<>();
 
     private final SortedMap<Integer, DatabaseUse> databases = new TreeMap<>();
     private long longestValue;
