@@ -46,10 +46,12 @@ record KeyTransferRpcs(RequestIds requestIds) {
         RequestCheck check = new RequestCheck("The batch");
         List<Command> commands = commands(
                 request.getKeysList(), KeyReplacement.getDefaultInstance(), check, key -> replacement(key, check));
-        String id = request.getRequestId().isEmpty() ? requestIds.get() : check.requestId(request.getRequestId());
+        boolean isNamed = !request.getRequestId().isEmpty();
+        String id = isNamed ? check.requestId(request.getRequestId()) : "";
+        CommandId first = idOf(isNamed ? id : requestIds.get());
         RunCommands run = new RunCommands(
-                        commands, check.level(request.getConsistency()), idOf(id), 0, true, deadlineNanos)
-                .retry(request.getRetry());
+                        commands, check.level(request.getConsistency()), first, 0, isNamed, deadlineNanos)
+                .retry(isNamed && request.getRetry());
         return new Decoded<>(check.passed(run), all -> all.flatMap(KeyTransferRpcs::replaced), true, id);
     }
 

@@ -1,6 +1,7 @@
 package io.dotkv.client.admin.transfer;
 
 import io.dotkv.client.call.Consistency;
+import io.dotkv.client.collections.StoredKind;
 import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.internal.Call;
@@ -33,7 +34,8 @@ public final class AsyncTransferAdmin {
 
     /** As {@link TransferAdmin#replace}. */
     public CompletionStage<List<Boolean>> replace(List<KeyPart> keys, Consistency level) {
-        String id = Call.newRequestId();
+        // A node pays for an id with each key. Two attempts at different replicas would double only a list.
+        String id = keys.stream().anyMatch(key -> key.kind() == StoredKind.LIST) ? Call.newRequestId() : "";
         ReplaceKeysRequest.Builder request = ReplaceKeysRequest.newBuilder()
                 .setConsistency(Messages.of(level))
                 .setRequestId(id);
