@@ -17,7 +17,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.IntBinaryOperator;
 import java.util.stream.IntStream;
@@ -85,11 +84,12 @@ final class StoreCommands {
     }
 
     private static List<Bytes> wordsOf(Reply array) {
-        return ((Reply.Items) array)
-                .items().stream()
-                        .map(item -> item instanceof Reply.Bulk(Bytes word) ? word : null)
-                        .map(word -> Optional.ofNullable(word).orElseThrow(CommandException::syntax))
-                        .toList();
+        return ((Reply.Items) array).items().stream().map(StoreCommands::wordOf).toList();
+    }
+
+    private static Bytes wordOf(Reply item) {
+        CommandException.unless(item instanceof Reply.Bulk, "ERR syntax error");
+        return ((Reply.Bulk) item).bytes();
     }
 
     /** The union, intersection or difference of sets and sorted sets. */
