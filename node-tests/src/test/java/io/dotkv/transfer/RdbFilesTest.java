@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -90,7 +91,7 @@ final class RdbFilesTest extends CommandTest {
         Map<String, Object> content = new TreeMap<>();
         for (int database : List.of(0, 3, 4, 5, 6)) {
             client.call("select", database);
-            for (Object key : (List<?>) client.call("keys", "*")) {
+            for (Object key : (List<?>) Objects.requireNonNull(client.call("keys", "*"))) {
                 List<String> reads = switch (client.text("type", key)) {
                     case "string" -> List.of(key.toString().matches("merged") ? "pfcount $" : "get $");
                     case "list" -> List.of("lrange $ 0 -1");

@@ -187,7 +187,7 @@ final class Waiter {
         if (claimed == null || session.isClosed()) {
             return delivered;
         }
-        lines.removing(delivered);
+        lines.removing(this, delivered);
         return CompletableFuture.completedFuture(null);
     }
 

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,7 +36,7 @@ public final class WaitingLines implements Databases.Arrivals {
     private final WakeUps wakeUps;
     private final ConcurrentHashMap<Awaited, Line> lines = new ConcurrentHashMap<>();
 
-    private final Set<CompletableFuture<?>> removals = ConcurrentHashMap.newKeySet();
+    private final Map<Waiter, CompletableFuture<?>> removals = new ConcurrentHashMap<>();
     private int linesWithConsumers;
 
     private record Awaited(int database, Key key) {}
@@ -90,15 +91,15 @@ public final class WaitingLines implements Databases.Arrivals {
     }
 
     /** Notes that claimed elements are on their way to a waiter's client, and stay in their key until then. */
-    void removing(CompletionStage<?> delivery) {
+    void removing(Waiter waiter, CompletionStage<?> delivery) {
         CompletableFuture<?> removal = delivery.toCompletableFuture();
-        removals.add(removal);
-        var _ = removal.whenComplete((_, _) -> removals.remove(removal));
+        removals.put(waiter, removal);
+        var _ = removal.whenComplete((_, _) -> removals.remove(waiter));
     }
 
     @Override
     public CompletionStage<?> removed() {
-        return CompletableFuture.allOf(removals.toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(removals.values().toArray(CompletableFuture[]::new))
                 .exceptionally(_ -> null);
     }
 
