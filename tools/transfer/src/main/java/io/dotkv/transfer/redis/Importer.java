@@ -136,6 +136,18 @@ final class Importer implements AutoCloseable {
             tally.vanished();
             return;
         }
+        if (key.kind() == StoredKind.LIST) {
+            // The rest of a batch is sent under a new request id, which after a fault could double a list's elements.
+            places.acquireUninterruptibly();
+            workers.execute(() -> {
+                try {
+                    guard(key.name(), () -> replace(key, page));
+                } finally {
+                    places.release();
+                }
+            });
+            return;
+        }
         batch.add(new WholeKey(key, page));
         batchElements += page.size();
         for (SourceItem item : page) {
