@@ -107,6 +107,7 @@ final class MonitoringTest {
     @Test
     void allNodesNameTheHomeAsTheMasterAndKnowTheOtherSentinels() {
         Until.isTrue(PATIENCE, "both nodes name the home", () -> {
+            assertThat(client.text("INFO", "server")).containsPattern("dotkv_cluster:\\w+");
             String home = client.text("INFO", "replication").replaceAll("(?s).*dotkv_home:n(\\d).*", "$1");
             String master =
                     "[127.0.0.1, " + nodes.node(Integer.parseInt(home) - 1).redisPort() + "]";

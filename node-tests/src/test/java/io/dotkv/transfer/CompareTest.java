@@ -125,6 +125,9 @@ final class CompareTest {
             expected.put("c:" + number, each.getLast());
         }
         expected.values().removeIf(String::isEmpty);
+        send(source, "other", "SELECT 0;SET @ a");
+        assertThat(compare(6, source, target, "--repair").err()).contains("database 9 of the source");
+        send(source, "other", "SELECT 9;SET @ a");
         assertThat(reasons(compare(14, source, target))).isEqualTo(expected);
         assertThat(json(compare(0, source, target, "--repair")).get("repaired").getAsInt())
                 .isEqualTo(expected.size());

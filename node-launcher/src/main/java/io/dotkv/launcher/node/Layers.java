@@ -166,7 +166,7 @@ final class Layers {
     }
 
     /** Empty until a layer of this process knows it. */
-    private String clusterId() {
+    String clusterId() {
         return self.clusterId().isEmpty() && storage != null
                 ? storage.identity().clusterId()
                 : self.clusterId();

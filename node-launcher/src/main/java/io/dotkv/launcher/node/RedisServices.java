@@ -131,7 +131,7 @@ final class RedisServices {
                         () -> ports.security()
                                 .certificates()
                                 .map(own -> new NodeFacts.Certificate(own.serial(), own.expiresAt()))),
-                new NodeFacts.Peers(() -> home.current(choice.level()), home::responds),
+                new NodeFacts.Peers(() -> home.current(choice.level()), home::responds, layers::clusterId),
                 Objects.requireNonNull(layers.replication()).admin()::regionLags);
         TravelPorts travel = travelPorts(layers, ports, lua.travelling());
         sessions.route(new ProgramTravel(travel, databases));

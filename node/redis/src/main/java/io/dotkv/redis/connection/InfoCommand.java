@@ -201,6 +201,7 @@ final class InfoCommand implements Handler.Local {
                 "server_name:dotkv",
                 "dotkv_version:" + node.version(),
                 "dotkv_node:" + node.name(),
+                "dotkv_cluster:" + node.peers().clusterId().get(),
                 "redis_mode:" + mode,
                 "server_mode:" + mode,
                 "os:" + ProcessFigures.operatingSystem(),

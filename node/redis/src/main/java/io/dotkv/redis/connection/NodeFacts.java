@@ -69,8 +69,9 @@ public record NodeFacts(
      *
      * @param home where the commands of the Redis port run now; empty without a home
      * @param responds whether a member is reachable, and not silent
+     * @param clusterId empty until the node is in a cluster
      */
-    public record Peers(Supplier<Optional<NodeId>> home, Predicate<NodeId> responds) {}
+    public record Peers(Supplier<Optional<NodeId>> home, Predicate<NodeId> responds, Supplier<String> clusterId) {}
 
     /** The one that the node shows to clients. */
     public record Certificate(String serial, Instant expiresAt) {}

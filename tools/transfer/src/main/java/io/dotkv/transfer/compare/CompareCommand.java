@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -167,30 +168,35 @@ public final class CompareCommand extends ConsoleCommand {
     /** Refuses what a slip in the URLs would lead to. */
     private void requireSense(Primaries source, Primaries target, Optional<DatabasePair> only)
             throws InterruptedException {
-        Optional<String> runId = runIdOf(source);
+        Optional<String> identity = identityOf(source);
         refuse(
-                runId.isPresent()
-                        && runId.equals(runIdOf(target))
+                identity.isPresent()
+                        && identity.equals(identityOf(target))
                         && only.map(pair -> pair.source() == pair.target()).orElse(true),
-                "both URLs lead to the same server and database");
-        if (repairs
-                && !hasKeys(source, only.map(DatabasePair::source))
-                && hasKeys(target, only.map(DatabasePair::target))) {
-            throw new SourceException(
-                    ExitCode.REFUSED,
-                    "the source " + source
-                            + " has no keys, so --repair would empty the target. Name the original first");
+                "both URLs lead to the same server or cluster, and to the same database");
+        if (!repairs) {
+            return;
+        }
+        List<DatabasePair> pairs = only.isPresent()
+                ? List.of(only.get())
+                : target.databases().stream()
+                        .map(number -> new DatabasePair(number, number))
+                        .toList();
+        for (DatabasePair pair : pairs) {
+            if (!source.hasKeys(pair.source()) && !target.scan(pair.target(), pattern, List::isEmpty)) {
+                throw new SourceException(
+                        ExitCode.REFUSED,
+                        "database " + pair.source() + " of the source " + source
+                                + " has no keys, so --repair would empty the target's. Name the original first. If that is right, flush that database of the target, or name another in the URLs");
+            }
         }
     }
 
-    private static Optional<String> runIdOf(Primaries servers) {
-        return servers.info().lines().filter(line -> line.startsWith("run_id:")).findFirst();
-    }
-
-    private static boolean hasKeys(Primaries servers, Optional<Integer> database) throws InterruptedException {
-        return database.isPresent()
-                ? servers.hasKeys(database.get())
-                : !servers.databases().isEmpty();
+    /** The nodes of one DotKV have the same keys. */
+    private static Optional<String> identityOf(Primaries servers) {
+        return Stream.of("dotkv_cluster:", "run_id:")
+                .flatMap(field -> servers.info().lines().filter(line -> line.startsWith(field) && !line.equals(field)))
+                .findFirst();
     }
 
     private static long keysOf(Primaries source, Optional<DatabasePair> only) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Compares all keys while the writers run, stops the writers, and then compares only what can have changed. So the
@@ -26,6 +27,8 @@ final class Switchover {
     private static final int IDLE_ROUNDS = 8;
 
     /** The time for the last writes to arrive, and to be told of. */
+    private static final long STOPPING_MINUTES = 10;
+
     private static final long SETTLE_MILLIS = 250;
 
     private final KeyspaceComparison comparison;
@@ -133,11 +136,17 @@ final class Switchover {
 
     /** What the command prints goes to standard error, since standard output is for the result. */
     private static void stopWriters(String command) throws IOException, InterruptedException {
-        int exitCode = new ProcessBuilder("sh", "-c", "exec >&2; " + command)
+        Process stopping = new ProcessBuilder("sh", "-c", "exec >&2; " + command)
                 .inheritIO()
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start()
-                .waitFor();
+                .start();
+        if (!stopping.waitFor(STOPPING_MINUTES, TimeUnit.MINUTES)) {
+            stopping.destroy();
+            throw new SourceException(
+                    ExitCode.CONDITION_FAILED,
+                    "the command of --pause has not ended within " + STOPPING_MINUTES + " minutes");
+        }
+        int exitCode = stopping.exitValue();
         if (exitCode != 0) {
             throw new SourceException(
                     ExitCode.CONDITION_FAILED, "the command of --pause has ended with the exit code " + exitCode);

@@ -163,7 +163,7 @@ public final class ImportCommand extends ConsoleCommand {
     }
 
     /** A tally that has stopped says why the source cannot be imported. */
-    private ImportTally survey(ImportSource source) {
+    private ImportTally survey(ImportSource source) throws InterruptedException {
         try {
             return new ImportTally(console, source.survey());
         } catch (SourceException unfit) {

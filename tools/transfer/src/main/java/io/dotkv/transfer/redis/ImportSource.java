@@ -9,7 +9,7 @@ interface ImportSource extends AutoCloseable {
      * @return how many keys will come; 0 if that is not known
      * @throws SourceException if the source cannot be imported
      */
-    long survey();
+    long survey() throws InterruptedException;
 
     /**
      * For each database, calls {@link Importer#select} and then {@link Importer#begin} with each key. It returns early

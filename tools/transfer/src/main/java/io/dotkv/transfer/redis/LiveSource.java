@@ -39,7 +39,7 @@ final class LiveSource implements ImportSource {
     }
 
     @Override
-    public long survey() {
+    public long survey() throws InterruptedException {
         Optional<SortedMap<Integer, Long>> counts = primaries.get().keyCounts();
         if (scope.allDatabases() && counts.isEmpty()) {
             throw refusal("INFO of " + url + " does not tell its databases. Import each with --database");
@@ -47,7 +47,12 @@ final class LiveSource implements ImportSource {
         if (LIBRARIES.matcher(primaries.get().info()).find()) {
             scope.say().accept("the source has functions, which an import leaves out.");
         }
-        return counts.map(this::chooseDatabases).orElse(0L);
+        long expected = counts.map(this::chooseDatabases).orElse(0L);
+        if (scope.allDatabases()) {
+            // The counts of a DotKV can miss a small database.
+            databases.addAll(primaries.get().databases());
+        }
+        return expected;
     }
 
     /** Returns the number of their keys. */
