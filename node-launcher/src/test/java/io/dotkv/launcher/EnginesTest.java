@@ -113,9 +113,13 @@ class EnginesTest {
             }
         }
         // The test kit does not carry the native library of RocksDB, and looks for it among the jars of its user.
-        // MEMORY is also a command of Redis.
+        // MEMORY is also a command of Redis, and a section of its INFO.
         assertThat(spelling)
                 .containsExactlyInAnyOrder(
-                        "EngineProvider.java", "HeapEngine.java", "NodeJars.java", "ObjectCommands.java");
+                        "EngineProvider.java",
+                        "HeapEngine.java",
+                        "NodeJars.java",
+                        "ObjectCommands.java",
+                        "ServerSurvey.java");
     }
 }
