@@ -34,6 +34,9 @@ final class LagWatch {
     private final LagTable table = new LagTable();
     private final Map<String, Destination> destinations = new TreeMap<>();
 
+    /** When a node that is no member was last heard. */
+    private OptionalLong strangerNanos = OptionalLong.empty();
+
     /** @param sinceNanos since then, the region has a replica for each write of this process */
     private record Destination(long sinceNanos, ClockAudit audit) {}
 
@@ -51,6 +54,14 @@ final class LagWatch {
     /** The report of this node at this time. */
     synchronized RegionReport report(long nowNanos) {
         return report(new LagTable.Survey(peers.map(), heartbeats.all(), nowNanos));
+    }
+
+    /**
+     * A node that is no member has sent a message. It may coordinate writes that are in no member's report, such as a
+     * removed node that has started again. So this node has not kept track until the stranger is silent.
+     */
+    synchronized void heardStranger() {
+        strangerNanos = OptionalLong.of(nowNanos());
     }
 
     /** Called several times a second. */
@@ -124,9 +135,18 @@ final class LagWatch {
                 .toList();
         List<RegionReport.OwnLag> ownLags = destinations.entrySet().stream()
                 .map(each -> new RegionReport.OwnLag(
-                        each.getKey(), sender.lagNanos(each.getKey(), nowNanos), nowNanos - each.getValue().sinceNanos))
+                        each.getKey(),
+                        sender.lagNanos(each.getKey(), nowNanos),
+                        trackedNanos(each.getValue(), nowNanos)))
                 .toList();
         return new RegionReport(heardRegions, ownLags, table.bounds(nowNanos), contacts.silences(nowNanos));
+    }
+
+    private long trackedNanos(Destination destination, long nowNanos) {
+        long trackedNanos = nowNanos - destination.sinceNanos;
+        return strangerNanos.isEmpty()
+                ? trackedNanos
+                : Math.clamp(nowNanos - strangerNanos.getAsLong() - Heartbeats.FRESH_NANOS, 0, trackedNanos);
     }
 
     private long nowNanos() {

@@ -96,7 +96,13 @@ public final class RegionLinks implements LinkReceiver {
     @Override
     public void receive(NodeId from, LinkMessage message) {
         Parts current = parts;
-        if (current == null || !current.peers.all().contains(from)) {
+        if (current == null) {
+            return;
+        }
+        if (!current.peers.all().contains(from)) {
+            if (current.peers.topology().agreement().numberOf(from).isEmpty()) {
+                current.lags.heardStranger();
+            }
             return;
         }
         switch (message) {

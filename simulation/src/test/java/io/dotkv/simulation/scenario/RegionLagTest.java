@@ -11,6 +11,7 @@ import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.SimulatedCluster.Setup;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -115,6 +116,35 @@ class RegionLagTest {
             c.node("eu4").kill();
             c.pass(20 * SECOND);
             c.node("eu1").remove(c.node("eu4"));
+            c.pass(5 * SECOND);
+
+            assertThat(lagAt(c.node("eu1")).atMostNanos().orElseThrow())
+                    .isGreaterThanOrEqualTo(c.nowNanos() - writtenNanos);
+        }
+    }
+
+    @Test
+    void theWritesOfARemovedNodeThatStartsAgainCount() {
+        try (SimulatedCluster c =
+                SimulatedCluster.of(Setup.ofRegions("eu=3,us=1").withNodesIn("eu", 4))) {
+            ScriptedNode removed = c.node("eu4");
+            String key = IntStream.range(0, 100)
+                    .mapToObj(number -> "k" + number)
+                    .filter(each -> !c.holdersOf(each).contains("eu4"))
+                    .findFirst()
+                    .orElseThrow();
+            removed.stop();
+            c.pass(20 * SECOND);
+            c.node("eu1").remove(removed);
+            c.awaitMoves();
+            c.pass(5 * SECOND);
+            c.region("us").cutOff();
+
+            removed.start();
+            c.pass(10 * MILLI);
+            removed.locally().put(key, "v");
+            long writtenNanos = c.nowNanos();
+            removed.kill();
             c.pass(5 * SECOND);
 
             assertThat(lagAt(c.node("eu1")).atMostNanos().orElseThrow())
