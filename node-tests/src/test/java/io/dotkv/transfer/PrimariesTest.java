@@ -93,6 +93,23 @@ final class PrimariesTest extends CommandTest {
     }
 
     @Test
+    void aDatabaseThatTheCountsOfADotKvMissIsImported() {
+        first.on("SELECT", "+OK").onText("INFO", "server_name:dotkv\n# Keyspace\ndb0:keys=1");
+        expect(0, "import --all-databases", "redis://" + first.address());
+        node.call("SELECT", "7");
+        assertThat(node.call("KEYS", "*")).isEqualTo(List.of("b"));
+    }
+
+    @Test
+    void twoNodesOfOneClusterAreNotCompared() {
+        first.onText("INFO", "run_id:1\ndotkv_cluster:same");
+        second.onText("INFO", "run_id:2\ndotkv_cluster:same");
+        Run run = Run.of("compare", "--repair", "redis://" + first.address(), "redis://" + second.address());
+        assertThat(run.exitCode()).isEqualTo(2);
+        assertThat(run.err()).contains("the same server or cluster");
+    }
+
+    @Test
     void theFirstSentinelThatNamesAMasterCounts() throws IOException {
         try (CannedRedis stale = sentinelOf(first);
                 CannedRedis current = sentinelOf(second)) {

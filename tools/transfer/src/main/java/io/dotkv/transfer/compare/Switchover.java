@@ -7,11 +7,11 @@ import io.dotkv.transfer.compare.KeyspaceComparison.Repair;
 import io.dotkv.transfer.compare.KeyspaceComparison.Treatment;
 import io.dotkv.transfer.redis.SourceException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Compares all keys while the writers run, stops the writers, and then compares only what can have changed. So the
@@ -26,9 +26,9 @@ final class Switchover {
     /** It gives up after so many rounds in a row that have brought the target no closer. */
     private static final int IDLE_ROUNDS = 8;
 
-    /** The time for the last writes to arrive, and to be told of. */
-    private static final long STOPPING_MINUTES = 10;
+    private static final Duration STOPPING = Duration.ofMinutes(10);
 
+    /** The time for the last writes to arrive, and to be told of. */
     private static final long SETTLE_MILLIS = 250;
 
     private final KeyspaceComparison comparison;
@@ -51,7 +51,7 @@ final class Switchover {
         compareNewDatabases(Repair.NONE);
         approach(mostBehind);
         tally.pausing();
-        stopWriters(pause);
+        stopWriters(pause, STOPPING);
         Thread.sleep(SETTLE_MILLIS);
         comparison.streamsWithGroups().take().ifPresentOrElse(keys -> keys.forEach(changed::add), changed::addAllKeys);
         compareNewDatabases(repair);
@@ -135,16 +135,16 @@ final class Switchover {
     }
 
     /** What the command prints goes to standard error, since standard output is for the result. */
-    private static void stopWriters(String command) throws IOException, InterruptedException {
+    static void stopWriters(String command, Duration patience) throws IOException, InterruptedException {
         Process stopping = new ProcessBuilder("sh", "-c", "exec >&2; " + command)
                 .inheritIO()
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        if (!stopping.waitFor(STOPPING_MINUTES, TimeUnit.MINUTES)) {
+        if (!stopping.waitFor(patience)) {
             stopping.destroy();
             throw new SourceException(
                     ExitCode.CONDITION_FAILED,
-                    "the command of --pause has not ended within " + STOPPING_MINUTES + " minutes");
+                    "the command of --pause has not ended within " + patience.toMinutes() + " minutes");
         }
         int exitCode = stopping.exitValue();
         if (exitCode != 0) {

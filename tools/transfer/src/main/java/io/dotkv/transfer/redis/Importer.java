@@ -1,7 +1,6 @@
 package io.dotkv.transfer.redis;
 
 import io.dotkv.cli.api.ExitCode;
-import io.dotkv.client.admin.transfer.TransferAdmin;
 import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.ErrorCode;
 import io.dotkv.client.call.RefusedException;
@@ -10,7 +9,6 @@ import io.dotkv.client.data.Bytes;
 import io.dotkv.transfer.Compatibility;
 import io.dotkv.transfer.redis.ImportTarget.WholeKey;
 import io.dotkv.transfer.redis.SourceKey.SourceItem;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,10 +27,7 @@ import java.util.function.Supplier;
  */
 final class Importer implements AutoCloseable {
 
-    /** A batch is full at so many elements or bytes. It takes the places of several keys. */
-    private static final int BATCH_ELEMENTS = 2_000;
-
-    private static final int BATCH_BYTES = 512 << 10;
+    /** A batch takes the places of so many keys. */
     private static final int BATCH_PLACES = 4;
 
     private final Consumer<Bytes> libraries;
@@ -49,9 +44,7 @@ final class Importer implements AutoCloseable {
     /** Changes only while no key is in flight. */
     private ImportTarget target;
 
-    private List<WholeKey> batch = new ArrayList<>();
-    private long batchElements;
-    private long batchBytes;
+    private final KeyBatch batch = new KeyBatch();
 
     /**
      * @param databases for a database of the source, the one that gets its keys
@@ -119,13 +112,20 @@ final class Importer implements AutoCloseable {
             return;
         }
         places.acquire();
+        work(name, () -> open.get().ifPresentOrElse(this::copy, tally::vanished), () -> {
+            inFlight.remove(name);
+            ended.run();
+            places.release();
+        });
+    }
+
+    /** Hands a copy to a worker, which then runs {@code ended} in any case. */
+    private void work(Bytes name, Runnable copy, Runnable ended) {
         workers.execute(() -> {
             try {
-                guard(name, () -> open.get().ifPresentOrElse(this::copy, tally::vanished));
+                guard(name, copy);
             } finally {
-                inFlight.remove(name);
                 ended.run();
-                places.release();
             }
         });
     }
@@ -139,45 +139,23 @@ final class Importer implements AutoCloseable {
         if (key.kind() == StoredKind.LIST) {
             // The rest of a batch is sent under a new request id, which after a fault could double a list's elements.
             places.acquireUninterruptibly();
-            workers.execute(() -> {
-                try {
-                    guard(key.name(), () -> replace(key, page));
-                } finally {
-                    places.release();
-                }
-            });
+            work(key.name(), () -> replace(key, page), places::release);
             return;
         }
         batch.add(new WholeKey(key, page));
-        batchElements += page.size();
-        for (SourceItem item : page) {
-            batchBytes += item.sizeBytes();
-        }
-        if (!target.takesBatches()
-                || batch.size() == TransferAdmin.MAX_KEYS
-                || batchElements >= BATCH_ELEMENTS
-                || batchBytes >= BATCH_BYTES) {
+        if (!target.takesBatches() || batch.isFull()) {
             sendBatch();
         }
     }
 
     private void sendBatch() {
-        List<WholeKey> keys = batch;
-        batch = new ArrayList<>();
-        batchElements = 0;
-        batchBytes = 0;
+        List<WholeKey> keys = batch.take();
         if (keys.isEmpty() || tally.isStopped()) {
             return;
         }
         int taken = Math.min(mostInFlight, keys.size() == 1 ? 1 : BATCH_PLACES);
         places.acquireUninterruptibly(taken);
-        workers.execute(() -> {
-            try {
-                guard(keys.getFirst().key().name(), () -> write(keys));
-            } finally {
-                places.release(taken);
-            }
-        });
+        work(keys.getFirst().key().name(), () -> write(keys), () -> places.release(taken));
     }
 
     private void write(List<WholeKey> keys) {

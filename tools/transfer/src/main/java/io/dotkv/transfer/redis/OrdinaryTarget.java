@@ -88,7 +88,7 @@ final class OrdinaryTarget implements ImportTarget {
     @Override
     public List<Boolean> replaceAll(List<WholeKey> keys) {
         try {
-            return transfer.replace(Lists.transform(keys, this::partOf), level);
+            return transfer.replace(keys.stream().map(this::partOf).toList(), level);
         } catch (RefusedException _) {
             return Collections.nCopies(keys.size(), false);
         }
