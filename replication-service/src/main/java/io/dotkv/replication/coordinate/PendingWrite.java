@@ -293,7 +293,8 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     }
 
     private void answer(Result<AppliedWrite> answer) {
-        if (spread != null) {
+        // A second attempt could give the write two dots, or report it as not applied.
+        if (spread != null || answer instanceof Result.Unknown) {
             reply(result, answer, write.sizeBytes());
         } else {
             replyFailed(

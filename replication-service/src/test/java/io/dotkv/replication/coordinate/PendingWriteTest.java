@@ -15,6 +15,7 @@ import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.api.RequestCounters;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.route.TopologyTracker;
 import io.dotkv.replication.route.UnreachableStorage;
@@ -31,9 +32,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** A marked retry at a node that knows layout 1, while the replicas know layout 2. Only b has the first attempt. */
+/** A write at a node that knows layout 1, while the replicas know layout 2. Only b has an earlier attempt. */
 class PendingWriteTest {
     private static final long SECOND = 1_000_000_000L;
 
@@ -45,6 +47,7 @@ class PendingWriteTest {
             (_, member) -> Optional.of(new Replica(member.node())),
             ReplicationSettings.DEFAULTS.calls());
     private final List<String> coordinators = new ArrayList<>();
+    private Consumer<MutationListener> mutations = _ -> {};
 
     @Test
     void aRetryWhoseQuestionHasFailedUnderAnOldLayoutAsksAgainBeforeItRuns() {
@@ -58,6 +61,26 @@ class PendingWriteTest {
         time.runFor(SECOND / 2);
 
         assertThat(coordinators).containsExactly("b");
+    }
+
+    @Test
+    void aWriteWithAnUnknownOutcomeDoesNotBeginAgainUnderANewerLayout() {
+        Topology old = topologies.of(cluster.now()).orElseThrow();
+        cluster.change(new LayoutChange.Move(1, new TreeMap<>(Map.of(new PartitionId(0), List.of(1, 2)))));
+        Topology newer = topologies.of(cluster.now()).orElseThrow();
+        old.saw(Outcome.refused(new Refusal(Refusal.Reason.STALE_PLACEMENT, 2, "of another request")));
+        mutations = listener -> listener.ended(
+                coordinators.size() == 1
+                        ? Outcome.unknown("the connection broke")
+                        : Outcome.refused(new Refusal(Refusal.Reason.STOPPING, 2, "it stops")));
+        Operation.Write write = new Operation.Write(Key.of("k"), put(), Consistency.QUORUM, "x", SECOND, false, false);
+        assertThat(admission.enter(write.sizeBytes())).isTrue();
+
+        var result = new PendingWrite(write, put(), old, ports(newer)).start();
+        time.runFor(SECOND / 2);
+
+        assertThat(result).isCompletedWithValueMatching(Result.Unknown.class::isInstance);
+        assertThat(coordinators).hasSize(1);
     }
 
     private static <C> Mutation<C> put() {
@@ -106,6 +129,7 @@ class PendingWriteTest {
         @Override
         public void mutate(Requests.Mutate request, MutationListener listener) {
             coordinators.add(name);
+            mutations.accept(listener);
         }
 
         @Override
