@@ -52,9 +52,9 @@ final class FinalStateReader {
             node.view().filter(view -> node.departure().isEmpty()).ifPresent(view -> {
                 views.put(node.id(), view);
                 for (PartitionClock clock : node.clocks(Set.of()).orElse(List.of())) {
-                    replicas.add(state(node, clock));
+                    replicas.add(state(node, clock, Bytes.EMPTY, new TreeMap<>()));
                     if (withDigests && clock.voting()) {
-                        digests.add(digest(node, clock));
+                        digests.add(digest(node, clock, new ArrayList<>()));
                     }
                 }
                 scrubs.put(node.id(), node.replication().status().care());
@@ -77,34 +77,45 @@ final class FinalStateReader {
         return answers.stream().filter(CompletableFuture::isDone).map(CompletableFuture::join);
     }
 
-    private static CompletableFuture<ReplicaState> state(SimulatedNode node, PartitionClock clock) {
-        Requests.Scan scan = new Requests.Scan(
-                0, Bytes.EMPTY, Bytes.EMPTY, ALL_ROWS, Set.of(clock.partition()), deadlineNanos(node));
-        return node.storage().call(scan).toCompletableFuture().thenApply(outcome -> {
-            Map<Key, Row> rows = new TreeMap<>();
+    /** Adds the pages behind a key to the rows before it. */
+    private static CompletableFuture<ReplicaState> state(
+            SimulatedNode node, PartitionClock clock, Bytes after, Map<Key, Row> rows) {
+        Requests.Scan scan =
+                new Requests.Scan(0, after, Bytes.EMPTY, ALL_ROWS, Set.of(clock.partition()), deadlineNanos(node));
+        return node.storage().call(scan).toCompletableFuture().thenCompose(outcome -> {
             if (outcome instanceof Outcome.Done<RowPage>(RowPage page)) {
                 page.rows().forEach(keyed -> rows.put(keyed.key(), keyed.row()));
+                if (!page.last()) {
+                    return state(node, clock, page.rows().getLast().key().bytes(), rows);
+                }
             }
-            return new ReplicaState(node.id(), clock.partition(), clock.clock(), clock.voting(), rows);
+            return CompletableFuture.completedFuture(
+                    new ReplicaState(node.id(), clock.partition(), clock.clock(), clock.voting(), rows));
         });
     }
 
-    private static CompletableFuture<Optional<ReplicaDigests>> digest(SimulatedNode node, PartitionClock clock) {
+    /** Adds the ranges behind those that are known. */
+    private static CompletableFuture<Optional<ReplicaDigests>> digest(
+            SimulatedNode node, PartitionClock clock, List<Digests.Range> ranges) {
         Requests.Digest request = new Requests.Digest(
                 Long.MAX_VALUE,
                 clock.partition(),
                 clock.clock().base(),
-                Bytes.EMPTY,
+                ranges.isEmpty() ? Bytes.EMPTY : ranges.getLast().end(),
                 List.of(Bytes.EMPTY),
                 ALL_ROWS,
                 Long.MAX_VALUE,
                 deadlineNanos(node));
-        return node.storage()
-                .call(request)
-                .toCompletableFuture()
-                .thenApply(outcome -> outcome instanceof Outcome.Done<Digests>(Digests done)
-                        ? Optional.of(new ReplicaDigests(node.id(), clock.partition(), done))
-                        : Optional.empty());
+        return node.storage().call(request).toCompletableFuture().thenCompose(outcome -> {
+            if (!(outcome instanceof Outcome.Done<Digests>(Digests page))) {
+                return CompletableFuture.completedFuture(Optional.empty());
+            }
+            ranges.addAll(page.ranges());
+            return page.end().isEmpty()
+                    ? CompletableFuture.completedFuture(
+                            Optional.of(new ReplicaDigests(node.id(), clock.partition(), ranges)))
+                    : digest(node, clock, ranges);
+        });
     }
 
     private static long deadlineNanos(SimulatedNode node) {

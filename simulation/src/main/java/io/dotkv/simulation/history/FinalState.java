@@ -25,8 +25,8 @@ public record FinalState(
         List<String> unready,
         List<ReplicaDigests> digests,
         Map<NodeId, ReplicationStatus.Care> scrubs) {
-    /** The digest of all rows of one replica. */
-    public record ReplicaDigests(NodeId node, PartitionId partition, Digests digests) {}
+    /** The digests of all rows of one replica. There are several ranges only if one call cannot read all rows. */
+    public record ReplicaDigests(NodeId node, PartitionId partition, List<Digests.Range> ranges) {}
 
     /** One replica: its clock, and its rows as it exports them, in order of key. */
     public record ReplicaState(NodeId node, PartitionId partition, DotSet clock, boolean voting, Map<Key, Row> rows) {

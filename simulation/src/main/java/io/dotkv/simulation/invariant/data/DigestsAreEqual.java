@@ -4,8 +4,10 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.invariant.Invariant;
 import io.dotkv.storage.api.Digests;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Disks of a simulation lose and forget, but never damage what they keep. So when a cluster has come to rest, the
@@ -32,16 +34,22 @@ public final class DigestsAreEqual implements Invariant {
         Map<PartitionId, FinalState.ReplicaDigests> first = new TreeMap<>();
         for (FinalState.ReplicaDigests replica : rest.digests()) {
             FinalState.ReplicaDigests other = first.putIfAbsent(replica.partition(), replica);
-            Digests.Range whole = replica.digests().ranges().getFirst();
-            if (!whole.end().isEmpty() || whole.damaged() > 0) {
+            if (replica.ranges().stream().anyMatch(range -> range.damaged() > 0)) {
                 verdict.violated("the digest of partition " + replica.partition() + " at " + replica.node()
-                        + " is not of all of its rows: " + whole);
+                        + " is not of all of its rows: " + replica.ranges());
             }
-            if (other != null && differ(whole, other.digests().ranges().getFirst())) {
-                verdict.violated("the digests of partition " + replica.partition() + " differ: " + whole + " at "
-                        + replica.node() + ", " + other.digests().ranges().getFirst() + " at " + other.node());
+            if (other != null && differ(replica.ranges(), other.ranges())) {
+                verdict.violated("the digests of partition " + replica.partition() + " differ: " + replica.ranges()
+                        + " at " + replica.node() + ", " + other.ranges() + " at " + other.node());
             }
         }
+    }
+
+    /** Only ranges with the same bounds can be compared. A row that is in no hash can shift the bounds. */
+    private static boolean differ(List<Digests.Range> one, List<Digests.Range> other) {
+        return IntStream.range(0, Math.min(one.size(), other.size()))
+                .takeWhile(at -> one.get(at).end().equals(other.get(at).end()))
+                .anyMatch(at -> differ(one.get(at), other.get(at)));
     }
 
     /** Whether they differ. A row that still has a residual context is in neither of a scrub's sums. */
