@@ -9,12 +9,14 @@ import io.dotkv.launcher.RespClient;
 import io.dotkv.launcher.Run;
 import io.dotkv.redis.ValkeyServer;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,6 +100,13 @@ final class PrecheckTest {
             precheck(2, "redis:/:hunter2@127.0.0.1");
         }
         byte[] whole = Files.readAllBytes(folder.resolve("dump.rdb"));
+        Path packed = folder.resolve("dump.rdb.gz");
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(packed))) {
+            out.write(whole);
+        }
+        assertThat(precheck(14, packed).out()).contains("'huge'");
+        Files.writeString(folder.resolve("appendonly.aof"), "*2\r\n$3\r\nDEL\r\n$1\r\nk\r\n");
+        assertThat(precheck(0, folder).out()).contains("after the snapshot were not checked");
         Path cut = Files.write(folder.resolve("cut.rdb"), Arrays.copyOf(whole, 100));
         assertThat(precheck(6, cut).err()).contains("is cut");
     }

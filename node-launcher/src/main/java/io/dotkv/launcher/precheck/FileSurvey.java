@@ -5,27 +5,30 @@ import io.dotkv.commands.rdb.RdbFile;
 import io.dotkv.commands.rdb.RdbItem;
 import io.dotkv.commands.rdb.ValueSize;
 import io.dotkv.launcher.precheck.Findings.Topic;
+import io.dotkv.transfer.aof.RedisFiles;
 import io.dotkv.transfer.redis.KeySize;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Looks at an RDB file, with one element in memory at a time. */
+/** Looks at the snapshot in the files of a Redis, with one element in memory at a time. */
 record FileSurvey(Path path, RedisUsage usage, PrecheckReport report) {
 
     void run() throws IOException {
         CommandRules rules = new CommandRules(usage);
         SortedSet<String> modules = new TreeSet<>();
         usage.notes.add(Topic.UNREADABLE, "a file does not tell which commands are in use. A running server does.");
-        long fileBytes = Files.size(path);
-        try (InputStream in = Files.newInputStream(path)) {
-            RdbFile file = RdbFile.open(in);
-            for (RdbItem item = file.next(); item != null; item = file.next()) {
+        AtomicLong readBytes = new AtomicLong();
+        AtomicBoolean hasCommands = new AtomicBoolean();
+        try (RedisFiles files = new RedisFiles(readBytes::set)) {
+            files.open(path);
+            long sizeBytes = files.sizeBytes();
+            RedisFiles.Items items = (item, file) -> {
                 switch (item) {
                     case RdbItem.RdbKey key -> measure(file, key);
                     case RdbItem.ForeignKey key -> usage.add(empty(key.database(), key.name(), key.type()));
@@ -33,8 +36,14 @@ record FileSurvey(Path path, RedisUsage usage, PrecheckReport report) {
                         rules.library(new String(library.source().array(), StandardCharsets.UTF_8));
                     case RdbItem.ModuleData data -> modules.add(data.module());
                 }
-                report.showProgress(file::position, fileBytes);
-            }
+                report.showProgress(readBytes::get, sizeBytes);
+            };
+            var _ = files.walk(items, _ -> hasCommands.set(true));
+        }
+        if (hasCommands.get()) {
+            usage.notes.add(
+                    Topic.UNREADABLE,
+                    "the commands after the snapshot were not checked. BGREWRITEAOF puts their keys into it.");
         }
         modules.forEach(rules::module);
     }

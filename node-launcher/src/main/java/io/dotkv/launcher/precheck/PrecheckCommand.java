@@ -47,7 +47,7 @@ public final class PrecheckCommand extends ConsoleCommand {
             paramLabel = "[SOURCE]",
             arity = "0..*",
             hideParamSyntax = true,
-            description = "An RDB file, or " + RedisAddress.FORMS + ".")
+            description = "An RDB file, a folder of append-only files, or " + RedisAddress.FORMS + ".")
     private List<String> sources = List.of();
 
     @Option(
@@ -88,7 +88,7 @@ public final class PrecheckCommand extends ConsoleCommand {
             report.stop(String.valueOf(failure.getMessage()));
             exitCode = failure.exitCode();
         } catch (BadFileException damage) {
-            report.stop(sources.getFirst() + " " + damage.getMessage());
+            report.stop(String.valueOf(damage.getMessage()));
             exitCode = ExitCode.REFUSED;
         }
         report.print(new NodeAdvice(usage), exitCode == ExitCode.OK, output.form());
@@ -105,7 +105,8 @@ public final class PrecheckCommand extends ConsoleCommand {
             }
             new ServerSurvey(address, usage, report).run();
         } else {
-            Optional<String> trouble = FileErrors.reading(Path.of(source));
+            Optional<String> trouble =
+                    Files.isDirectory(Path.of(source)) ? Optional.empty() : FileErrors.reading(Path.of(source));
             refuse(trouble.isPresent(), trouble.orElse(""));
             refuse(source.endsWith(".conf"), "the source is a URL or an RDB file. Name a redis.conf with --config");
             new FileSurvey(Path.of(source), usage, report).run();

@@ -130,7 +130,10 @@ final class Importer implements AutoCloseable {
         });
     }
 
-    /** Takes a key whose one page is in memory, and has no further ones. It is written together with the next keys. */
+    /**
+     * Takes a key whose one page is in memory, and has no further ones. It is written in one step, together with the
+     * next keys.
+     */
     void addWhole(SourceKey key, List<SourceItem> page) {
         if (page.isEmpty()) {
             tally.vanished();
@@ -138,8 +141,7 @@ final class Importer implements AutoCloseable {
         }
         if (key.kind() == StoredKind.LIST) {
             // The rest of a batch is sent under a new request id, which after a fault could double a list's elements.
-            places.acquireUninterruptibly();
-            work(key.name(), () -> replace(key, page), places::release);
+            send(List.of(new WholeKey(key, page)));
             return;
         }
         batch.add(new WholeKey(key, page));
@@ -149,7 +151,10 @@ final class Importer implements AutoCloseable {
     }
 
     private void sendBatch() {
-        List<WholeKey> keys = batch.take();
+        send(batch.take());
+    }
+
+    private void send(List<WholeKey> keys) {
         if (keys.isEmpty() || tally.isStopped()) {
             return;
         }

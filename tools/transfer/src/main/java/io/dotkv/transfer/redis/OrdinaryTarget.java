@@ -3,6 +3,8 @@ package io.dotkv.transfer.redis;
 import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.admin.transfer.KeyPart;
 import io.dotkv.client.admin.transfer.TransferAdmin;
@@ -11,6 +13,7 @@ import io.dotkv.client.call.ErrorCode;
 import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.call.UnknownOutcomeException;
 import io.dotkv.client.collections.CollectionKeys;
+import io.dotkv.client.collections.StoredInfo;
 import io.dotkv.client.collections.StoredKind;
 import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
@@ -71,11 +74,28 @@ final class OrdinaryTarget implements ImportTarget {
                     key.expiresAt()));
             return;
         }
+        long elements;
         try {
-            fill(key, first, counted);
+            elements = fill(key, first, counted);
         } catch (NotImported | RefusedException | SourceException incomplete) {
             var _ = collections.delete(key.name());
             throw Compatibility.needsUpgrade(incomplete) ? key.needsUpgrade() : incomplete;
+        }
+        // A list that has expired between two pages has only the later ones.
+        if (key.kind() == StoredKind.LIST
+                && key.expiresAt().map(Instant.now()::isBefore).orElse(true)) {
+            requireLength(key, elements);
+        }
+    }
+
+    /** Of the other kinds, two imports at once write the same elements. A list would have those of both. */
+    private void requireLength(SourceKey list, long elements) {
+        long length = collections.inspect(list.name()).map(StoredInfo::size).orElse(elements);
+        if (length != elements) {
+            throw new SourceException(
+                    ExitCode.UNAVAILABLE,
+                    "the list " + DisplayText.line(list.name()) + " has " + length + " elements instead of " + elements
+                            + ", because another import or client writes it");
         }
     }
 
@@ -108,9 +128,13 @@ final class OrdinaryTarget implements ImportTarget {
                 key.expiresAt().map(Instant::toEpochMilli).orElse(0L));
     }
 
-    /** The expiry is set early in case the import is stopped, and again in case it has passed between two pages. */
-    private void fill(SourceKey key, List<SourceItem> first, IntConsumer counted) {
+    /**
+     * Returns the number of elements. The expiry is set early in case the import is stopped, and again in case it has
+     * passed between two pages.
+     */
+    private long fill(SourceKey key, List<SourceItem> first, IntConsumer counted) {
         int calls = 0;
+        long elements = 0;
         for (List<SourceItem> page = first; !page.isEmpty(); page = key.next()) {
             for (Supplier<CompletionStage<?>> call : plan(key, page).calls()) {
                 await(call.get());
@@ -118,11 +142,14 @@ final class OrdinaryTarget implements ImportTarget {
                     expire(key);
                 }
             }
-            counted.accept(key.elementsIn(page));
+            int added = key.elementsIn(page);
+            elements += added;
+            counted.accept(added);
         }
         if (calls > 1) {
             expire(key);
         }
+        return elements;
     }
 
     private void expire(SourceKey key) {

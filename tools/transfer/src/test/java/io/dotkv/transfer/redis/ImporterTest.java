@@ -57,9 +57,9 @@ final class ImporterTest implements ImportTarget {
     }
 
     @Test
-    void aListIsInNoBatch() throws InterruptedException {
+    void aListHasABatchOfItsOwn() throws InterruptedException {
         importKeys(List.of(Kind.STRING, Kind.LIST, Kind.SET), 1);
-        assertThat(calls).containsExactlyInAnyOrder("one LIST", "batch of 2");
+        assertThat(calls).containsExactlyInAnyOrder("batch of 1", "batch of 2");
     }
 
     @Test
