@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** The sizes of partitions at the nodes that have answered, and the estimates of moves that follow from them. Pure. */
 final class PartitionSizes {
-    /* What an idle node copies with about one core, see docs/performance.md. The bytes are an assumption. */
+    /* What an idle node copies with about one core, by tools/peers/elasticity-figures. The bytes are an assumption. */
     private static final long KEYS_PER_SECOND = 30_000;
     private static final long BYTES_PER_SECOND = 50_000_000;
     /** For the steps of a move. */
