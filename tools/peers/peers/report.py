@@ -77,11 +77,13 @@ class Report:
                 [row.title, label, *(_ratio(by_engine.get(engine)) for engine in self._engines)]
                 for (row, label), by_engine in ratios.items()
             ]
+            has_latencies = any(row.kind is Kind.LATENCY for row, _ in ratios)
             parts += [
                 _prose(
                     "Each cell has DotKV's figure divided by that of the other side: the median, the range, and the "
-                    "number of rounds. The figure is throughput, except in the rows of p50, where less is better. "
-                    "A dash means that no round counts."
+                    "number of rounds. The figure is throughput"
+                    + (", except in the rows of p50, where less is better." if has_latencies else ".")
+                    + (" A dash means that no round counts." if any("–" in line for line in lines) else "")
                 ),
                 _table(["load", "against", *(f"`{engine}`" for engine in self._engines)], lines),
             ]
