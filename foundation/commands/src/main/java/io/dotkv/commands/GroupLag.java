@@ -18,7 +18,8 @@ record GroupLag(Reply read, Reply lag) {
     /** So many entries are counted one by one. The rest follows from the counts of their writers. */
     private static final int SAMPLE = 20;
 
-    static GroupLag of(SlotStream stream, Group group) {
+    static GroupLag of(SlotStream stream, Group stored) {
+        Group group = new DoubtedDeliveries(new SlotGroup(stream, stored, stored.digest())).takenBack();
         boolean isShared = group.isContended() || !followsOneWriter(stream, group);
         if (stream.length() == 0 || stream.firstId().isAbove(group.cursor())) {
             return isShared ? counted(stream, group, stream.length()) : byCounter(stream, group);

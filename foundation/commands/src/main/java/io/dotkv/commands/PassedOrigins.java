@@ -54,6 +54,15 @@ public final class PassedOrigins {
         byFirst.put(start, new Run(start, high));
     }
 
+    void remove(Origin origin) {
+        Run run = runFrom(origin.token(), origin.number());
+        if (run != null && run.lastNumber() >= origin.number()) {
+            byFirst.remove(run.first());
+            add(origin.token(), run.first().number(), origin.number() - 1);
+            add(origin.token(), origin.number() + 1, run.lastNumber());
+        }
+    }
+
     List<Run> runs() {
         return List.copyOf(byFirst.values());
     }

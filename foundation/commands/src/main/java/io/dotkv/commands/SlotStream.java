@@ -177,6 +177,11 @@ final class SlotStream {
         return slot.state().hasAllBefore(Kind.STREAM, StreamRecords.nameOf(writer));
     }
 
+    /** See {@link io.dotkv.kernel.collections.KeyState#eventsSinceGap}. */
+    long eventsSinceGap(StreamRecord record) {
+        return slot.state().eventsSinceGap(Kind.STREAM, StreamRecords.nameOf(record));
+    }
+
     /** Whether the record of a writer counts an entry. */
     boolean isCounted(Origin origin) {
         return writers().stream()

@@ -40,7 +40,8 @@ final class SparedEntries {
     SparedEntries(SlotStream stream, StreamId bound) {
         this.stream = stream;
         this.boundWriter = StreamIds.writerOf(bound);
-        for (Group group : stream.walk(Group.class, StreamRecords.GROUPS, false)) {
+        for (Group stored : stream.walk(Group.class, StreamRecords.GROUPS, false)) {
+            Group group = new DoubtedDeliveries(new SlotGroup(stream, stored, stored.digest())).takenBack();
             groups.add(new Progress(
                     new SlotGroup(stream, group, group.digest()),
                     new PassedOrigins(group.passed()),

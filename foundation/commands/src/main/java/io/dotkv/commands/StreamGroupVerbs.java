@@ -180,11 +180,12 @@ final class StreamGroupVerbs {
         if (after != null) {
             return group.answer(consumer, false, history(group, consumer, after, count));
         }
-        GroupDelivery delivery = new GroupDelivery(group.stream(), group.state(), count);
+        DoubtedDeliveries doubted = new DoubtedDeliveries(group);
+        GroupDelivery delivery = new GroupDelivery(group.stream(), doubted.takenBack(), count);
         List<Entry> pending = words.size() > 4 ? List.of() : delivery.entries();
         pending.forEach(entry -> group.assign(entry, consumer, slot.nowMillis(), 1));
         Group advanced = delivery.advanced();
-        if (!advanced.equals(group.state())) {
+        if (doubted.exist() || !advanced.equals(group.state())) {
             group.stream().put(advanced);
         }
         return group.answer(
@@ -196,6 +197,7 @@ final class StreamGroupVerbs {
     private static Reply isReady(List<Bytes> words, Slot slot) {
         SlotGroup group = SlotGroup.existing(new SlotStream(slot), words.getFirst());
         return Reply.of(historyAfter(words.get(1)) != null
+                || new DoubtedDeliveries(group).exist()
                 || !new GroupDelivery(group.stream(), group.state(), 1)
                         .advanced()
                         .equals(group.state()));

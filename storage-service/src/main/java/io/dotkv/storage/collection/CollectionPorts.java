@@ -1,16 +1,21 @@
 package io.dotkv.storage.collection;
 
+import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Feature;
+import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.Concurrency;
+import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.Resets;
+import io.dotkv.kernel.types.RowEdit;
 import io.dotkv.storage.feed.HistoryWriter;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.write.RowWriter;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What collections use of their replica. */
@@ -55,6 +60,24 @@ public record CollectionPorts(RowWriter rows, ElementIndexes indexes, HistoryWri
     public Delta withResets(Delta write, Row before, long wallMillis) {
         Concurrency concurrency = before.leaves().isEmpty() ? null : peers.concurrency(rows.clock());
         return concurrency == null ? write : Resets.recorded(write, before, concurrency, wallMillis);
+    }
+
+    /** Stages a change that no client has asked for, and that cannot fail. */
+    void write(Actor own, Key key, Row before, long wallMillis, Consumer<RowEdit> change) {
+        RowEdit edit = new RowEdit();
+        change.accept(edit);
+        try {
+            Delta delta = edit.draft(
+                            key,
+                            before.fill(rows.clock()),
+                            history.next(own, key),
+                            HybridTime.ofMillis(wallMillis),
+                            wallMillis)
+                    .delta(peers.everywhere(rows.clock()));
+            rows.join(history.record(withResets(delta, before, wallMillis), before, wallMillis, false), before);
+        } catch (ImpossibleChangeException e) {
+            throw new IllegalStateException("marks, heads and records can always be written", e);
+        }
     }
 
     /** @throws NotServedException if the row is damaged */

@@ -6,7 +6,6 @@ import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Feature;
-import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
@@ -15,7 +14,6 @@ import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.types.Cancels;
 import io.dotkv.kernel.types.ElementLeaves;
-import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.PageLeaves;
 import io.dotkv.kernel.types.RowEdit;
@@ -354,20 +352,6 @@ public final class CollectionSweep {
     }
 
     private void write(Key key, Row before, Turn turn, Consumer<RowEdit> change) {
-        RowEdit edit = new RowEdit();
-        change.accept(edit);
-        RowWriter rows = ports.rows();
-        try {
-            Dot next = ports.history().next(turn.own, key);
-            Delta delta = edit.draft(
-                            key, before.fill(rows.clock()), next, HybridTime.ofMillis(turn.nowMillis), turn.nowMillis)
-                    .delta(ports.peers().everywhere(rows.clock()));
-            rows.join(
-                    ports.history()
-                            .record(ports.withResets(delta, before, turn.nowMillis), before, turn.nowMillis, false),
-                    before);
-        } catch (ImpossibleChangeException e) {
-            throw new IllegalStateException("marks and heads can always be written", e);
-        }
+        ports.write(turn.own, key, before, turn.nowMillis, change);
     }
 }

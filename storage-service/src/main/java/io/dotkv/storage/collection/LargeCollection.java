@@ -90,6 +90,10 @@ final class LargeCollection implements AutoCloseable {
         return !leaves.isEmpty() && ports.rows().clock().base().containsAll(Row.dotsOf(leaves));
     }
 
+    long eventsSinceGap(Bytes name) {
+        return GroupDoubts.eventsSinceGap(leaves(name), ports.rows().clock());
+    }
+
     @Nullable
     Row knownRow(Key key) {
         return known.get(key);

@@ -106,6 +106,10 @@ final class StoredCollection {
         return large != null && large.hasAllBefore(name);
     }
 
+    long eventsSinceGap(Bytes name) {
+        return large == null ? 0 : large.eventsSinceGap(name);
+    }
+
     /** The index knows nothing of inline elements. */
     @Nullable
     GroupIndex groupIndex() {

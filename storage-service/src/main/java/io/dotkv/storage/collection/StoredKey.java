@@ -252,6 +252,11 @@ public final class StoredKey implements KeyState, AutoCloseable {
     }
 
     @Override
+    public long eventsSinceGap(Kind kind, Bytes name) {
+        return collection(kind).eventsSinceGap(name);
+    }
+
+    @Override
     public @Nullable GroupIndex groupIndex() {
         return collection(Kind.STREAM).groupIndex();
     }

@@ -11,6 +11,8 @@ import io.dotkv.kernel.Retirements;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.feed.FeedPosition;
+import io.dotkv.storage.collection.CollectionPorts;
+import io.dotkv.storage.collection.GroupDoubts;
 import io.dotkv.storage.feed.HistoryWriter;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EventLog;
@@ -31,6 +33,7 @@ final class ActorRetirement {
     private final PartitionId partition;
     private final RowWriter rows;
     private final HistoryWriter history;
+    private final GroupDoubts groups;
     private final RetiredActors retired;
     private final EventLog log;
     private final List<Closed> recent = new CopyOnWriteArrayList<>();
@@ -38,10 +41,11 @@ final class ActorRetirement {
     /** The actors before one were retired when the replica had these events of their node, and this floor. */
     private record Closed(Actor first, int floor, DotSet ends) {}
 
-    ActorRetirement(PartitionId partition, RowWriter rows, HistoryWriter history, RetiredActors retired, EventLog log) {
+    ActorRetirement(PartitionId partition, CollectionPorts ports, RetiredActors retired, EventLog log) {
         this.partition = partition;
-        this.rows = rows;
-        this.history = history;
+        this.rows = ports.rows();
+        this.history = ports.history();
+        this.groups = new GroupDoubts(ports);
         this.retired = retired;
         this.log = log;
     }
@@ -111,6 +115,7 @@ final class ActorRetirement {
             return;
         }
         try {
+            groups.keep(own, key, wallMillis);
             Row row = rows.row(key);
             history.rewrite(own, key, row, row.leaves(), wallMillis, false);
         } catch (DamagedRowException e) {

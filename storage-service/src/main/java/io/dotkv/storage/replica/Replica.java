@@ -104,15 +104,15 @@ public final class Replica {
         this.rows = new RowWriter(engine, store, log, retired, new HotRows(table));
         FullAnswers answers = rows.answers();
         HistoryWriter history = new HistoryWriter(partition, rows, settings.history());
-        ActorRetirement retirement = new ActorRetirement(partition, rows, history, retired, log);
-        PullTaker pulls = new PullTaker(rows, log, catchUp, retired, answers);
-        this.replicatedWrites = new ReplicatedWrites(rows, retirement, pulls, engine, settings.rangeBytes());
         PeerFormats formats = new PeerFormats(engine, store.keys());
         PeerProgress peers = new PeerProgress(formats);
         this.indexes = new ElementIndexes(rows, engine, store.keys());
         rows.staging().listen(indexes);
         this.memory = new ReplicaMemory(rows, indexes, settings.summaryBytes());
         CollectionPorts collections = new CollectionPorts(rows, indexes, history, peers);
+        ActorRetirement retirement = new ActorRetirement(partition, collections, retired, log);
+        PullTaker pulls = new PullTaker(rows, log, catchUp, retired, answers);
+        this.replicatedWrites = new ReplicatedWrites(rows, retirement, pulls, engine, settings.rangeBytes());
         this.commands = new CommandRunner(collections, settings.keyLimits().valueBytes());
         this.expiry = new ExpirySweep(collections, commands.latches(), engine, store.keys());
         rows.staging().preview(expiry.notices());

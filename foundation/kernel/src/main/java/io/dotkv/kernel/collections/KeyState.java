@@ -71,6 +71,14 @@ public interface KeyState {
      */
     boolean hasAllBefore(Kind kind, Bytes name);
 
+    /**
+     * How many events the writer of an element has issued since the first one that this copy lacks, up to that element.
+     * It is 0 if this copy {@linkplain #hasAllBefore has all before it}.
+     */
+    default long eventsSinceGap(Kind kind, Bytes name) {
+        return 0;
+    }
+
     /** The index of the consumer groups of the stream; null if this copy of the key has none. */
     default @Nullable GroupIndex groupIndex() {
         return null;

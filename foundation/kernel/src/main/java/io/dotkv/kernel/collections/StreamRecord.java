@@ -86,8 +86,11 @@ public sealed interface StreamRecord {
     record Group(Bytes name, StreamId start, StreamId cursor, long entriesRead, List<Run> passed)
             implements StreamRecord {
 
-        /** No entry has the number 0, so nodes that do not know this mark keep it as one of the runs. */
-        private static final Run CONTENDED = new Run(Origin.UNKNOWN, 0);
+        /**
+         * No entry has the number 0, so nodes that do not know the run from here keep it like any other. Its last
+         * number counts the {@linkplain #doubted doubted} deliveries.
+         */
+        private static final Origin CONTENDED = Origin.UNKNOWN;
 
         /** A group that delivers exactly the entries above an id. */
         public static Group after(Bytes name, StreamId id, long entriesRead) {
@@ -96,15 +99,37 @@ public sealed interface StreamRecord {
 
         /** Whether the group has met entries out of their order, or two replicas have changed it concurrently. */
         public boolean isContended() {
-            return passed.stream().anyMatch(run -> run.first().equals(CONTENDED.first()));
+            return passed.stream().anyMatch(run -> run.first().equals(CONTENDED));
         }
 
         /** This group, {@linkplain #isContended contended}. */
         public Group contended() {
-            if (isContended()) {
-                return this;
+            return isContended() ? this : marked(0);
+        }
+
+        /** How many of the latest deliveries may have lost their pending entries. */
+        public long doubted() {
+            for (Run run : passed) {
+                if (run.first().equals(CONTENDED)) {
+                    return run.lastNumber();
+                }
             }
-            List<Run> marked = Stream.concat(passed.stream(), Stream.of(CONTENDED))
+            return 0;
+        }
+
+        /** This group, contended and with at least so many {@linkplain #doubted doubted} deliveries. */
+        public Group doubting(long deliveries) {
+            return marked(Math.max(deliveries, doubted()));
+        }
+
+        public Group undoubted() {
+            return doubted() == 0 ? this : marked(0);
+        }
+
+        private Group marked(long doubted) {
+            List<Run> marked = Stream.concat(
+                            passed.stream().filter(run -> !run.first().equals(CONTENDED)),
+                            Stream.of(new Run(CONTENDED, doubted)))
                     .sorted(Comparator.comparing(Run::first))
                     .toList();
             return new Group(name, start, cursor, entriesRead, marked);
