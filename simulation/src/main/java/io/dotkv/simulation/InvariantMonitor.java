@@ -41,6 +41,7 @@ import java.util.function.BiConsumer;
 final class InvariantMonitor {
     private final Trace trace;
     private final List<Invariant> invariants;
+    private final ClocksCarryLiveActors liveActors = new ClocksCarryLiveActors();
     private final Map<String, Violation> violations = new LinkedHashMap<>();
 
     InvariantMonitor(History history, RunProfile shape, Trace trace) {
@@ -75,8 +76,13 @@ final class InvariantMonitor {
                 new ActorsAreGivenOnce(),
                 new NodesAreReady(),
                 new PartitionsArePlaced(),
-                new ClocksCarryLiveActors(),
+                liveActors,
                 new NoLiveNodeIsDead());
+    }
+
+    /** The invariant that has seen which boot each process really has. */
+    Invariant liveActors() {
+        return liveActors;
     }
 
     void tell(BiConsumer<Invariant, Invariant.Verdict> event) {

@@ -11,7 +11,6 @@ import io.dotkv.simulation.invariant.data.ReplacedWritesStayAway;
 import io.dotkv.simulation.invariant.data.ReplicasAreEqual;
 import io.dotkv.simulation.invariant.data.WritesCountOnce;
 import io.dotkv.simulation.invariant.member.AgreementsAreEqual;
-import io.dotkv.simulation.invariant.member.ClocksCarryLiveActors;
 import io.dotkv.simulation.invariant.member.MembersAgree;
 import io.dotkv.simulation.invariant.member.NoLiveNodeIsDead;
 import io.dotkv.simulation.invariant.member.NodesAreReady;
@@ -123,7 +122,7 @@ final class WorldDriver {
                 new AgreementsAreEqual(),
                 new NodesAreReady(),
                 new PartitionsArePlaced(),
-                new ClocksCarryLiveActors(),
+                world.invariants().liveActors(),
                 new NoLiveNodeIsDead())) {
             invariant.rested(rest, note);
             if (found[0]) {

@@ -129,7 +129,7 @@ final class CommandRounds {
                 }));
     }
 
-    /** The last reads of a consumer group write too, and a delete in another region would miss what is on its way. */
+    /** The last reads of a history can write too, and a delete in another region would miss what is on its way. */
     CompletableFuture<?> awaitOtherRegions() {
         long endNanos = ports.nowNanos() + CROSSING_SECONDS * 1_000 * ClientPorts.MILLI;
         return ports.place().regions().isEmpty()

@@ -49,6 +49,7 @@ public final class DeletingClient implements CheckedClients {
     public CompletableFuture<?> finish(FinalState rest) {
         return work.thenCompose(_ -> rounds.check(
                         history, "SizesFollowElements", "A collection has as many elements as its size says."))
+                .thenCompose(_ -> rounds.awaitOtherRegions())
                 .thenCompose(_ -> rounds.insist(new Pipeline(0, List.of("DEL " + DeletedCollection.KEY), _ -> {})))
                 .thenCompose(_ -> rounds.awaitSweeps());
     }
