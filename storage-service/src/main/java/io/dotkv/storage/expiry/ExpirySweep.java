@@ -57,8 +57,11 @@ public final class ExpirySweep {
     private int spent;
     private final LongAdder expiredRows = new LongAdder();
 
-    /** No mark is before this wall time; 0 while there are no marks. */
+    /** No removal has been due since before this wall time; 0 while there are no marks. */
     private volatile long sweptMillis;
+
+    /** Whether the last sweep has found the index empty, so that all present marks were made after it. */
+    private boolean wasEmpty;
 
     public ExpirySweep(CollectionPorts ports, Latches latches, Engine engine, EngineKeys keys) {
         this.rows = ports.rows();
@@ -122,12 +125,16 @@ public final class ExpirySweep {
             // The engine has noted it, and is rebuilt at the next start.
             return 0;
         }
+        // A mark can be made for a time that is long past, but it cannot have been due before it was made.
+        long earliestMillis = wasEmpty ? passedMillis : sweptMillis;
+        wasEmpty = marks.isEmpty() && index.isEmpty();
         if (!index.isChanged() && marks.size() < limit) {
             sweptMillis = index.isEmpty() ? 0 : passedMillis;
         }
         spent = 0;
         for (ExpiryIndex.Mark mark : marks) {
-            sweptMillis = mark.millis();
+            boolean isUndated = earliestMillis == 0 && mark.millis() <= CollectionSweep.AT_ONCE;
+            sweptMillis = isUndated ? passedMillis : Math.max(earliestMillis, mark.millis());
             if (spent >= limit) {
                 index.putBack(mark);
                 break;

@@ -51,6 +51,24 @@ class KeyEstimateTest {
         assertThat(meanwhile).containsOnly(2_000L);
     }
 
+    @Test
+    void anOldSampleIsNotReusedWhileTheNextOneIsTaken() {
+        fillTo(1);
+        assertThat(estimate.recentKeys(engine, 0)).isEqualTo(1);
+        fillTo(2);
+        List<Long> meanwhile = new ArrayList<>();
+        Engine slow = new ForwardingEngine(engine) {
+            @Override
+            public Cursor scan(byte[] from, byte[] to) {
+                meanwhile.add(estimate.recentKeys(engine, 1_200 * SECOND));
+                return super.scan(from, to);
+            }
+        };
+
+        assertThat(estimate.recentKeys(slow, 1_200 * SECOND)).isEqualTo(2);
+        assertThat(meanwhile).containsOnly(2L);
+    }
+
     private void fillTo(int keys) {
         Engine.Batch batch = new Engine.Batch();
         for (int number = 0; number < keys; number++) {

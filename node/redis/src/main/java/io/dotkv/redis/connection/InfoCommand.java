@@ -81,7 +81,7 @@ final class InfoCommand implements Handler.Local {
         this.counters = counters;
         this.tracking = tracking;
         this.parameters = parameters;
-        this.keyspace = new KeyspaceEstimate(node.keys().sizes());
+        this.keyspace = new KeyspaceEstimate(node.keys().sizes(), System::nanoTime);
         this.port = port;
         this.node = node;
     }
@@ -94,7 +94,7 @@ final class InfoCommand implements Handler.Local {
                 || !Collections.disjoint(asked, ALL)
                 || ((asked.isEmpty() || asked.contains("default")) && !ON_REQUEST.contains(name));
         CompletionStage<List<DatabaseSize>> sizes =
-                isAsked.test("keyspace") ? keyspace.get() : CompletableFuture.completedFuture(List.of());
+                isAsked.test("keyspace") ? keyspace.get(session.scheduler()) : CompletableFuture.completedFuture(List.of());
         return port.survey(client -> waitingOf(client.session()))
                 .thenApply(ofClients -> ofClients.stream().flatMap(Set::stream).toList())
                 .thenCombineAsync(
