@@ -41,7 +41,9 @@ final class JobsInDatabases {
     }
 
     private static void create(RespClient client) {
-        assertThat(client.text("FUNCTION", "LOAD", "REPLACE", LIBRARY)).isEqualTo("jobs");
+        Calls.await(
+                "the library is loaded",
+                () -> client.text("FUNCTION", "LOAD", "REPLACE", LIBRARY).equals("jobs"));
         assertThat(client.text("XGROUP", "CREATE", "upgrade:jobs", "workers", 0, "MKSTREAM"))
                 .isEqualTo("OK");
     }

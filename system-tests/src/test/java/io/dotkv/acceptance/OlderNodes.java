@@ -20,10 +20,12 @@ final class OlderNodes {
         return count.get() > 0;
     }
 
-    /** Runs the stop of one of them. */
+    /** Runs the stop of a node, which is one of the older nodes if any are left. */
     void stop(Runnable stop) {
-        isOneStopping = true;
-        stopsBegun.incrementAndGet();
+        if (exist()) {
+            isOneStopping = true;
+            stopsBegun.incrementAndGet();
+        }
         stop.run();
         isOneStopping = false;
     }

@@ -17,6 +17,8 @@ record Release(String commit) {
 
     static final String SINCE_THIRD = "io.dotkv.acceptance.Release#sinceThird";
 
+    static final String SINCE_FIFTH = "io.dotkv.acceptance.Release#sinceFifth";
+
     static final String LAST = "io.dotkv.acceptance.Release#lastOrAll";
 
     private static final Path FOLDER = Path.of("releases");
@@ -34,6 +36,16 @@ record Release(String commit) {
     /** Those that have three engines, collections, the Redis port, HTTP and client libraries. */
     static List<Release> sinceThird() {
         return all().stream().skip(2).toList();
+    }
+
+    /** Those that have a dump in RDB, and the folders of a cluster of two regions. */
+    static List<Release> sinceFifth() {
+        return all().stream().skip(4).toList();
+    }
+
+    /** Whether its transcripts import and check files of Redis. */
+    boolean hasTransfers() {
+        return sinceFifth().contains(this);
     }
 
     /** Whether its data folder has event files and a journal. A folder without them gets them by a migration. */

@@ -69,6 +69,11 @@ final class ReleasedCommandsTest {
     void aNodeHasTheRoutesAndRedisCommandsAndAnswersAlike(Release release) throws IOException {
         int redis = RunningNode.freePort();
         Files.writeString(folder.resolve("pairs.tsv"), "loaded\tvalue\n");
+        if (release.hasTransfers()) {
+            for (String input : List.of("commands.aof", "redis.conf")) {
+                Files.copy(release.file(input), folder.resolve(input));
+            }
+        }
         try (RunningNode node = new RunningNode("n1", RunningNode.freePort(), folder)) {
             // A script of the transcript has thousands of writes, which must not wait for a busy disk in turn.
             node.startWith(
@@ -82,8 +87,10 @@ final class ReleasedCommandsTest {
                             "periodic")
                     .awaitServing();
             JsonFacts compared = release.isFirst() ? JsonFacts.NAMES : JsonFacts.TYPES;
-            assertThat(Transcript.of(release.lines("writes.txt"))
-                            .differences(compared, folder, "--endpoint", node.endpoint()))
+            List<String> writes = release.lines("writes.txt").stream()
+                    .map(line -> line.replace("<redis>", "redis://127.0.0.1:" + redis))
+                    .toList();
+            assertThat(Transcript.of(writes).differences(compared, folder, "--endpoint", node.endpoint()))
                     .isEmpty();
             if (release.hasRedis()) {
                 assertKept(release, "routes.txt", InterfaceFacts.ofRoutes(node.endpoint()));

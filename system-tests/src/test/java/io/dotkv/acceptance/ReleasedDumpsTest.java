@@ -64,6 +64,22 @@ final class ReleasedDumpsTest {
         assertHasTheDumpOf(release);
     }
 
+    /** The strict keys are database 1 of the dump, so the importing node has an ordinary database of that number. */
+    @ParameterizedTest
+    @MethodSource(Release.SINCE_FIFTH)
+    void anRdbDumpIsImportedWhole(Release release, @TempDir Path folder) {
+        int port = RunningNode.freePort();
+        try (RunningNode target = new RunningNode("n1", RunningNode.freePort(), folder, "--engine", "memory")) {
+            target.startWith("--redis", "127.0.0.1:" + port, "--redis-strict-database", "none")
+                    .awaitServing()
+                    .command("import", release.file("dump.rdb").toString());
+            assertThat(new RedisTranscript(release.lines("redis-reads.txt"))
+                            .ofBackup()
+                            .differences(port))
+                    .isEmpty();
+        }
+    }
+
     @ParameterizedTest
     @MethodSource(Release.SINCE_SECOND)
     void aFullAndAnIncrementalBackupAreRestored(Release release, @TempDir Path folder) throws IOException {

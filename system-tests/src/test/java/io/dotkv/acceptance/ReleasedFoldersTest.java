@@ -95,6 +95,36 @@ final class ReleasedFoldersTest {
         }
     }
 
+    /** One region has resets, expiries and removals that the other has not got, and a job waits for its return. */
+    @ParameterizedTest
+    @MethodSource(Release.SINCE_FIFTH)
+    void theFoldersOfTwoRegionsMergeAndReturnAnUnconfirmedJob(Release release) throws IOException {
+        release.unpack("regions.tar.gz", folder);
+        int seed = RunningNode.freePort();
+        int otherRedis = RunningNode.freePort();
+        try (RunningNode eu = openedIn("eu", seed, seed, redis);
+                RunningNode us = openedIn("us", RunningNode.freePort(), seed, otherRedis)) {
+            eu.awaitServing();
+            us.awaitServing();
+            eu.command("cluster", "converge", "--wait");
+            RedisTranscript merged = new RedisTranscript(release.lines("redis-merged.txt"));
+            assertThat(merged.differences(redis)).isEmpty();
+            assertThat(merged.differences(otherRedis)).isEmpty();
+            assertUndamaged(eu);
+            try (RespClient client = RespClient.to(redis)) {
+                Calls.await(
+                        "the job has returned",
+                        () -> client.text("LINDEX", "unconfirmed", 0).equals("job"));
+            }
+        }
+    }
+
+    private RunningNode openedIn(String region, int port, int seed, int redisPort) {
+        return new RunningNode(region, port, folder, "--region", region, "--seeds", "localhost:" + seed)
+                .with("--expect", "2", "--replicas", "eu=1,us=1", "--accept-copy", "--redis-redeliver")
+                .startWith("--redis", "127.0.0.1:" + redisPort);
+    }
+
     private static void assertUndamaged(RunningNode node) {
         assertThat(JsonFacts.VALUES.of(Calls.command(node.endpoint(), "scrub", "-o", "json")))
                 .contains("[0].damagedRows = 0", "[0].unreadable = 0");

@@ -46,7 +46,11 @@ final class RollingUpgradeTest {
         try (RunningCluster cluster =
                 new RunningCluster(3, node -> ofRelease(node).withRedis().start(), "--partitions", "16")) {
             Faults faults = new Faults(cluster.nodes(), random);
-            OlderNodes older = new OlderNodes(cluster.nodes().size());
+            // Only nodes that do not rank the attempts of a write are an excuse for a second attempt that stays.
+            OlderNodes older = new OlderNodes(
+                    Feature.RANKED_ATTEMPTS.isIn(formatOf(cluster.node(1)))
+                            ? 0
+                            : cluster.nodes().size());
             List<Workload> workloads = DrillTest.workloads(faults, seed, older);
             JobsInDatabases jobs = new JobsInDatabases(cluster.nodes());
             boolean hasFamilies = Feature.REDIS_FAMILIES.isIn(formatOf(cluster.node(1)));

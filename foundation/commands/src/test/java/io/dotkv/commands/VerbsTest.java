@@ -214,12 +214,12 @@ class VerbsTest {
     /** A node takes a verb that it does not know for a malformed call. The numbers are those of the releases. */
     @Test
     void noVerbClaimsAFormatWhoseReleaseLacksIt() {
-        assertThat(Stream.of(4, 5)
+        assertThat(Stream.of(4, 5, 6)
                         .map(format -> Verbs.all().stream()
                                 .filter(verb -> verb.feature().isIn(format))
                                 .count()))
                 .as("a new verb names the feature that it needs, with Verb.needing")
-                .containsExactly(114L, 173L);
+                .containsExactly(114L, 173L, 184L);
     }
 
     @Test
