@@ -214,12 +214,15 @@ record NodeSettings(
      */
     record Joining(DiscoverySettings discovery, int expect, boolean isJoinOnly) {}
 
-    /** @param level of the commands in the available databases */
+    /**
+     * @param level of the commands in the available databases
+     * @param redelivering the numbers of the databases in which the elements of unconfirmed pops return
+     */
     record RedisChoice(
             HostPort listen,
             Consistency level,
             boolean runsScripts,
-            boolean redelivers,
+            Set<Integer> redelivering,
             boolean isClusterMode,
             OptionalInt strictDatabase,
             DeclaredCaches caches,

@@ -3,6 +3,7 @@ package io.dotkv.launcher.node;
 import io.dotkv.cli.api.HostPortConverter;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cluster.api.state.KeyspaceSettings;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.connection.LocalSentinel;
 import io.dotkv.redis.pubsub.EventLetters;
@@ -11,6 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -49,10 +53,30 @@ final class RedisOptions {
 
     @Option(
             names = "--redis-redeliver",
+            arity = "0..1",
+            paramLabel = "DATABASES",
             fallbackValue = "true",
             description = "Return what a blocking pop has delivered if the connection ends before the client's next "
-                    + "command. Give it to all nodes.")
-    private boolean redelivers;
+                    + "command, up to three times. It holds in all databases, or in those named, such as db0,db2. "
+                    + "Give it to all nodes. Default: off.")
+    private String redelivering = "off";
+
+    /** A file of options takes a lone 0 or 1 for off and on, so these two never name a database. */
+    private Set<Integer> redelivering() {
+        if (redelivering.matches("(?i)false|off|")) {
+            return Set.of();
+        } else if (redelivering.matches("(?i)true|on")) {
+            return IntStream.range(0, DatabaseKeys.COUNT).boxed().collect(Collectors.toSet());
+        }
+        List<String> names = List.of(redelivering.strip().split("\\s*,\\s*", -1));
+        UsageException.refuse(
+                redelivering.strip().matches("[01]")
+                        || !names.stream().allMatch(name -> name.matches("(db)?([0-9]|1[0-5])")),
+                "--redis-redeliver takes true, false, or databases from db0 to db15, such as db0,db2");
+        return names.stream()
+                .map(name -> Integer.parseInt(name.replace("db", "")))
+                .collect(Collectors.toSet());
+    }
 
     @Option(
             names = "--redis-cluster",
@@ -129,7 +153,7 @@ final class RedisOptions {
                 listen,
                 level,
                 !noScripts,
-                redelivers,
+                redelivering(),
                 isClusterMode,
                 strict,
                 caches.caches(strict.orElse(KeyspaceSettings.DEFAULT.strictDatabase())),

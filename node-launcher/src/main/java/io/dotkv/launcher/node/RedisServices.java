@@ -99,7 +99,8 @@ final class RedisServices {
         Databases.Listeners listeners = new Databases.Listeners(events.listener(commands), lines);
         Databases databases = new Databases(api, ports.clock(), ports.random(), ofDatabases, listeners);
         databases.home(Objects.requireNonNull(layers.replication()).home());
-        this.unconfirmed = choice.redelivers() ? unconfirmedPops(layers, ports, ofDatabases, listeners) : null;
+        this.unconfirmed =
+                choice.redelivering().isEmpty() ? null : unconfirmedPops(layers, ports, ofDatabases, listeners);
         Observation observation = new Observation(layers.bus(), settings.memory());
         LocalStorage storage = layers.storage();
         Sessions sessions = new Sessions(
@@ -168,12 +169,12 @@ final class RedisServices {
     }
 
     /** Elements return in the name of the node, so no roles are checked. */
-    private static UnconfirmedPops unconfirmedPops(
+    private UnconfirmedPops unconfirmedPops(
             Layers layers, Ports ports, DatabaseSettings settings, Databases.Listeners listeners) {
         LocalReplication layer = Objects.requireNonNull(layers.replication());
         ClientApi own = new LocalClientApi(layer, ports.clock());
         Databases databases = new Databases(own, ports.clock(), ports.random(), settings, listeners);
-        return new UnconfirmedPops(layer, databases, ports.scheduler(), ports.random());
+        return new UnconfirmedPops(layer, databases, choice.redelivering(), ports.scheduler(), ports.random());
     }
 
     private static NodeFacts.Disk diskOf(NodeSettings.StorageChoice storage) {

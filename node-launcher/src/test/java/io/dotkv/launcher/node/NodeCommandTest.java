@@ -81,6 +81,20 @@ class NodeCommandTest {
     }
 
     @Test
+    void redeliveryTakesTheDatabasesThatItNames() {
+        assertThat(settings("--redis=127.0.0.1:0", "--redis-redeliver", "db0,db12")
+                        .redis()
+                        .orElseThrow()
+                        .redelivering())
+                .containsExactlyInAnyOrder(0, 12);
+        for (String value : List.of("0", "1", "db16", "db2,", "all")) {
+            assertThatThrownBy(() -> settings("--redis=127.0.0.1:0", "--redis-redeliver=" + value))
+                    .isInstanceOf(UsageException.class)
+                    .hasMessageContaining("such as db0,db2");
+        }
+    }
+
+    @Test
     void cachesAreDeclaredByDatabase() {
         var caches = settings("--redis=127.0.0.1:0", "--redis-maxmemory=1k,2=1mb", "--redis-maxmemory=2=2KB")
                 .redis()

@@ -108,6 +108,27 @@ class OptionsFileTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --redis-redeliver              | 16
+            --redis-redeliver --insecure   | 16
+            --redis-redeliver=TRUE         | 16
+            --redis-redeliver=false        | 0
+            redis-redeliver = 1            | 16
+            DOTKV_REDIS_REDELIVER=0        | 0
+            redis-redeliver: off           | 0
+            --redis-redeliver=db0          | 1
+            --redis-redeliver db1, db15    | 2
+            redis-redeliver = 0,2,3        | 3
+            """)
+    void redeliveryIsAFlagThatCanAlsoNameDatabases(String line, int databases) throws IOException {
+        assertThat(settings("--redis 127.0.0.1:0\n" + line)
+                        .redis()
+                        .orElseThrow()
+                        .redelivering())
+                .hasSize(databases);
+    }
+
     @Test
     void theSampleIsOneNodeOnLoopbackWhoseFolderComesFromElsewhere() throws IOException {
         assertThat(read(Files.readString(SAMPLE))).containsExactly("--listen", "localhost:3001");

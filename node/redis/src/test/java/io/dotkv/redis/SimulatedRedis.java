@@ -91,7 +91,7 @@ public final class SimulatedRedis implements AutoCloseable {
     private final List<FaultyLines> programLines = new ArrayList<>();
     private final List<ProgramHost> hosts = new ArrayList<>();
     private final int[] operations = new int[NAMES.size()];
-    private final boolean redelivers;
+    private final Set<Integer> redelivering;
     private final List<UnconfirmedPops> unconfirmed = new ArrayList<>();
     private boolean areBusesStalled;
     private boolean isUpgrading;
@@ -104,12 +104,12 @@ public final class SimulatedRedis implements AutoCloseable {
     private KeyspaceSettings settings = KeyspaceSettings.DEFAULT;
 
     public SimulatedRedis() {
-        this(false);
+        this(Set.of());
     }
 
-    /** @param redelivers as the option {@code --redis-redeliver} */
-    public SimulatedRedis(boolean redelivers) {
-        this.redelivers = redelivers;
+    /** @param redelivering the databases that the option {@code --redis-redeliver} names */
+    public SimulatedRedis(Set<Integer> redelivering) {
+        this.redelivering = redelivering;
         buses = NAMES.stream().map(this::newBus).toList();
         for (Bus bus : buses) {
             bus.follow(NAMES.stream().map(SimulatedRedis::member).toList());
@@ -225,8 +225,9 @@ public final class SimulatedRedis implements AutoCloseable {
                 Databases.Listeners.of(lines)));
         sessions.databases().home(replicas.layer(node).home());
         UnconfirmedPops pops = null;
-        if (redelivers) {
-            pops = new UnconfirmedPops(replicas.layer(node), sessions.databases(), time, new SeededRandom(node));
+        if (!redelivering.isEmpty()) {
+            pops = new UnconfirmedPops(
+                    replicas.layer(node), sessions.databases(), redelivering, time, new SeededRandom(node));
             pops.start();
             unconfirmed.add(pops);
         }

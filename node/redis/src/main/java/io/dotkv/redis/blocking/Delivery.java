@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +31,8 @@ final class Delivery {
     /** Other commands on the key wait for the end of a claim, so a client that reads slowly must not keep it longer. */
     private static final long SENDING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+
     private final Session session;
     private final CommandSpec command;
     private final int database;
@@ -40,7 +43,7 @@ final class Delivery {
         this.session = session;
         this.command = command;
         this.database = session.database();
-        this.unconfirmed = unconfirmed;
+        this.unconfirmed = unconfirmed != null && unconfirmed.serves(database) ? unconfirmed : null;
     }
 
     /**
@@ -55,16 +58,18 @@ final class Delivery {
         }
         session.connection().send(reply, command);
         session.connection().flush();
-        CompletionStage<Boolean> sent = session.connection().sent();
-        CompletableFuture<Boolean> arrived = (unconfirmed == null
-                        ? sent
-                        : sent.thenCompose(isSent -> isSent ? session.nextRequest() : sent))
-                .toCompletableFuture();
+        CompletableFuture<Boolean> sent = session.connection().sent().toCompletableFuture();
+        CompletableFuture<Boolean> arrived =
+                unconfirmed == null ? sent : sent.thenCompose(isSent -> isSent ? session.nextRequest() : sent);
         return atMostSendingTime(sent).thenCompose(_ -> {
-            if (arrived.isDone()) {
-                return arrived.resultNow() ? remove(claimed) : leave(claimed, undo);
+            if (sent.isDone() && !sent.resultNow()) {
+                return leave(claimed, undo);
+            } else if (unconfirmed != null) {
+                return removeUnconfirmed(unconfirmed, claimed, undo, arrived);
             }
-            return record(undo).thenCompose(row -> remove(claimed).thenRun(() -> afterRemoval(arrived, row, undo)));
+            return remove(claimed).thenRun(() -> {
+                var _ = sent.thenCompose(isSent -> isSent ? DONE : leave(null, undo));
+            });
         });
     }
 
@@ -76,21 +81,35 @@ final class Delivery {
         return ended.thenRun(timer::cancel);
     }
 
-    /** Gives nothing if no record was written, as in a full storage. Its queues must still be able to drain. */
-    private CompletionStage<Optional<UnconfirmedPops.Row>> record(List<Command> undo) {
-        return unconfirmed == null
-                ? CompletableFuture.completedFuture(Optional.empty())
-                : unconfirmed
-                        .add(new PopRecord(database, session.caller().isStrict(database), undo))
-                        .thenApplyAsync(row -> row, session.scheduler()::execute);
+    /**
+     * Removes the elements so that they can return. A full storage takes no record, and its queues must still drain.
+     */
+    private CompletionStage<Void> removeUnconfirmed(
+            UnconfirmedPops pops,
+            Pop.@Nullable Claimed claimed,
+            List<Command> undo,
+            CompletableFuture<Boolean> arrived) {
+        Executor here = session.scheduler()::execute;
+        boolean isStrict = session.caller().isStrict(database);
+        return pops.counts().take(database, undo).thenCompose(counts -> {
+            List<Command> rest = counts.undo();
+            CompletionStage<Optional<UnconfirmedPops.Row>> recorded = rest.isEmpty() || arrived.getNow(false)
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : pops.add(new PopRecord(database, isStrict, rest));
+            return recorded.thenComposeAsync(
+                    row -> remove(claimed).thenRun(() -> {
+                        var _ = arrived.thenCompose(hasArrived -> hasArrived ? DONE : counts.raise())
+                                .thenRunAsync(() -> end(pops, row, rest, arrived.resultNow()), here);
+                    }),
+                    here);
+        });
     }
 
-    private void afterRemoval(CompletionStage<Boolean> arrived, Optional<UnconfirmedPops.Row> row, List<Command> undo) {
-        if (unconfirmed != null && row.isPresent()) {
-            var _ = arrived.thenAccept(hasArrived -> unconfirmed.end(row.get(), hasArrived));
-        } else {
-            var _ = arrived.thenCompose(
-                    hasArrived -> hasArrived ? CompletableFuture.completedFuture(null) : leave(null, undo));
+    private void end(UnconfirmedPops pops, Optional<UnconfirmedPops.Row> row, List<Command> undo, boolean hasArrived) {
+        if (row.isPresent()) {
+            pops.end(row.get(), hasArrived);
+        } else if (!hasArrived && !undo.isEmpty()) {
+            var _ = leave(null, undo);
         }
     }
 

@@ -13,24 +13,20 @@ import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.Requester;
 import io.dotkv.redis.database.Scope;
-import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.ContextToken;
-import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.PageToken;
 import io.dotkv.replication.api.PlainValues;
-import io.dotkv.replication.api.Portion;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.Replication;
 import io.dotkv.replication.api.RequestContext;
-import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.ScanPage;
-import io.dotkv.storage.api.Mutation;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -55,11 +51,12 @@ public final class UnconfirmedPops {
     private static final Bytes PREFIX = Key.RESERVED.concat(Bytes.utf8("pops/"));
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long LEASE_MILLIS = 10_000;
-    private static final int PAGE_ROWS = 1_000;
     private static final RequestContext OWN =
             new RequestContext(Principal.ANONYMOUS, () -> "this node", "redis", "redis", TraceContext.NONE);
 
-    private final Replication rows;
+    private final InternalRows rows;
+    private final ReturnCounts counts;
+    private final Set<Integer> served;
     private final Databases databases;
     private final Scheduler scheduler;
     private final Key lease;
@@ -77,12 +74,26 @@ public final class UnconfirmedPops {
     /** A record that was written, and the context that covers it. */
     record Row(Key key, ContextToken context) {}
 
-    /** @param databases which check no roles */
-    public UnconfirmedPops(Replication rows, Databases databases, Scheduler scheduler, RandomSource random) {
-        this.rows = rows;
+    /**
+     * @param databases which check no roles
+     * @param served the numbers of the databases whose pops wait for a confirmation
+     */
+    public UnconfirmedPops(
+            Replication rows, Databases databases, Set<Integer> served, Scheduler scheduler, RandomSource random) {
+        this.served = new TreeSet<>(served);
         this.databases = databases;
         this.scheduler = scheduler;
         this.lease = new Key(PREFIX.concat(Bytes.utf8(HexFormat.of().toHexDigits(random.nextLong()))));
+        this.rows = new InternalRows(rows, databases, lease.toString());
+        this.counts = new ReturnCounts(this.rows, databases);
+    }
+
+    boolean serves(int database) {
+        return served.contains(database);
+    }
+
+    ReturnCounts counts() {
+        return counts;
     }
 
     /** Holds the lease and sweeps, until {@link #stop}. */
@@ -105,7 +116,7 @@ public final class UnconfirmedPops {
         open.add(key);
         // A node that has just started has no lease yet, and a sweep would take the record for that of a dead node.
         CompletionStage<?> leased = leaseContext.isPresent() ? CompletableFuture.completedFuture(null) : writeLease();
-        return leased.thenCompose(_ -> write(key, record.encode(), Optional.empty(), 0))
+        return leased.thenCompose(_ -> rows.write(key, record.encode(), Optional.empty(), 0))
                 .thenApply(context -> {
                     if (context.isEmpty()) {
                         open.remove(key);
@@ -133,7 +144,7 @@ public final class UnconfirmedPops {
     }
 
     private CompletionStage<?> writeLease() {
-        return write(lease, Bytes.EMPTY, leaseContext, databases.clock().wallMillis() + LEASE_MILLIS)
+        return rows.write(lease, Bytes.EMPTY, leaseContext, databases.clock().wallMillis() + LEASE_MILLIS)
                 .thenAccept(context -> leaseContext = context);
     }
 
@@ -149,17 +160,8 @@ public final class UnconfirmedPops {
         private @Nullable Key lastLease;
 
         CompletionStage<Void> run() {
-            return Requester.repeat(() -> rows.scan(new Operation.Scan(
-                            PREFIX,
-                            page,
-                            PAGE_ROWS,
-                            databases.settings().level(),
-                            Portion.USUAL_BYTES,
-                            false,
-                            databases.deadlineNanos()))
-                    .thenCompose(result -> result instanceof Result.Done<ScanPage>(ScanPage found)
-                            ? take(found)
-                            : CompletableFuture.completedFuture(false)));
+            return Requester.repeat(() -> rows.scan(PREFIX, page)
+                    .thenCompose(found -> found.map(this::take).orElse(CompletableFuture.completedFuture(false))));
         }
 
         private CompletionStage<Boolean> take(ScanPage found) {
@@ -248,37 +250,17 @@ public final class UnconfirmedPops {
 
     /** Gives nothing if the row is absent, or could not be read. */
     private CompletionStage<Optional<PlainValues>> read(Row row) {
-        return rows.read(new Operation.Read(
-                        row.key,
-                        databases.settings().level(),
-                        Optional.of(row.context),
-                        false,
-                        databases.deadlineNanos()))
-                .thenApply(result -> {
-                    if (!(result instanceof Result.Done<PlainValues>(PlainValues found))) {
-                        return Optional.empty();
-                    } else if (found.values().isEmpty()) {
-                        returning.remove(row.key);
-                        return Optional.empty();
-                    }
-                    return Optional.of(found);
-                });
+        return rows.read(row.key, Optional.of(row.context)).thenApply(found -> {
+            if (found.isPresent() && found.get().values().isEmpty()) {
+                returning.remove(row.key);
+                return Optional.empty();
+            }
+            return found;
+        });
     }
 
     private CompletionStage<Void> delete(Key row, ContextToken context) {
         returning.remove(row);
-        return write(row, null, Optional.of(context), 0).thenAccept(_ -> {});
-    }
-
-    /** Gives the context of the write, if it was acknowledged. */
-    private CompletionStage<Optional<ContextToken>> write(
-            Key row, @Nullable Bytes value, Optional<ContextToken> context, long expiresMillis) {
-        Mutation<ContextToken> change =
-                new Mutation.Replace<>(Optional.ofNullable(value), context, expiresMillis, Mutation.Expected.ANYTHING);
-        String id = lease + "/" + numbers.incrementAndGet();
-        return rows.write(new Operation.Write(row, change, databases.settings().level(), id, databases.deadlineNanos()))
-                .thenApply(result -> result instanceof Result.Done<AppliedWrite>(AppliedWrite done)
-                        ? Optional.of(done.context())
-                        : Optional.empty());
+        return rows.delete(row, context);
     }
 }

@@ -7,6 +7,7 @@ import io.dotkv.redis.SessionClient;
 import io.dotkv.redis.SimulatedRedis;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Nested;
@@ -195,7 +196,7 @@ class DeliveryTest {
         private static final Duration LONGER_THAN_A_LEASE = Duration.ofSeconds(15);
 
         @AutoClose
-        private final SimulatedRedis redis = new SimulatedRedis(true);
+        private final SimulatedRedis redis = new SimulatedRedis(Set.of(0, 1, 2));
 
         private SessionClient workerWithAJob(int database) {
             SessionClient worker = redis.client(0, database);
@@ -216,6 +217,86 @@ class DeliveryTest {
             redis.endLease(0);
             redis.pass(LONGER_THAN_A_LEASE);
             redis.client(1, database).expect("LRANGE q 0 -1 > [a, b]");
+        }
+
+        /** Pops on a connection of its own, which ends so long after the reply. */
+        private String popOnce(int node, int database, String pop, int millis) {
+            SessionClient worker = redis.client(node, database);
+            String reply = worker.call(pop);
+            if (millis > 0) {
+                redis.pass(Duration.ofMillis(millis));
+            }
+            worker.disconnect();
+            redis.pass(Duration.ofMillis(100));
+            return reply;
+        }
+
+        @ParameterizedTest
+        @CsvSource(delimiter = '|', textBlock = """
+                0 | 0   | LPUSH q a b    | BRPOP q 1    | aaaabbbb
+                0 | 500 | LPUSH q a b    | BRPOP q 1    | aaaabbbb
+                1 | 20  | RPUSH q a b    | BLPOP q 1    | aaaabbbb
+                2 | 20  | ZADD q 1 a 2 b | BZPOPMIN q 1 | aaaabbbb
+                0 | 20  | LPUSH q a a    | BRPOP q 1    | aaaaaaaa
+                """)
+        void aQueueEndsForWorkersThatOpenAConnectionToAnotherNodeForEachJob(
+                int database, int millis, String fill, String pop, String jobs) {
+            redis.client(0, database).call(fill);
+            for (int turn = 0; turn < jobs.length(); turn++) {
+                assertThat(popOnce(turn, database, pop, millis)).startsWith("[q, " + jobs.charAt(turn));
+            }
+            redis.pass(LONGER_THAN_A_LEASE);
+            redis.client(1, database).expect("EXISTS q > 0");
+        }
+
+        @Test
+        void eachElementOfAPopHasItsOwnCount() {
+            redis.client().expect("ZADD q 2 old > 1");
+            IntStream.range(0, 3).forEach(node -> popOnce(node, 0, "BZPOPMIN q 1", 20));
+            redis.client().expect("ZADD q 1 first 3 last > 2");
+            popOnce(0, 0, "BZMPOP 1 1 q MIN COUNT 3", 20);
+            redis.client().expect("ZRANGE q 0 -1 > [first, last]");
+        }
+
+        @Test
+        void elementsThatAreTooLargeForARecordAreCountedToo() {
+            String large = "x".repeat(600_000);
+            redis.client().expect("RPUSH q a" + large + " > 1\nRPUSH q b" + large + " > 2");
+            for (int left : List.of(2, 2, 2, 0)) {
+                popOnce(0, 0, "BLMPOP 1 1 q LEFT COUNT 2", 20);
+                redis.client().expect("LLEN q > " + left);
+            }
+        }
+
+        @Test
+        void aJobDoesNotInheritTheReturnsOfAnEqualOneThatWasConfirmed() {
+            redis.client().expect("RPUSH q a > 1");
+            IntStream.range(0, 3).forEach(node -> popOnce(node, 0, "BLPOP q 1", 20));
+            redis.client(1, 0).expect("BLPOP q 1 > [q, a]\nRPUSH q a > 1");
+            popOnce(2, 0, "BLPOP q 1", 20);
+            redis.client().expect("LLEN q > 1");
+        }
+
+        @Test
+        void equalJobsOfManyKilledWorkersAllReturn() {
+            redis.client().expect("RPUSH q" + " a".repeat(6) + " > 6");
+            List<SessionClient> workers = IntStream.range(0, 6)
+                    .mapToObj(node -> redis.client(node, 0))
+                    .toList();
+            workers.forEach(worker -> worker.expect("BLPOP q 1 > [q, a]"));
+            redis.pass(A_MOMENT);
+            for (SessionClient worker : workers) {
+                worker.disconnect();
+                redis.pass(A_MOMENT);
+            }
+            redis.client().expect("LLEN q > 6");
+        }
+
+        @Test
+        void nothingReturnsInADatabaseThatTheOptionDoesNotName() {
+            workerWithAJob(3).disconnect();
+            redis.pass(LONGER_THAN_A_LEASE);
+            redis.client(1, 3).expect("LRANGE q 0 -1 > [b]");
         }
 
         @Test

@@ -89,7 +89,7 @@ record OptionsLine(String place, List<Word> words, CommandSpec node) {
             }
         }
         boolean isFlag = !awaitsValue(option.longestName(), node);
-        return isFlag && rest.isEmpty() ? option.longestName() : setting(option.longestName(), isFlag, values);
+        return isFlag && rest.isEmpty() ? option.longestName() : setting(option, values);
     }
 
     private OptionSpec optionNamed(Matcher head) {
@@ -104,7 +104,8 @@ record OptionsLine(String place, List<Word> words, CommandSpec node) {
         return option;
     }
 
-    private String setting(String name, boolean isFlag, List<String> values) {
+    private String setting(OptionSpec option, List<String> values) {
+        String name = option.longestName();
         refuse(values.isEmpty(), name + " has no value");
         values.stream()
                 .filter(word -> values.size() > 1 && word.startsWith("--") && !isOption(word))
@@ -117,7 +118,8 @@ record OptionsLine(String place, List<Word> words, CommandSpec node) {
         refuse(
                 value.matches("~.*|.*\\$[A-Za-z_{(].*"),
                 "the value of " + name + " has ~ or $, which a node does not expand");
-        refuse(isFlag && !value.matches("(?i)true|yes|on|1|false|no|off|0"), name + " is true or false");
+        boolean isFlag = option.arity().min() == 0 && value.matches("(?i)true|yes|on|1|false|no|off|0");
+        refuse(!isFlag && option.arity().max() == 0, name + " is true or false");
         return name + "=" + (isFlag ? Boolean.toString(value.matches("(?i)true|yes|on|1")) : value);
     }
 
