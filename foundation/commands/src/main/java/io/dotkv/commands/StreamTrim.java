@@ -14,6 +14,9 @@ final class StreamTrim {
     /** An approximate trim removes whole blocks of so many entries, so that most commands remove nothing. */
     static final int BLOCK = 100;
 
+    /** The blocks of a small {@code MAXLEN} are half as long as it, but have at least so many entries. */
+    private static final int SMALLEST_BLOCK = 10;
+
     /** A part of a block goes too if it has so many bytes, where Redis ends a block. The lowest entry is the sample. */
     private static final int BLOCK_BYTES = 4096;
 
@@ -84,7 +87,9 @@ final class StreamTrim {
         if (first == null) {
             return allowed;
         }
-        long spared = Math.min(allowed, (first.origin().number() - 1 + allowed) % BLOCK);
+        // A trim that stops at its limit is far from the threshold, and removes the same blocks as Redis.
+        int block = minId == null && allowed == excess ? Math.clamp(maxLength / 2, SMALLEST_BLOCK, BLOCK) : BLOCK;
+        long spared = Math.min(allowed, (first.origin().number() - 1 + allowed) % block);
         return spared * StreamReplies.bytesOf(first) < BLOCK_BYTES ? allowed - spared : allowed;
     }
 

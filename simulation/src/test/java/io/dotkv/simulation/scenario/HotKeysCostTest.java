@@ -41,8 +41,8 @@ class HotKeysCostTest {
         assertThat(cursorsOf("xadd k * f v")).as("without entries").isZero();
         assertThat(cursorsOf("xadd k * f v")).as("with an entry").isZero();
 
-        List<Long> cursors = Stream.generate(() -> cursorsOf("xadd k maxlen ~ 10 * f v"))
-                .limit(300)
+        List<Long> cursors = Stream.generate(() -> cursorsOf("xadd k maxlen ~ 200 * f v"))
+                .limit(490)
                 .toList();
 
         // The first look at the lowest entry opens one. Each block that goes takes two.

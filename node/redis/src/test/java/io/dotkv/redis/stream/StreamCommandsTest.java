@@ -7,12 +7,14 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.SessionClient;
 import io.dotkv.redis.SimulatedRedis;
 import java.time.Duration;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the comparison with Valkey cannot show: waiting, steps and approximate trims. */
@@ -81,6 +83,18 @@ class StreamCommandsTest {
                 XTRIM s MINID ~ 299 > 90
                 XTRIM s MAXLEN ~ 0 > 150
                 XADD s 350-* f v > 350-1""");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 11", "20, 29", "50, 74", "200, 299"})
+    void anApproximateTrimStaysNearASmallThreshold(int threshold, int most) {
+        SessionClient client = filled(0, threshold);
+        IntSummaryStatistics lengths = new IntSummaryStatistics();
+        for (int added = 0; added < 110; added++) {
+            client.call("XADD s MAXLEN ~ " + threshold + " * f v");
+            lengths.accept(Integer.parseInt(client.call("XLEN s")));
+        }
+        assertThat(List.of(lengths.getMin(), lengths.getMax())).containsExactly(threshold, most);
     }
 
     @Test
