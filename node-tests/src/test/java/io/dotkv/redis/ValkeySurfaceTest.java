@@ -68,6 +68,44 @@ final class ValkeySurfaceTest {
         }
     }
 
+    @Test
+    void getKeysFindsTheKeysThatValkeyFinds(@TempDir Path directory) throws IOException {
+        try (ValkeyServer server = ValkeyServer.start(directory);
+                RespClient valkey = server.client();
+                RespClient node = SharedNode.redis()) {
+            List<String> requests = new ArrayList<>(List.of(
+                    "sort a by store get store",
+                    "sort a store b store c",
+                    "sort_ro a store b",
+                    "georadiusbymember a store 1 m",
+                    "zunionstore a 3 b c",
+                    "lmpop 0 a left",
+                    "xread count 1 block 1",
+                    "eval script 0",
+                    "object help"));
+            Set<String> ours = docsOf(node.call("COMMAND", "DOCS")).keySet();
+            docsOf(valkey.call("COMMAND", "DOCS")).forEach((name, docs) -> {
+                for (List<String> form : formsOf(argumentsOf(docs))) {
+                    if (ours.contains(name) && form.contains("@")) {
+                        requests.add(name.replace('|', ' ') + " " + withDistinctKeys(form));
+                    }
+                }
+            });
+
+            // Valkey runs this request, and yet finds no keys in it.
+            requests.remove("pfmerge k0");
+
+            assertThat(requests).hasSizeGreaterThan(300).allSatisfy(request -> {
+                Object[] words = ("command getkeys " + request).split(" ", -1);
+                assertThat(node.text(words)).as(request).isEqualTo(valkey.text(words));
+            });
+        }
+    }
+
+    private static String withDistinctKeys(List<String> form) {
+        return Pattern.compile("@").matcher(String.join(" ", form)).replaceAll(key -> "k" + key.start());
+    }
+
     /** Empty if there is none. */
     private static String faultOf(
             String name, List<String> form, @Nullable Map<String, Object> docs, RespClient node, RespClient valkey) {

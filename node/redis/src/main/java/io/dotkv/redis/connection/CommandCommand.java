@@ -85,7 +85,7 @@ final class CommandCommand implements Handler.Local {
     private List<String> flagsOf(CommandSpec command) {
         List<String> flags = new ArrayList<>();
         command.flags().forEach(flag -> nameOf(flag).ifPresent(flags::add));
-        if (command.keys().countAt() != 0) {
+        if (command.keys().areMovable()) {
             flags.add("movablekeys");
         }
         // By this flag, redis-py finds the slot of a command that has a channel and no key.
@@ -146,7 +146,13 @@ final class CommandCommand implements Handler.Local {
         if (!command.takes(words.size())) {
             throw new CommandException("ERR Invalid number of arguments specified for command");
         }
-        return Reply.array(
-                command.keys().in(new Request(words)).stream().map(Reply::of).toList());
+        KeyPositions positions = command.keys();
+        List<Bytes> keys = positions.in(new Request(words));
+        // Only a script may count no keys. A destination can stand before the count.
+        CommandException.unless(
+                positions.countAt() == 0 || keys.size() > positions.first() || command.has(CommandSpec.Flag.SCRIPT),
+                "ERR Invalid arguments specified for command");
+        CommandException.unless(positions.areMovable() || !keys.isEmpty(), "ERR The command has no key arguments");
+        return Reply.array(keys.stream().map(Reply::of).toList());
     }
 }

@@ -71,7 +71,7 @@ final class GeoCommands {
                             name,
                             reading.arity(),
                             EnumSet.of(Flag.WRITE),
-                            KeyPositions.FIRST,
+                            KeyPositions.firstAndStored(-reading.arity()),
                             new Handler.TwoWays(this::runAlone, (_, request, keyspace) -> run(request, keyspace))),
                     StepEvents.storing(EventClass.ZSET, "georadiusstore"));
         }

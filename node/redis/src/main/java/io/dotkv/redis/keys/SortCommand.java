@@ -61,7 +61,7 @@ final class SortCommand {
                 CommandSpec.program(
                         "sort",
                         -2,
-                        KeyPositions.FIRST,
+                        KeyPositions.firstAndStored(2),
                         (_, request, keyspace) -> new SortCommand(keyspace).run(request, true),
                         Flag.WRITE),
                 StepEvents.storing(EventClass.LIST, "sortstore"));

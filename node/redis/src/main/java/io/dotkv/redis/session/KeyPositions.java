@@ -5,6 +5,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Where the keys of a request are. The name is word 0.
@@ -12,14 +13,20 @@ import java.util.List;
  * @param first the first key at a fixed place; 0 if there is none
  * @param last the last one; negative counts from the end, where -1 is the last word
  * @param countAt the word that says how many more keys follow it; 0 if there is none, and -1 for {@link #STREAMS}
+ * @param optionsAt the word from which on an option {@code STORE} or {@code STOREDIST} can name one more key; 0 if the
+ *     command has no such option
  */
-public record KeyPositions(int first, int last, int step, int countAt) {
+public record KeyPositions(int first, int last, int step, int countAt, int optionsAt) {
 
     public static final KeyPositions NONE = new KeyPositions(0, 0, 0, 0);
     public static final KeyPositions FIRST = range(1, 1, 1);
 
     /** The first half of the words after {@code STREAMS}, as of {@code XREAD}. */
     public static final KeyPositions STREAMS = new KeyPositions(0, 0, 0, -1);
+
+    public KeyPositions(int first, int last, int step, int countAt) {
+        this(first, last, step, countAt, 0);
+    }
 
     public static KeyPositions range(int first, int last, int step) {
         return new KeyPositions(first, last, step, 0);
@@ -33,6 +40,16 @@ public record KeyPositions(int first, int last, int step, int countAt) {
     /** As of {@code MSETEX}, where a value follows each of the counted keys. */
     public static KeyPositions countedPairs(int countAt) {
         return new KeyPositions(0, 0, 2, countAt);
+    }
+
+    /** As of {@code SORT}, whose options begin with word 2. */
+    public static KeyPositions firstAndStored(int optionsAt) {
+        return new KeyPositions(1, 1, 1, 0, optionsAt);
+    }
+
+    /** Whether the arguments decide where keys are. */
+    public boolean areMovable() {
+        return countAt != 0 || optionsAt != 0;
     }
 
     /** The keys of a request of the right arity. An invalid count names none: the handler refuses it. */
@@ -53,7 +70,23 @@ public record KeyPositions(int first, int last, int step, int countAt) {
                 keys.add(words.get(countAt + 1 + key * stride));
             }
         }
+        if (optionsAt > 0) {
+            destination(words).ifPresent(keys::add);
+        }
         return keys;
+    }
+
+    /** The last one counts. A pattern of {@code SORT} can be named "store" too. */
+    private Optional<Bytes> destination(List<Bytes> words) {
+        Bytes found = null;
+        for (int at = optionsAt; at < words.size() - 1; at++) {
+            switch (Argument.option(words.get(at))) {
+                case "store", "storedist" -> found = words.get(++at);
+                case "by", "get" -> at++;
+                default -> {}
+            }
+        }
+        return Optional.ofNullable(found);
     }
 
     /** A group or consumer can be named "streams" too. */
