@@ -3,6 +3,7 @@ package io.dotkv.redis.connection;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.net.HostPort;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.cluster.ClusterShard;
 import io.dotkv.redis.cluster.KeySlots;
@@ -14,6 +15,7 @@ import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.Redirection;
 import io.dotkv.redis.session.Session;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * {@code CLUSTER} and {@code MOVED} of a node in cluster mode. They name the nodes that its sentinel knows. Any thread.
@@ -63,6 +65,23 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) impleme
         return keys.isEmpty()
                 ? error
                 : replies(client, answer).moved(keys.getFirst().array());
+    }
+
+    /**
+     * The primary, if this node has to tell a client that it is a replica. StackExchange.Redis takes the roles from
+     * {@code INFO} instead of {@code CLUSTER}, and would list each key once for each node. Other clients are always
+     * told {@code master}, since those without cluster mode refuse to write to a replica.
+     */
+    Optional<HostPort> primaryFor(ClientConnection client) {
+        if (!node.isClusterMode() || !client.profile().library().startsWith("SE.Redis")) {
+            return Optional.empty();
+        }
+        Answer answer = sentinel.ask(List.of());
+        return answer.candidates().isEmpty()
+                ? Optional.empty()
+                : Optional.of(replies(client, answer).shard().primary())
+                        .filter(primary -> !primary.isOwn())
+                        .map(primary -> answer.addressFor(client.localAddress(), primary.address()));
     }
 
     /** After an error, libraries ask their next node. Some would take an empty list for the truth. */

@@ -69,6 +69,7 @@ public final class ConnectionCommands {
         modules.add("LIST", 0, 0, (_, _) -> Reply.array(List.of()));
         TimingCommands timing = new TimingCommands(observation.slow, observation.spikes, observation.statistics);
         SentinelCommand sentinel = new SentinelCommand(local);
+        ClusterModeCommand cluster = new ClusterModeCommand(local, node);
         List.of(
                         CommandSpec.local(
                                 "client", -2, new ClientCommand(port).subcommands(observation, sentinel), NO_SCRIPT),
@@ -78,7 +79,7 @@ public final class ConnectionCommands {
                         // An administrator can always take the threshold of BUSY back.
                         CommandSpec.local("config", -2, config, NO_SCRIPT, WHILE_BUSY),
                         CommandSpec.local(
-                                "info", -1, new InfoCommand(port, node, counters, observation.tracking, parameters)),
+                                "info", -1, new InfoCommand(port, cluster, counters, observation.tracking, parameters)),
                         CommandSpec.local("slowlog", -2, timing.slowlog()),
                         CommandSpec.local("commandlog", -2, timing.commandlog()),
                         CommandSpec.local("acl", -2, new AclCommand(table).subcommands(), NO_SCRIPT),
@@ -93,7 +94,7 @@ public final class ConnectionCommands {
                                 NO_MULTI))
                 .forEach(table::add);
         if (node.isClusterMode()) {
-            table.add(CommandSpec.local("cluster", -2, new ClusterModeCommand(local, node).subcommands(), NO_SCRIPT));
+            table.add(CommandSpec.local("cluster", -2, cluster.subcommands(), NO_SCRIPT));
             table.add(immediate("asking", 1, (_, _) -> Reply.OK));
         } else {
             table.add(immediate("cluster", -2, (_, request) -> noCluster(request), NO_SCRIPT));

@@ -5,6 +5,7 @@ import io.dotkv.commands.Argument;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.net.HostPort;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.cluster.ShardReplies;
 import io.dotkv.redis.database.Databases;
@@ -55,6 +56,7 @@ final class InfoCommand implements Handler.Local {
 
     private final RedisPort port;
     private final NodeFacts node;
+    private final ClusterModeCommand cluster;
     private final InfoCounters counters;
     private final TrackingTable tracking;
     private final List<ConfigParameter> parameters;
@@ -74,16 +76,17 @@ final class InfoCommand implements Handler.Local {
 
     InfoCommand(
             RedisPort port,
-            NodeFacts node,
+            ClusterModeCommand cluster,
             InfoCounters counters,
             TrackingTable tracking,
             List<ConfigParameter> parameters) {
+        this.cluster = cluster;
+        this.node = cluster.node();
         this.counters = counters;
         this.tracking = tracking;
         this.parameters = parameters;
         this.keyspace = new KeyspaceEstimate(node.keys().sizes(), System::nanoTime);
         this.port = port;
-        this.node = node;
     }
 
     @Override
@@ -130,7 +133,7 @@ final class InfoCommand implements Handler.Local {
         sections.put("Memory", () -> memory(session));
         sections.put("Persistence", new DiskCommands(node.disk(), node.isServing())::persistence);
         sections.put("Stats", () -> counters.stats(tracking.size()));
-        sections.put("Replication", this::replication);
+        sections.put("Replication", () -> replication(session));
         sections.put("CPU", ProcessFigures::cpu);
         sections.put("Modules", List::of);
         sections.put("Commandstats", counters::commandStats);
@@ -170,9 +173,9 @@ final class InfoCommand implements Handler.Local {
     }
 
     /** An unknown lag is -1. */
-    private List<String> replication() {
-        List<String> lines = new ArrayList<>(List.of(
-                "role:master",
+    private List<String> replication(Session session) {
+        List<String> lines = new ArrayList<>(role(session));
+        lines.addAll(List.of(
                 "connected_slaves:0",
                 "master_failover_state:no-failover",
                 "master_repl_offset:" + (node.isClusterMode() ? ShardReplies.OFFSET : 0),
@@ -187,6 +190,17 @@ final class InfoCommand implements Handler.Local {
                     + (lag.isUp() ? "up" : "down") + ",lag_ms=" + millis);
         }
         return lines;
+    }
+
+    private List<String> role(Session session) {
+        Optional<HostPort> primary =
+                session.connection() instanceof ClientConnection client ? cluster.primaryFor(client) : Optional.empty();
+        return primary.map(address -> List.of(
+                        "role:slave",
+                        "master_host:" + address.host(),
+                        "master_port:" + address.port(),
+                        "master_link_status:up"))
+                .orElse(List.of("role:master"));
     }
 
     /** StackExchange.Redis uses a connection as that to a sentinel only if the mode says so. */

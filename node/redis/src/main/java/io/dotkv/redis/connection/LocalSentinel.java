@@ -37,6 +37,9 @@ public final class LocalSentinel {
     /** Redis publishes this for the former master, too. The library node-redis listens to it, and not to the switch. */
     private static final Bytes DEMOTED = Bytes.utf8("+slave");
 
+    /** After a message on this channel, StackExchange.Redis asks all nodes for their roles again. */
+    private static final Bytes RECONFIGURE = Bytes.utf8("__Booksleeve_MasterChanged");
+
     private final Bus bus;
     private final RedisPort port;
     private final NodeFacts node;
@@ -162,7 +165,14 @@ public final class LocalSentinel {
                 .toList());
         long nowNanos = System.nanoTime();
         heard.hear(streams(), node.peers().responds(), nowNanos);
+        List<HostPort> before = choice.candidates();
         choice.look(offers(offered), node.peers().responds(), nowNanos).forEach(this::carryOut);
+        if (node.isClusterMode() && !choice.candidates().equals(before)) {
+            var _ = port.survey(client -> {
+                send(client, RECONFIGURE, "*");
+                return Optional.empty();
+            });
+        }
     }
 
     private Map<NodeId, Optional<HostPort>> streams() {
