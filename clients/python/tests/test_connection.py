@@ -59,6 +59,15 @@ class ConnectionTest(unittest.IsolatedAsyncioTestCase):
         self.assertTrue(peer.is_aborted)
         self.assertFalse(peer.connection.open(HEADERS).take().is_sent)
 
+    async def test_the_port_of_another_protocol_is_named_and_has_taken_nothing(self):
+        for answer, what in (b"-ERR unknown command\r\n", "is a Redis port"), (b"HTTP/1.1 400", "does not speak gRPC"):
+            connection = Peer().connection
+            stream = connection.open(HEADERS)
+            connection.data_received(answer)
+            failure = stream.take()
+            self.assertIn(f"a:1 {what}", failure.message)
+            self.assertFalse(failure.is_sent)
+
     async def test_a_reader_that_takes_nothing_gets_no_more_than_its_window(self):
         peer = Peer()
         stream = await peer.call()

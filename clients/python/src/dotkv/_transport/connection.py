@@ -47,6 +47,7 @@ class Connection(asyncio.Protocol):
         self._input = bytearray()
         self._streams: dict[int, Stream] = {}
         self._writing: dict[int, Stream] = {}
+        self._has_received = False
         self._is_flush_due = False
         self._quiet_ticks = 0
         self._unanswered_bytes = 0
@@ -112,6 +113,13 @@ class Connection(asyncio.Protocol):
 
     def data_received(self, data: bytes) -> None:
         """Keeps GOAWAY from h2, which would drop the answers that a stopping node still sends."""
+        # HTTP/2 begins with the length of a short frame, whose first byte is 0. A Redis error begins with a minus sign.
+        if not self._has_received and data[0] != 0:
+            what = "is a Redis port" if data.startswith(b"-") else "does not speak gRPC"
+            message = f"{self.endpoint} {what}. Give the main port of a node, which its option --listen sets."
+            self.close(Failure(Code.UNAVAILABLE, message, self.endpoint, is_sent=False))
+            return
+        self._has_received = True
         self._quiet_ticks = self._unanswered_bytes = 0
         self._is_owed_a_sign = False
         self._input += data

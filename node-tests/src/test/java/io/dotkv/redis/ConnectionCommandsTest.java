@@ -3,15 +3,19 @@ package io.dotkv.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.testkit.Until;
 import io.dotkv.launcher.RespClient;
 import io.dotkv.launcher.node.SharedNode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(SharedNode.class)
 @Tag("integration")
@@ -56,6 +60,21 @@ class ConnectionCommandsTest {
         assertThat(client.call("PING")).isEqualTo("PONG");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"subscribe", "psubscribe", "blpop"})
+    void aClientThatWaitsIsListedWithTheCommandThatItWaitsIn(String command) {
+        try (RespClient other = SharedNode.redis()) {
+            String id = other.text("CLIENT", "ID");
+            other.send(command, "listed", 0);
+
+            Until.isTrue(
+                    Duration.ofSeconds(20),
+                    "the command is listed",
+                    () -> client.text("CLIENT", "LIST", "ID", id).contains(" cmd=" + command + " "));
+            assertThat(client.text("CLIENT", "INFO")).contains(" cmd=client|info ");
+        }
+    }
+
     @Test
     void aClientListsAndKillsAnother() throws IOException {
         try (RespClient other = SharedNode.redis()) {
@@ -64,7 +83,7 @@ class ConnectionCommandsTest {
 
             assertThat(client.text("CLIENT", "LIST", "ID", id, 999_999_999))
                     .hasLineCount(1)
-                    .contains("id=" + id + " ", " lib-name=redis-py ", " cmd=client ");
+                    .contains("id=" + id + " ", " lib-name=redis-py ", " cmd=client|setinfo ");
             assertThat(client.call("CLIENT", "KILL", "ID", id, "TYPE", "pubsub"))
                     .isEqualTo(0L);
             assertThat(client.call("CLIENT", "KILL", "ID", id)).isEqualTo(1L);

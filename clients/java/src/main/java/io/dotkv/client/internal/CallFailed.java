@@ -15,6 +15,8 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
@@ -37,6 +39,9 @@ public final class CallFailed extends Exception {
      * An older node takes a kind of change that it does not know for an empty one, and shows that only by this text.
      */
     private static final String UNKNOWN_POLICY_CHANGE = "a change is empty.";
+
+    /** How Netty tells the first byte of another protocol. That of a Redis error is 2d, a minus sign. */
+    private static final Pattern NOT_HTTP_2 = Pattern.compile("not SETTINGS\\. Hex dump for first 5 bytes: (..)");
 
     /** Follows a sentence that says that an attempt was not applied. */
     static final String ANOTHER_ATTEMPT = " Another attempt of this write may have been applied.";
@@ -82,6 +87,14 @@ public final class CallFailed extends Exception {
     }
 
     private static CallFailed of(Endpoint endpoint, Kind kind, boolean sent, Status status, FailureDetails details) {
+        Throwable cause = status.getCause();
+        Matcher foreign = NOT_HTTP_2.matcher(cause == null ? "" : rootMessage(cause));
+        if (foreign.find()) {
+            String sentence = endpoint + (foreign.group(1).equals("2d") ? " is a Redis port" : " does not speak gRPC")
+                    + ". Give the main port of a node, which its option --listen sets.";
+            Status unavailable = Status.UNAVAILABLE.withCause(cause);
+            return new CallFailed(endpoint, kind, unavailable, false, RetryDecision.NOT_APPLIED, details, sentence);
+        }
         RetryDecision verdict = verdict(kind, sent, status, details);
         String sentence = details.explained() ? said(endpoint, status) : guess(endpoint, sent, status);
         return new CallFailed(endpoint, kind, status, sent, verdict, details, sentence);

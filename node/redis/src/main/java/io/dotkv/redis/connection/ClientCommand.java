@@ -204,6 +204,12 @@ record ClientCommand(RedisPort port) {
         return flags.isEmpty() ? "N" : flags;
     }
 
+    /** A subcommand is shown like {@code client|list}. */
+    private static String commandOf(ClientProfile profile) {
+        String subcommand = profile.lastCommand() + "|" + profile.lastArgument();
+        return CommandDocs.has(subcommand) ? subcommand : profile.lastCommand();
+    }
+
     private static String lineOf(ClientConnection client) {
         Session session = client.session();
         ClientProfile profile = client.profile();
@@ -213,7 +219,7 @@ record ClientCommand(RedisPort port) {
                 + " name=" + profile.name() + " age=" + client.ageSeconds() + " idle=" + client.idleSeconds()
                 + " flags=" + flagsOf(session) + " db=" + session.database()
                 + " multi=" + session.queuedCommands() + " qbuf=" + session.backlogBytes()
-                + " omem=" + client.unsentBytes() + " cmd=" + profile.lastCommand() + " user="
+                + " omem=" + client.unsentBytes() + " cmd=" + commandOf(profile) + " user="
                 + client.login().user()
                 + " resp=" + session.protocol() + " lib-name=" + profile.library()
                 + " lib-ver=" + profile.libraryVersion() + " capa=" + profile.capabilities()

@@ -22,6 +22,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -68,6 +69,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
     private long readNanos = openedNanos;
     private long owedErrors;
     private long countedBytes;
+    private boolean hasRead;
 
     /** Whether no command runs, and the next waits until the client has read. */
     private boolean wasUnwritable;
@@ -111,6 +113,10 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
     public void channelRead(ChannelHandlerContext ignored, Object message) {
         ByteBuf bytes = (ByteBuf) message;
         try {
+            if (!hasRead) {
+                hasRead = true;
+                answerOtherProtocol(bytes);
+            }
             if (state == State.READING && lastWords != null) {
                 refuse(Cut.CREDENTIALS, lastWords);
             }
@@ -129,13 +135,22 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         requireRoomForPart();
     }
 
+    private void answerOtherProtocol(ByteBuf first) {
+        OtherProtocols.Answer answer = OtherProtocols.answerTo(first);
+        if (answer != null && state == State.READING) {
+            port.statistics().cut(answer.why());
+            replies.room(answer.text().length()).writeCharSequence(answer.text(), StandardCharsets.US_ASCII);
+            close();
+        }
+    }
+
     private void decode(ByteBuffer in) {
         while (state == State.REFUSING && decoder.next(in, false) != null) {
             owedErrors++;
         }
         Request request;
         while (state == State.READING && (request = decoder.next(in, login.isStranger())) != null) {
-            if (HttpDetection.isHttp(request)) {
+            if (OtherProtocols.isHttp(request)) {
                 cut(Cut.HTTP);
                 return;
             }
@@ -182,6 +197,11 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
             login.record(denial);
             refuse(Cut.NO_ROOM, ClientLogin.errorOf(denial));
         }
+    }
+
+    @Override
+    public void began(@Nullable CommandSpec command, Request request) {
+        profile.began(command, request);
     }
 
     @Override

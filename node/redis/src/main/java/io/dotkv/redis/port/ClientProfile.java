@@ -1,6 +1,10 @@
 package io.dotkv.redis.port;
 
+import io.dotkv.commands.Argument;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.Request;
 import io.dotkv.redis.session.CommandSpec;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,10 +24,13 @@ public final class ClientProfile {
             "unsubscribe",
             "punsubscribe");
 
+    private static final int MAX_SUBCOMMAND_BYTES = 32;
+
     private String name = "";
     private String library = "";
     private String libraryVersion = "";
     private String lastCommand = "NULL";
+    private Bytes lastArgument = Bytes.EMPTY;
     private boolean takesRedirects;
     private long unwantedReplies;
     private boolean hasAskedSentinel;
@@ -62,9 +69,20 @@ public final class ClientProfile {
         takesRedirects = true;
     }
 
-    /** The last one that was answered. */
+    /** The name of the command that runs, or else of the last one. */
     public String lastCommand() {
         return lastCommand;
+    }
+
+    /** The first argument of that command in lower case, if it is short enough for a subcommand. */
+    public String lastArgument() {
+        return Argument.option(lastArgument);
+    }
+
+    void began(@Nullable CommandSpec command, Request request) {
+        List<Bytes> words = request.words();
+        lastCommand = command == null ? "NULL" : command.name();
+        lastArgument = words.size() > 1 && words.get(1).length() <= MAX_SUBCOMMAND_BYTES ? words.get(1) : Bytes.EMPTY;
     }
 
     /** Whether the client has sent {@code SENTINEL}, and nothing that shows that it takes the node for a server. */
@@ -83,10 +101,10 @@ public final class ClientProfile {
 
     /** Notes a reply; whether it is to be sent. */
     boolean takes(@Nullable CommandSpec command) {
-        lastCommand = command == null ? "NULL" : command.name();
         if (!hasUsedServer) {
-            hasAskedSentinel |= lastCommand.equals("sentinel");
-            hasUsedServer = !OF_SENTINELS.contains(lastCommand);
+            String answered = command == null ? "" : command.name();
+            hasAskedSentinel |= answered.equals("sentinel");
+            hasUsedServer = !OF_SENTINELS.contains(answered);
         }
         boolean isWanted = unwantedReplies == 0;
         unwantedReplies -= isWanted ? 0 : 1;

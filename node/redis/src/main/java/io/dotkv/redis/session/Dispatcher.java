@@ -128,6 +128,7 @@ final class Dispatcher {
 
     private void begin(Request request) {
         CommandSpec command = node.commands().find(request.words().getFirst());
+        session.connection().began(command, request);
         Queueing queueing = session.queueing();
         Reply.Failed refusal = refusalOf(command, request);
         if (refusal != null) {
@@ -164,6 +165,7 @@ final class Dispatcher {
             }
             commands.add(command);
             specs.add(spec);
+            session.connection().began(spec, request);
             session.began(Source.CLIENT, spec, request);
             bytes += command.sizeBytes();
         }

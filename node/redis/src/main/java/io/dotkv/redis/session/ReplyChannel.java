@@ -1,12 +1,20 @@
 package io.dotkv.redis.session;
 
 import io.dotkv.commands.Reply;
+import io.dotkv.redis.Request;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The way to a client. Its session calls it on the session's scheduler. */
 public interface ReplyChannel {
+
+    /**
+     * Tells that a request of the client has its turn.
+     *
+     * @param command null if it is unknown
+     */
+    default void began(@Nullable CommandSpec command, Request request) {}
 
     /**
      * Encodes a reply in the session's present {@linkplain Session#protocol protocol}.

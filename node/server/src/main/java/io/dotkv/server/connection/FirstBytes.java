@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies the protocol of a connection by its first bytes. A TLS handshake is answered, and then the decrypted bytes
- * decide. The preface of HTTP/2 goes on to the server; HTTP/1 gets handlers in its place; everything else is
- * closed. Until that is known, what the server writes is held back, and it sees nothing of strangers.
+ * decide. The preface of HTTP/2 goes on to the server; HTTP/1 gets handlers in its place; a Redis client gets errors;
+ * everything else is closed. Until that is known, what the server writes is held back, and it sees nothing of
+ * strangers.
  *
  * <p>Threading: the loop of the connection.
  */
@@ -54,6 +55,7 @@ final class FirstBytes extends ChannelDuplexHandler {
     private ByteBuf seen = Unpooled.EMPTY_BUFFER;
     private boolean decided;
     private @Nullable Encryption encryption;
+    private @Nullable StrayRedisClient redis;
     private @Nullable ScheduledFuture<?> patience;
 
     private record Encryption(SslContext context, SslHandler handler) {}
@@ -74,11 +76,15 @@ final class FirstBytes extends ChannelDuplexHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
+        if (redis != null) {
+            redis.answer(context, (ByteBuf) message);
+            return;
+        }
         if (decided) {
             ReferenceCountUtil.release(message);
             return;
         }
-        if (beginsTls(context, (ByteBuf) message)) {
+        if (beginsTls(context, (ByteBuf) message) || beginsRedis(context, (ByteBuf) message)) {
             return;
         }
         seen = seen.isReadable() ? Unpooled.wrappedBuffer(seen, (ByteBuf) message) : (ByteBuf) message;
@@ -114,6 +120,20 @@ final class FirstBytes extends ChannelDuplexHandler {
         encryption = new Encryption(newest, newest.newHandler(context.alloc()));
         context.pipeline().addBefore(context.name(), null, encryption.handler);
         context.pipeline().context(AnonymousThrottle.class).fireChannelRead(bytes);
+        return true;
+    }
+
+    /** The connection stays until the patience ends. */
+    private boolean beginsRedis(ChannelHandlerContext context, ByteBuf bytes) {
+        if (seen.isReadable()
+                || !bytes.isReadable()
+                || !StrayRedisClient.beginsRequest(bytes.getByte(bytes.readerIndex()))) {
+            return false;
+        }
+        decided = true;
+        count(Reason.REDIS, context);
+        redis = new StrayRedisClient();
+        redis.answer(context, bytes);
         return true;
     }
 
@@ -187,8 +207,10 @@ final class FirstBytes extends ChannelDuplexHandler {
     }
 
     private void turnAway(ChannelHandlerContext context, Reason reason) {
+        if (redis == null) {
+            count(reason, context);
+        }
         decided = true;
-        count(reason, context);
         close(context);
     }
 

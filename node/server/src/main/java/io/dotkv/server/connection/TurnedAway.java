@@ -33,6 +33,7 @@ public final class TurnedAway {
         SILENT("nothing for 10 s"),
         BROKEN_HTTP_2("broken HTTP/2"),
         TOO_OFTEN("too many pings, resets or other frames"),
+        REDIS("a Redis client"),
         OTHER("another protocol");
 
         private final String words;

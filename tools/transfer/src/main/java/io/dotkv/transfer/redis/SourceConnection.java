@@ -115,9 +115,11 @@ public final class SourceConnection implements AutoCloseable {
 
     private SourceException unreachable(JedisConnectionException broken) {
         close();
+        String why = String.valueOf(Throwables.getRootCause(broken).getMessage());
         return new SourceException(
                 ExitCode.UNAVAILABLE,
-                url + " cannot be read: " + Throwables.getRootCause(broken).getMessage());
+                url + " cannot be read: "
+                        + (why.contains("unrecognized SSL message") ? "the port has no TLS, so write redis://" : why));
     }
 
     /** The text of INFO. It is empty for a user that may read keys without being allowed this. */
@@ -173,9 +175,9 @@ public final class SourceConnection implements AutoCloseable {
         return connection;
     }
 
-    private static String runIdOf(Connection connection) {
+    private String runIdOf(Connection connection) {
         send(connection, List.of("INFO", "server"));
-        Matcher found = RUN_ID.matcher(connection.getMany(1).getFirst() instanceof byte[] info ? text(info) : "");
+        Matcher found = RUN_ID.matcher(replyOf(connection) instanceof byte[] info ? text(info) : "");
         return found.find() ? found.group(1) : "";
     }
 
@@ -193,10 +195,23 @@ public final class SourceConnection implements AutoCloseable {
     }
 
     private void require(Connection connection, UnaryOperator<String> sentence) {
-        if (connection.getMany(1).getFirst() instanceof JedisDataException error) {
+        if (replyOf(connection) instanceof JedisDataException error) {
             close();
             throw new SourceException(ExitCode.REFUSED, url + " " + sentence.apply(String.valueOf(error.getMessage())));
         }
+    }
+
+    /** The next reply while a connection is opened. The main port of a DotKV node refuses every command. */
+    private @Nullable Object replyOf(Connection connection) {
+        Object reply = connection.getMany(1).getFirst();
+        if (reply instanceof JedisDataException error
+                && String.valueOf(error.getMessage()).startsWith("ERR This is the main port")) {
+            close();
+            throw new SourceException(
+                    ExitCode.UNAVAILABLE,
+                    url + " is the main port of a DotKV node. Give the port of a Redis, or that of the node's --redis");
+        }
+        return reply;
     }
 
     private Socket socket() {
