@@ -178,4 +178,35 @@ final class CompareTest {
         compare(2, valkey, valkey);
         assertThat(node.call("KEYS", "*")).isEqualTo(List.of("c:a"));
     }
+
+    private static Run run(int exitCode, String... words) {
+        Run run = Run.of(words);
+        assertThat(run.exitCode()).as(run.out() + run.err()).isEqualTo(exitCode);
+        return run;
+    }
+
+    private void loadLibrary(int result) {
+        String code = "#!lua name=moved\nredis.register_function('moved', function() return " + result + " end)";
+        valkey.call("FUNCTION", "LOAD", "REPLACE", code);
+    }
+
+    @Test
+    void functionsAreImportedComparedAndRepairedAndNoReadCountsAsAUse() {
+        valkey.call("CONFIG", "SET", "maxmemory-policy", "allkeys-lfu", "lfu-log-factor", 0, "lfu-decay-time", 0);
+        send(valkey, "c:a", "SET @ a");
+        Object uses = valkey.call("OBJECT", "FREQ", "c:a");
+        String source = urlOf(valkey) + "/0";
+        loadLibrary(1);
+        assertThat(run(14, "compare", urlOf(valkey), urlOf(node)).err()).contains("library moved differs");
+        run(0, "import", urlOf(valkey), "--endpoint=" + SharedNode.endpoint());
+        assertThat(node.call("FCALL", "moved", 0)).isEqualTo(1L);
+
+        loadLibrary(2);
+        run(0, "compare", source, urlOf(node));
+        assertThat(run(14, "compare", urlOf(valkey), urlOf(node)).err()).contains("the target has other code");
+        run(0, "compare", urlOf(valkey), urlOf(node), "--repair");
+        assertThat(node.call("FCALL", "moved", 0)).isEqualTo(2L);
+        node.call("FUNCTION", "DELETE", "moved");
+        assertThat(valkey.call("OBJECT", "FREQ", "c:a")).isEqualTo(uses);
+    }
 }

@@ -183,9 +183,9 @@ final class ImportTest extends CommandTest {
         canned.onText("INFO", "# Keyspace\ndb16:keys=1");
         assertThat(expect(6, "import --all-databases", url).err()).contains("only 0 to 15");
 
-        canned.onText("INFO", "number_of_libraries:2\n# Keyspace\ndb0:keys=1\ndb1:keys=1\ndb7:keys=1");
+        canned.onText("INFO", "# KeyDB\n# Keyspace\ndb0:keys=1\ndb1:keys=1\ndb7:keys=1");
         assertThat(expect(0, "import --all-databases", url).err())
-                .contains("database 1 is the strict one", "has functions")
+                .contains("database 1 is the strict one", "EXPIREMEMBER")
                 .doesNotContain("database 7");
         assertThat(expect(0, "dump").out()).hasLineCount(3).contains("\"database\":1,", "\"database\":7,");
     }
@@ -203,5 +203,13 @@ final class ImportTest extends CommandTest {
         assertThat(runs)
                 .allSatisfy(
                         run -> assertThat(run.out() + run.err()).isNotEmpty().doesNotContain("hunter2"));
+    }
+
+    @Test
+    void functionsComeWithAllKeysOrAreNamedAsMissing() {
+        String url = "redis://" + canned.address();
+        canned.on("SCAN", "*2 $1 0 *0").on("FUNCTION LIST", "-NOPERM").onText("INFO", "number_of_libraries:1");
+        assertThat(expect(6, "import", url).err()).contains("functions were not imported");
+        assertThat(expect(0, "import --match a*", url).err()).contains("only an import of all keys");
     }
 }

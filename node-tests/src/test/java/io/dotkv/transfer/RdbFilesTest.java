@@ -1,5 +1,6 @@
 package io.dotkv.transfer;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +16,7 @@ import io.dotkv.transfer.aof.LogReplay;
 import io.dotkv.transfer.aof.LogSurvey;
 import io.dotkv.transfer.aof.LoggedKey;
 import io.dotkv.transfer.aof.RedisFiles;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +29,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -165,9 +168,7 @@ final class RdbFilesTest extends CommandTest {
 
     @Test
     void damageIsNamedAndNothingIsWrittenWithoutSalvage() throws IOException {
-        send(dotkv, "mset a 1 b 2");
-        byte[] whole = expect(0, "dump --format rdb --database 0").bytes().toByteArray();
-        SharedNode.deleteAll();
+        byte[] whole = snapshotOfTwoKeys();
         String cut = file("cut.rdb", Arrays.copyOf(whole, whole.length - 10));
         whole[whole.length - 10]++;
         assertThat(expect(6, "import", file("changed.rdb", whole)).err())
@@ -223,6 +224,71 @@ final class RdbFilesTest extends CommandTest {
                 round.values().forEach(key -> sizes.add(Iterables.size(key.elements())));
             }
             assertThat(sizes).hasSize(200).filteredOn(size -> size != 3).containsExactlyInAnyOrder(2, 4);
+        }
+    }
+
+    private byte[] snapshotOfTwoKeys() {
+        send(dotkv, "mset a 1 b 2");
+        byte[] whole = expect(0, "dump --format rdb --database 0").bytes().toByteArray();
+        SharedNode.deleteAll();
+        return whole;
+    }
+
+    @Test
+    void whatFollowsASnapshotIsIgnoredUnlessItHasKeys() throws IOException {
+        byte[] whole = snapshotOfTwoKeys();
+        byte[] mark = "0123456789".repeat(4).getBytes(UTF_8);
+        assertThat(expect(6, "import", file("joined.rdb", whole, mark, whole)).err())
+                .contains("a second snapshot", "Nothing was imported");
+        assertThat(expect(6, "import", file("log.aof", whole, new byte[9])).err())
+                .contains("damaged");
+        assertThat(expect(0, "import", file("piped.rdb", whole, mark)).err()).isEmpty();
+        assertThat(expect(0, "import", file("padded.rdb", whole, new byte[99])).err())
+                .contains("ignored");
+        expect(0, "import", file("continued.rdb", whole, log("del a")));
+        assertThat(dotkv.call("keys", "*")).isEqualTo(List.of("a", "b"));
+    }
+
+    @Test
+    void aCutGzipStreamIsNamedWithItsLengthAndCanBeSalvaged() throws IOException {
+        for (byte[] content : List.of(snapshotOfTwoKeys(), log("set a 1; set b 2; ping " + "x".repeat(99)))) {
+            ByteArrayOutputStream packed = new ByteArrayOutputStream();
+            try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
+                out.write(content);
+                out.write(log("ping " + "y".repeat(99)));
+            }
+            int length = packed.size() - 10;
+            String cut = file("cut.gz", Arrays.copyOf(packed.toByteArray(), length));
+            assertThat(expect(6, "import", cut).err()).contains("gzip stream ends after " + length + " bytes");
+            assertThat(SharedNode.keys()).isEmpty();
+            expect(6, "import --salvage", cut);
+            assertThat(SharedNode.keys()).hasSize(2);
+            SharedNode.deleteAll();
+        }
+    }
+
+    @Test
+    void expiriesOfKeyDbAreNotDroppedInSilence() throws IOException {
+        String file = file(
+                "keydb.rdb", "REDIS0009\2\1s\1\1m\372\23keydb-subexpire-key\1m\377".getBytes(ISO_8859_1), new byte[8]);
+        assertThat(expect(6, "import", file).err()).contains("EXPIREMEMBER", "1 key, such as s");
+        assertThat(dotkv.call("smembers", "s")).isEqualTo(List.of("m"));
+    }
+
+    @Test
+    void anImportIntoACacheThatIsTooSmallSaysThatKeysWereEvicted() throws IOException {
+        String value = "v".repeat(50_000);
+        String file = file(
+                "large.aof",
+                log(IntStream.range(0, 100)
+                        .mapToObj(at -> "rpush k" + at + " " + value)
+                        .collect(Collectors.joining("; "))));
+        send(dotkv, "select 9; config set maxmemory 100kb; config set maxmemory-policy allkeys-lru");
+        try {
+            assertThat(expect(6, "import --database 9 --in-flight 1", file).err())
+                    .contains("database 9 is a cache", "evicted about");
+        } finally {
+            send(dotkv, "config set maxmemory 0; config set maxmemory-policy noeviction");
         }
     }
 }

@@ -62,7 +62,7 @@ record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, S
                         self,
                         layout,
                         new CoordinatorHeader(settings.name().name(), clock, ports.scheduler())),
-                LayerService.of(new CollectionGrpcService(rpcs, requestIds, local::strictDatabase), self, layout),
+                LayerService.of(new CollectionGrpcService(rpcs, requestIds, local::keyspace), self, layout),
                 LayerService.of(new StrictGrpcService(pipelines), self),
                 LayerService.of(new LinkGrpcService(local.links(), clock), self),
                 LayerService.of(transfer, self),

@@ -32,6 +32,11 @@ record FileSurvey(Path path, RedisUsage usage, PrecheckReport report) {
                 switch (item) {
                     case RdbItem.RdbKey key -> measure(file, key);
                     case RdbItem.ForeignKey key -> usage.add(empty(key.database(), key.name(), key.type()));
+                    case RdbItem.MemberExpiries key ->
+                        usage.obstacles.add(
+                                Topic.TYPE,
+                                empty(key.database(), key.name(), ""),
+                                "has fields or members with expiries of KeyDB, which an import leaves out.");
                     case RdbItem.LibrarySource library ->
                         rules.library(new String(library.source().array(), StandardCharsets.UTF_8));
                     case RdbItem.ModuleData data -> modules.add(data.module());
@@ -39,6 +44,7 @@ record FileSurvey(Path path, RedisUsage usage, PrecheckReport report) {
                 report.showProgress(readBytes::get, sizeBytes);
             };
             var _ = files.walk(items, _ -> hasCommands.set(true));
+            files.ignored().ifPresent(sentence -> usage.notes.add(Topic.UNREADABLE, sentence));
         }
         if (hasCommands.get()) {
             usage.notes.add(

@@ -48,9 +48,9 @@ final class OrdinaryTargetTest {
     }
 
     @Test
-    void anImportStopsAtALongerListToWhichAnotherHasAdded() {
+    void aLongerListToWhichAnotherHasAddedIsNoticed() {
         assertThatThrownBy(() -> target.replace(new Pages(2), PAGE, _ -> redis.call("RPUSH", "list", "a")))
-                .isInstanceOf(SourceException.class)
+                .isInstanceOf(ImportTarget.DisturbedCopy.class)
                 .hasMessageContaining("has 4 elements instead of 2");
     }
 

@@ -2,6 +2,7 @@ package io.dotkv.replication.local;
 
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.commands.Executed;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
@@ -354,10 +355,10 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return current == null ? Feature.UNKNOWN_FORMAT : current.format();
     }
 
-    /** The number under which Redis clients find the strict keys; negative for none, or before a cluster has formed. */
-    public int strictDatabase() {
+    /** The settings of the databases; those of a new cluster before one has formed. */
+    public KeyspaceSettings keyspace() {
         Topology current = topology;
-        return current == null ? -1 : current.agreement().settings().strictDatabase();
+        return current == null ? KeyspaceSettings.DEFAULT : current.agreement().settings();
     }
 
     /** What this layer does and has done. */

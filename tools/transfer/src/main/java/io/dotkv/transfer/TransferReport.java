@@ -32,6 +32,11 @@ public final class TransferReport {
         return field(name, count);
     }
 
+    /** The same, but the table leaves a count of 0 out. */
+    public TransferReport countIfAny(String name, String label, long count) {
+        return count == 0 ? field(name, count) : count(name, label, count);
+    }
+
     /** The parts of the last count. */
     public TransferReport parts(String name, Tally<?> tally) {
         tally.counts()

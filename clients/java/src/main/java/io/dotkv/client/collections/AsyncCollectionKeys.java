@@ -132,6 +132,11 @@ public final class AsyncCollectionKeys<K, V> {
         return Stages.map(calls(key).describe(Kind.KIND_UNSPECIFIED), DescribeResponse::getHidden);
     }
 
+    /** As {@link CollectionKeys#isInCache}. */
+    public CompletionStage<Boolean> isInCache(K key) {
+        return Stages.map(calls(key).describe(Kind.KIND_UNSPECIFIED), DescribeResponse::getInCache);
+    }
+
     /** As {@link CollectionKeys#readRecords}. */
     public CompletionStage<Page<StoredRecord>> readRecords(K key, StoredKind kind, Optional<String> token) {
         return calls(key).records(Kind.valueOf(kind.name()), token.orElse(""));

@@ -136,6 +136,11 @@ public final class CollectionKeys<K, V> {
         return Blocking.await(async.isHidden(key));
     }
 
+    /** Whether the database of a key is a cache, which evicts keys when it is full. */
+    public boolean isInCache(K key) {
+        return Blocking.await(async.isInCache(key));
+    }
+
     /** A page of all that a stream or hash stores. The first page has no token. */
     public Page<StoredRecord> readRecords(K key, StoredKind kind, Optional<String> token) {
         return Blocking.await(async.readRecords(key, kind, token));

@@ -5,7 +5,30 @@ final class ForeignValues {
 
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
+    private static final int MODULE = 7;
+    private static final int ARRAY = 28;
+    private static final int CRON = 64;
+
     private ForeignValues() {}
+
+    /** Whether values of this type can be skipped. */
+    static boolean isKnown(int code, int version) {
+        return code == MODULE || code == CRON || (code == ARRAY && version < RdbVersion.VALKEY_9.number());
+    }
+
+    /** Skips a value of a {@linkplain #isKnown known} type, and returns the name of that type. */
+    static String skip(int code, RdbInput in) {
+        return code == ARRAY ? skipArray(in) : code == CRON ? skipCron(in) : skipModule(in);
+    }
+
+    /** A job of KeyDB: a script, its start, its interval, its keys and its arguments. */
+    private static String skipCron(RdbInput in) {
+        in.string();
+        in.skip(2L * Long.BYTES);
+        in.repeat(in::string);
+        in.repeat(in::string);
+        return "cron";
+    }
 
     /** The id of a module's type is nine letters of six bits, and ten bits of a version. */
     static String skipModule(RdbInput in) {
@@ -32,7 +55,7 @@ final class ForeignValues {
     }
 
     /** An array of Redis 8.8: a count, perhaps the index of the next insert, and elements with an index and a tag. */
-    static String skipArray(RdbInput in) {
+    private static String skipArray(RdbInput in) {
         long count = in.length();
         if (in.length() == 1) {
             in.length();

@@ -42,9 +42,6 @@ public final class RdbFile {
     static final int SELECT = 254;
     static final int END = 255;
 
-    private static final int MODULE_VALUE = 7;
-    private static final int ARRAY = 28;
-
     /** In Redis, what modules attach to the next key. In Valkey, slots that a node was importing. */
     private static final int KEY_NOTES_OR_SLOT_IMPORT = 243;
 
@@ -69,6 +66,9 @@ public final class RdbFile {
     private @Nullable RdbType unread;
 
     private @Nullable Bytes lastKey;
+    private boolean hasMemberExpiries;
+    private boolean isBaseOfLog;
+    private long usedMemoryBytes;
 
     private RdbFile(RdbInput in, int version) {
         this.in = in;
@@ -98,6 +98,16 @@ public final class RdbFile {
     /** How many bytes were read. */
     public long position() {
         return in.position();
+    }
+
+    /** Whether the server has written it as the beginning of an append-only file. Known after the first item. */
+    public boolean isBaseOfLog() {
+        return isBaseOfLog;
+    }
+
+    /** The {@code used_memory} of the server that has written it; 0 if that is not told. Known after the first item. */
+    public long usedMemoryBytes() {
+        return usedMemoryBytes;
     }
 
     /** What follows the end, such as the commands of an append-only file. */
@@ -171,27 +181,41 @@ public final class RdbFile {
                 case IDLE_TIME -> skipNumbers(1);
                 case DATABASE_SIZES -> skipNumbers(2);
                 case SLOT_SIZES -> skipNumbers(3);
-                case PROPERTY -> {
-                    in.string();
-                    in.string();
-                }
+                case PROPERTY -> item = property(Argument.option(in.string()), in.string());
                 default -> item = key(code);
             }
         }
         return Optional.ofNullable(item);
     }
 
+    /** KeyDB follows a key with two properties for each of its elements that expires. */
+    private @Nullable RdbItem property(String name, Bytes value) {
+        if (name.equals("used-mem")) {
+            usedMemoryBytes = Argument.asInteger(value).orElse(0);
+        } else if (name.equals("aof-base") || name.equals("aof-preamble")) {
+            isBaseOfLog = Argument.asInteger(value).orElse(0) != 0;
+        } else if (name.equals("keydb-subexpire-key") && lastKey != null && !hasMemberExpiries) {
+            hasMemberExpiries = true;
+            return new RdbItem.MemberExpiries(database, lastKey);
+        }
+        return null;
+    }
+
     private RdbItem key(int code) {
         long millis = expiresMillis;
         expiresMillis = 0;
-        boolean isForeign = code == MODULE_VALUE || (code == ARRAY && !isOfValkey());
-        unread = isForeign ? null : RdbType.of(code, version);
+        hasMemberExpiries = false;
+        RdbType type = RdbType.find(code, version);
+        if (type == null && !ForeignValues.isKnown(code, version)) {
+            String where = "at byte " + (position() - 1) + (lastKey == null ? "" : ", after the key " + shown(lastKey));
+            throw new UncheckedIOException(UnknownCodes.refusal(code, version, where));
+        }
+        unread = type;
         Bytes name = in.string();
         lastKey = name;
-        return unread != null
-                ? new RdbItem.RdbKey(database, name, millis, unread.kind)
-                : new RdbItem.ForeignKey(
-                        database, name, code == ARRAY ? ForeignValues.skipArray(in) : ForeignValues.skipModule(in));
+        return type != null
+                ? new RdbItem.RdbKey(database, name, millis, type.kind)
+                : new RdbItem.ForeignKey(database, name, ForeignValues.skip(code, in));
     }
 
     private boolean isOfValkey() {
@@ -245,8 +269,10 @@ public final class RdbFile {
     }
 
     private String place() {
-        return lastKey == null
-                ? ""
-                : ", in or after the key " + Argument.shown(lastKey).replaceAll("\\p{Cntrl}", "?");
+        return lastKey == null ? "" : ", in or after the key " + shown(lastKey);
+    }
+
+    private static String shown(Bytes key) {
+        return Argument.shown(key).replaceAll("\\p{Cntrl}", "?");
     }
 }

@@ -20,6 +20,12 @@ public sealed interface RdbItem {
      */
     record ForeignKey(int database, Bytes name, String type) implements RdbItem {}
 
+    /**
+     * Says of the key before it that KeyDB's {@code EXPIREMEMBER} has given some of its elements an expiry. The
+     * elements were read without it.
+     */
+    record MemberExpiries(int database, Bytes name) implements RdbItem {}
+
     /** A library of functions, as {@code FUNCTION LOAD} takes it. */
     record LibrarySource(Bytes source) implements RdbItem {}
 

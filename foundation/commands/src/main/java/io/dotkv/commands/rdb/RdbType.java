@@ -2,6 +2,7 @@ package io.dotkv.commands.rdb;
 
 import io.dotkv.kernel.collections.Kind;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The encodings of a value, by the byte with which a payload begins. */
 enum RdbType {
@@ -49,14 +50,23 @@ enum RdbType {
     }
 
     static RdbType of(int code, int version) {
+        RdbType type = find(code, version);
+        if (type == null) {
+            throw RdbInput.damaged(
+                    "the type " + code + " of RDB version " + version
+                            + " is not supported; DotKV restores strings, lists, sets, sorted sets, hashes and streams in the encodings of Redis 8.8 and Valkey 9.1");
+        }
+        return type;
+    }
+
+    /** Null for a code that DotKV does not know in this version. */
+    static @Nullable RdbType find(int code, int version) {
         for (RdbType type : ALL) {
             if (type.code == code && type.existsIn(version)) {
                 return type;
             }
         }
-        throw RdbInput.damaged(
-                "the type " + code + " of RDB version " + version
-                        + " is not supported; DotKV restores strings, lists, sets, sorted sets, hashes and streams in the encodings of Redis 8.8 and Valkey 9.1");
+        return null;
     }
 
     private boolean existsIn(int version) {

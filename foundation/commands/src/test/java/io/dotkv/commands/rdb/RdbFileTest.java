@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What no server of the tests writes, and damage. {@code RdbFilesTest} has the files of a real server. */
@@ -118,5 +119,40 @@ class RdbFileTest {
         assertThat(file.readValue(0, _ -> {})).isEqualTo(new ValueSize(1, 1, 1 << 30, false));
         assertThat(file.next()).isEqualTo(key(0, "k", 0, Kind.STRING));
         assertThat(file.readValue(0, _ -> {})).isEqualTo(new ValueSize(1, 1, 1, true));
+    }
+
+    @Test
+    void whatKeyDbAddsIsNamed() throws IOException {
+        String expiry = "fa" + text("keydb-subexpire-key") + "0166" + "fa" + text("keydb-subexpire-when") + "0139";
+        String cron = "40016a" + "0173" + "00".repeat(16) + "01016b" + "00";
+        assertThat(read(file("REDIS0009", "0201680101" + "66" + expiry + expiry + cron + NO_CHECKSUM)))
+                .containsExactly(
+                        key(0, "h", 0, Kind.SET),
+                        Element.member(Bytes.utf8("f")),
+                        new RdbItem.MemberExpiries(0, Bytes.utf8("h")),
+                        new RdbItem.ForeignKey(0, Bytes.utf8("j"), "cron"));
+    }
+
+    private static String text(String text) {
+        return "%02x".formatted(text.length())
+                + HexFormat.of().formatHex(Bytes.utf8(text).array());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "REDIS0009, 1e, type 30, Dragonfly",
+        "REDIS0009, c9, opcode 201, Dragonfly",
+        "REDIS0008, 06, type 6, Redis 4.0",
+        "REDIS0010, f6, opcode 246, Redis 7.0",
+        "REDIS0012, 17, type 23, Redis 7.4",
+        "REDIS0015, 1e, type 30, Redis after 8.8",
+        "VALKEY081, 17, type 23, Valkey after 9.1",
+        "REDIS0011, 6b, type 107, a fork"
+    })
+    void anUnknownCodeIsNamedWithItsLikelySource(String header, String code, String name, String source) {
+        assertThatThrownBy(() -> read(file(header, "00016b0176" + code + NO_CHECKSUM)))
+                .isInstanceOf(BadFileException.class)
+                .hasMessageContainingAll(name + " at byte 14, after the key k", source)
+                .hasMessageNotContaining("damage");
     }
 }

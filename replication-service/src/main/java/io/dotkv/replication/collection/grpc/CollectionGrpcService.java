@@ -1,6 +1,7 @@
 package io.dotkv.replication.collection.grpc;
 
 import com.google.protobuf.Message;
+import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.proto.collection.v1.CollectionServiceGrpc;
 import io.dotkv.replication.grpc.Decoded;
 import io.dotkv.replication.grpc.Rpcs;
@@ -9,14 +10,14 @@ import io.grpc.BindableService;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
 import java.util.function.BiFunction;
-import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
  * Offers sets, hashes, sorted sets, lists and streams over gRPC.
  *
- * @param strictDatabase the number under which Redis clients find the strict keys; negative for none
+ * @param keyspace the present settings of the databases
  */
-public record CollectionGrpcService(Rpcs rpcs, RequestIds requestIds, IntSupplier strictDatabase)
+public record CollectionGrpcService(Rpcs rpcs, RequestIds requestIds, Supplier<KeyspaceSettings> keyspace)
         implements BindableService {
 
     @Override
@@ -36,7 +37,7 @@ public record CollectionGrpcService(Rpcs rpcs, RequestIds requestIds, IntSupplie
                 .addMethod(CollectionServiceGrpc.getScanMethod(), unary(CollectionReads::scan))
                 .addMethod(
                         CollectionServiceGrpc.getDescribeMethod(),
-                        unary((describe, request) -> CollectionReads.describe(describe, request, strictDatabase)))
+                        unary((describe, request) -> CollectionReads.describe(describe, request, keyspace)))
                 .addMethod(CollectionServiceGrpc.getExpireFieldsMethod(), unary(writes::expireFields))
                 .addMethod(CollectionServiceGrpc.getAppendEntryMethod(), unary(StreamRpcs::append))
                 .addMethod(CollectionServiceGrpc.getTrimEntriesMethod(), unary(StreamRpcs::trim))

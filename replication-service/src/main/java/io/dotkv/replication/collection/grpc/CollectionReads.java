@@ -1,5 +1,7 @@
 package io.dotkv.replication.collection.grpc;
 
+import io.dotkv.cluster.api.state.EvictionPolicy;
+import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
@@ -24,7 +26,7 @@ import io.dotkv.replication.route.KeyText;
 import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /** The commands for the rpcs that read a collection. */
 final class CollectionReads {
@@ -83,7 +85,7 @@ final class CollectionReads {
     }
 
     static Decoded<?, DescribeResponse> describe(
-            DescribeRequest describe, CollectionRequest request, IntSupplier strictDatabase) {
+            DescribeRequest describe, CollectionRequest request, Supplier<KeyspaceSettings> keyspace) {
         List<Bytes> words = describe.getKind() == Kind.KIND_UNSPECIFIED
                 ? List.of()
                 : List.of(Bytes.utf8(
@@ -99,8 +101,12 @@ final class CollectionReads {
             if (response.getKind() == Kind.STREAM) {
                 response.setSize(ElementCodec.integer(items.get(3)));
             }
-            if (DatabaseKeys.databaseOf(request.key) == strictDatabase.getAsInt()) {
+            int database = DatabaseKeys.databaseOf(request.key);
+            KeyspaceSettings settings = keyspace.get();
+            if (database == settings.strictDatabase()) {
                 response.setHidden(true);
+            } else if (settings.cache(database).policy() != EvictionPolicy.NOEVICTION) {
+                response.setInCache(true);
             }
             long expiresMillis = ElementCodec.integer(items.get(2));
             if (expiresMillis != 0) {

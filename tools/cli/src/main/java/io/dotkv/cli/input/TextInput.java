@@ -164,7 +164,7 @@ public final class TextInput {
                 in.skipNBytes(3);
                 yield unpacked(in, layers + 1, Optional.of(StandardCharsets.UTF_8));
             }
-            case GZIP -> unpacked(new GZIPInputStream(new AnyMembers(in), BUFFER_BYTES), layers + 1, marked);
+            case GZIP -> unpacked(new Unpacking(in), layers + 1, marked);
             case UTF_16_LITTLE, UTF_16_BIG -> {
                 in.skipNBytes(beginning.begins(head) ? 2 : 0);
                 yield new TextInput(
@@ -183,6 +183,18 @@ public final class TextInput {
 
     private static BadLine packed(String program, String unpack) {
         return new BadLine("the input is compressed with " + program + ". Unpack it: " + unpack + " FILE");
+    }
+
+    /** A buffer reads on while bytes are available, and drops what it has read if it then meets a cut. */
+    private static final class Unpacking extends GZIPInputStream {
+        Unpacking(BufferedInputStream packed) throws IOException {
+            super(new AnyMembers(packed), BUFFER_BYTES);
+        }
+
+        @Override
+        public int available() {
+            return 0;
+        }
     }
 
     /**

@@ -34,11 +34,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RedisFiles implements AutoCloseable {
 
-    private static final int HEAD_BYTES = 64;
+    static final int HEAD_BYTES = 64;
 
     private final List<Part> parts = new ArrayList<>();
     private final LongConsumer progress;
     private long readBytes;
+    private Optional<String> ignored = Optional.empty();
 
     private record Part(String name, FileChannel channel, long sizeBytes) {}
 
@@ -137,8 +138,10 @@ public final class RedisFiles implements AutoCloseable {
                 throw new BadFileException(part.name + " " + bad.getMessage());
             } catch (BadLine packed) {
                 throw new BadFileException(part.name + " cannot be read: " + packed.why());
-            } catch (ZipException | EOFException bad) {
-                throw new BadFileException(part.name + " is damaged or cut: gzip says " + bad.getMessage());
+            } catch (EOFException _) {
+                throw new BadFileException(part.name + " " + UnpackedInput.cutAfter(part.sizeBytes));
+            } catch (ZipException bad) {
+                throw new BadFileException(part.name + " is damaged: gzip says " + bad.getMessage());
             }
         }
         return cut;
@@ -146,16 +149,15 @@ public final class RedisFiles implements AutoCloseable {
 
     private OptionalLong walk(Part part, Items items, @Nullable Consumer<LoggedCommand> commands)
             throws IOException, BadLine {
-        try (BufferedInputStream in = TextInput.unpacked(new PartInput(part)).asUtf8(Optional.empty())) {
+        try (BufferedInputStream in = new BufferedInputStream(
+                new UnpackedInput(TextInput.unpacked(new PartInput(part)).asUtf8(Optional.empty()), part.sizeBytes))) {
             byte[] head = headOf(in);
             if (RdbFile.begins(head) && part.equals(parts.getFirst())) {
                 RdbFile file = RdbFile.open(in);
                 for (RdbItem item = file.next(); item != null; item = file.next()) {
                     items.take(item, file);
                 }
-                return commands == null
-                        ? OptionalLong.empty()
-                        : new AofReader(file.rest(), file.position()).read(commands);
+                return commands == null ? OptionalLong.empty() : walkRest(part, file, commands);
             } else if (parts.size() == 1
                     && !AofReader.begins(head)
                     && (head.length > 0 || !part.name.endsWith(".aof"))) {
@@ -166,6 +168,25 @@ public final class RedisFiles implements AutoCloseable {
             }
             return commands == null ? OptionalLong.empty() : new AofReader(in, 0).read(commands);
         }
+    }
+
+    private OptionalLong walkRest(Part part, RdbFile file, Consumer<LoggedCommand> commands) throws IOException {
+        BufferedInputStream rest = new BufferedInputStream(file.rest());
+        SnapshotTail tail = file.isBaseOfLog() || part.name.endsWith(".aof")
+                ? SnapshotTail.COMMANDS
+                : SnapshotTail.of(headOf(rest), file.position());
+        if (tail == SnapshotTail.OTHER) {
+            ignored = Optional.of(part.name + " goes on after its snapshot, at byte " + file.position()
+                    + ". Those bytes are ignored, as Redis ignores them.");
+        }
+        return tail == SnapshotTail.COMMANDS
+                ? new AofReader(rest, file.position()).read(commands)
+                : OptionalLong.empty();
+    }
+
+    /** A sentence if a walk through the commands has found other bytes after the snapshot. */
+    public Optional<String> ignored() {
+        return ignored;
     }
 
     /** Which kind of file an input is, if it is one of Redis. The stream is left where it was. */

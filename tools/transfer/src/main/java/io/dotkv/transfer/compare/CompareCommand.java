@@ -30,19 +30,20 @@ import picocli.CommandLine.Parameters;
         description = {
             "Compares a running Redis or Valkey with the Redis port of DotKV, key by key.",
             "It compares types, values, expiries and consumer groups, and finds the keys that only one side has. "
-                    + "Either side can be DotKV. It takes all databases, unless a URL names one. Only --repair writes.",
+                    + "Either side can be DotKV. It takes all databases and the functions, unless a URL names a database. "
+                    + "Only --repair writes.",
             "The variables DOTKV_SOURCE_USER, DOTKV_SOURCE_PASSWORD, DOTKV_TARGET_USER and DOTKV_TARGET_PASSWORD "
                     + "give what a URL leaves out."
         },
         footer = "%n--output raw prints the number of keys that differ.",
         exitCodeList = {
-            "0:no key differs, or all that did are repaired",
+            "0:nothing differs, or all that did is repaired",
             ExitCode.LINE_USAGE,
             "4:unavailable: a server could not be reached, or keys have moved; run it again",
             "6:refused: a server refuses the comparison, or --repair would empty the target",
             ExitCode.LINE_INTERNAL,
             "12:the command of --pause has failed; nothing was repaired",
-            "14:keys differ"
+            "14:keys or functions differ"
         })
 public final class CompareCommand extends ConsoleCommand {
 
@@ -70,7 +71,8 @@ public final class CompareCommand extends ConsoleCommand {
 
     @Option(
             names = "--repair",
-            description = "Copy the keys that differ to the target, and delete those that only the target has.")
+            description =
+                    "Copy the keys and functions that differ to the target, and delete the keys that only it has.")
     private boolean repairs;
 
     @Option(
@@ -160,6 +162,9 @@ public final class CompareCommand extends ConsoleCommand {
                 changes.follow(target);
                 new Switchover(comparison, changes, changed, tally).run(pause, mostBehind, repair);
             }
+        }
+        if (pattern.equals("*") && settings.only().isEmpty()) {
+            new LibraryComparison(source, target, tally).run(repairs);
         }
         source.requireUnchanged();
         target.requireUnchanged();

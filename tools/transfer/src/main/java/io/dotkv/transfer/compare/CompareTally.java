@@ -14,6 +14,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Counts what a comparison finds, and shows its progress and its result. Any thread. */
 final class CompareTally {
@@ -24,6 +27,8 @@ final class CompareTally {
     private final Progress progress;
     private final long startNanos = System.nanoTime();
     private final List<Difference> listed = new ArrayList<>();
+    private final Map<String, String> differingLibraries = new TreeMap<>();
+    private final Set<String> repairedLibraries = new TreeSet<>();
     private Tally<Difference.Reason> differing = new Tally<>();
     private OptionalLong pausedNanos = OptionalLong.empty();
     private long expectedKeys;
@@ -73,6 +78,18 @@ final class CompareTally {
         }
     }
 
+    synchronized void libraryDiffers(String name, String sentence) {
+        differingLibraries.put(name, sentence);
+    }
+
+    synchronized void libraryRepaired(String name) {
+        repairedLibraries.add(name);
+    }
+
+    synchronized void say(String sentence) {
+        progress.say(sentence);
+    }
+
     /** The keys that have differed are about to be compared again. */
     synchronized void beginRound(boolean isOfAllKeys) {
         differing = new Tally<>();
@@ -103,21 +120,27 @@ final class CompareTally {
         if (form != Output.JSON) {
             listed.forEach(each -> console.say("key " + DisplayText.line(each.key()) + " of database " + each.database()
                     + " differs: " + each.sentence()));
+            differingLibraries.forEach(
+                    (name, sentence) -> console.say("the library " + DisplayText.line(name) + " differs: " + sentence));
         }
+        boolean differs = differing.total() > 0 || !differingLibraries.isEmpty();
         boolean isComplete = stoppedWith == ExitCode.OK;
         TransferReport report = new TransferReport(differing.total())
                 .field("complete", isComplete)
-                .field("equal", isComplete && differing.total() == 0)
+                .field("equal", isComplete && !differs)
                 .count("compared", "compared", compared)
                 .count("repaired", "repaired", repaired)
                 .count("differing", "differing", differing.total())
                 .parts("differingByReason", differing)
                 .field("differingKeys", listed.stream().map(CompareTally::json).toList())
+                .countIfAny("repairedLibraries", "repaired libraries", repairedLibraries.size())
+                .countIfAny("differingLibraries", "differing libraries", differingLibraries.size())
+                .field("differingLibraryMessages", differingLibraries)
                 .field("paused", pausedNanos.isPresent());
         pausedNanos.ifPresent(
                 since -> report.count("pauseMillis", "pause in ms", (System.nanoTime() - since) / 1_000_000));
         report.time(System.nanoTime() - startNanos).print(console, form);
-        return !isComplete || differing.total() == 0 ? stoppedWith : ExitCode.FINDINGS;
+        return !isComplete || !differs ? stoppedWith : ExitCode.FINDINGS;
     }
 
     private static Map<String, Object> json(Difference difference) {

@@ -1,5 +1,6 @@
 package io.dotkv.transfer.redis;
 
+import com.google.common.collect.SetMultimap;
 import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
@@ -30,6 +31,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,9 @@ final class FileSource implements ImportSource {
     private LogSurvey log = new LogSurvey(0);
     private Optional<String> damage = Optional.empty();
     private LongConsumer progress = _ -> {};
+    private BiPredicate<Integer, Bytes> isWanted = (_, _) -> true;
+    private Optional<Bytes> firstWithMemberExpiries = Optional.empty();
+    private long keysWithMemberExpiries;
     private long expectedKeys;
     private int selected = -1;
 
@@ -104,6 +109,7 @@ final class FileSource implements ImportSource {
             switch (item) {
                 case RdbItem.RdbKey key -> count(key.database(), key.name());
                 case RdbItem.ForeignKey key -> count(key.database(), key.name());
+                case RdbItem.MemberExpiries key -> noteMemberExpiries(key);
                 case RdbItem.LibrarySource(var source) -> log.addLibrary(source);
                 case RdbItem.ModuleData(String module) -> modules.add(module);
             }
@@ -118,8 +124,15 @@ final class FileSource implements ImportSource {
             }
             damage = Optional.of(why);
         }
+        files.ignored().ifPresent(scope.say());
         if (!modules.isEmpty()) {
             scope.say().accept("the source has data of the modules " + modules + ", which an import leaves out.");
+        }
+    }
+
+    private void noteMemberExpiries(RdbItem.MemberExpiries key) {
+        if (isTaken(key.database()) && matches(key.name()) && keysWithMemberExpiries++ == 0) {
+            firstWithMemberExpiries = Optional.of(Bytes.copyOf(key.name().array()));
         }
     }
 
@@ -145,7 +158,24 @@ final class FileSource implements ImportSource {
     }
 
     @Override
-    public void read(Importer importer) throws InterruptedException {
+    public void read(Importer importer) {
+        readKeys(importer);
+        if (scope.withFunctions()) {
+            log.libraries().forEach((name, source) -> importer.addLibrary(name, Bytes.copyOf(source.array())));
+        } else if (!log.libraries().isEmpty()) {
+            importer.say(ImportScope.WITHOUT_FUNCTIONS);
+        }
+        tellWhatIsMissing(importer);
+    }
+
+    /** A file has no index, so it is walked again. */
+    @Override
+    public void readAgain(SetMultimap<Integer, Bytes> keys, Importer importer) {
+        isWanted = keys::containsEntry;
+        readKeys(importer);
+    }
+
+    private void readKeys(Importer importer) {
         progress = _ -> {
             if (importer.isStopped()) {
                 throw new SourceException(ExitCode.UNAVAILABLE, "the import has stopped");
@@ -162,12 +192,6 @@ final class FileSource implements ImportSource {
                     ExitCode.INTERNAL,
                     "a key that the log changes does not fit into memory. Rewrite the log with BGREWRITEAOF, or give the command more with DOTKV_JAVA_OPTS=-Xmx8g");
         }
-        if (scope.allDatabases() && scope.pattern().equals("*")) {
-            log.libraries().forEach((name, source) -> importer.addLibrary(name, Bytes.copyOf(source.array())));
-        } else if (!log.libraries().isEmpty()) {
-            importer.say("the source has functions, which only an import of all keys takes.");
-        }
-        tellWhatIsMissing(importer);
     }
 
     private void readUnchanged(Importer importer) throws IOException {
@@ -200,7 +224,7 @@ final class FileSource implements ImportSource {
 
     /** Whether a key is imported. If so, the importer is at its database. */
     private boolean selects(int database, io.dotkv.kernel.Bytes name, Importer importer) {
-        if (!matches(name)) {
+        if (!matches(name) || !isWanted.test(database, Bytes.copyOf(name.array()))) {
             return false;
         } else if (!isTaken(database)) {
             leftOut.merge(database, 1L, Long::sum);
@@ -222,7 +246,7 @@ final class FileSource implements ImportSource {
             io.dotkv.kernel.Bytes name, Kind kind, long expiresMillis, Importer importer) {
         Bytes key = Bytes.copyOf(name.array());
         if (expiresMillis != 0 && expiresMillis <= System.currentTimeMillis()) {
-            importer.vanished();
+            importer.vanished(key);
         } else if (name.length() > Key.MAX_STRICT_BYTES) {
             importer.skip(
                     key,
@@ -285,6 +309,12 @@ final class FileSource implements ImportSource {
                 importer.say(start + ", which this import leaves out.");
             }
         });
+        firstWithMemberExpiries.ifPresent(
+                first -> importer.missing("the expiries that KeyDB's EXPIREMEMBER has given to "
+                        + "the fields or members of " + DisplayText.count(keysWithMemberExpiries, "key", "keys")
+                        + ", such as "
+                        + DisplayText.line(first)
+                        + ", were not imported. These fields and members stay until they are deleted"));
         log.doubts().forEach(importer::missing);
         damage.ifPresent(why -> importer.missing(why + ". What could be read before that is imported"));
     }

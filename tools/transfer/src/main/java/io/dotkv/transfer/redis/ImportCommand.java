@@ -9,6 +9,7 @@ import io.dotkv.cli.api.Interruption;
 import io.dotkv.cli.option.DatabaseOption;
 import io.dotkv.cli.option.StrictOption;
 import io.dotkv.client.DotKv;
+import io.dotkv.client.call.DotKvException;
 import io.dotkv.transfer.Compatibility;
 import io.dotkv.transfer.TargetOptions;
 import java.io.File;
@@ -28,8 +29,8 @@ import picocli.CommandLine.Parameters;
         name = "import",
         description = {
             "Copies the keys of a running Redis or Valkey, of an RDB file, or of append-only files.",
-            "Of a server it takes one database, or all. Of files it takes all databases and the functions, and checks "
-                    + "the files before it writes anything.",
+            "Of a server it takes one database, or all. Of files it takes all databases, and checks the files before it "
+                    + "writes anything. It also takes the functions, unless an option or the URL selects keys.",
             "It takes strings, hashes, sets, sorted sets, lists, and streams with their groups. Each key replaces the one of its name, so an "
                     + "import can be repeated. It only reads the source, and takes no snapshot of a server: stop the writers "
                     + "first for an exact copy.",
@@ -43,8 +44,8 @@ import picocli.CommandLine.Parameters;
             "0:every key was imported",
             ExitCode.LINE_USAGE,
             "4:unavailable: the source or the cluster could not be reached; run it again",
-            "5:unknown outcome: the cluster did not answer a write; run it again",
-            "6:refused: something was left out, a file is damaged or cut, or the source refuses the import",
+            "5:unknown outcome: the cluster has confirmed no write within --patience; run it again",
+            "6:refused: something was left out or evicted, a file is damaged or cut, or the source refuses the import",
             ExitCode.LINE_INTERNAL
         })
 public final class ImportCommand extends ConsoleCommand {
@@ -74,7 +75,8 @@ public final class ImportCommand extends ConsoleCommand {
             names = "--patience",
             paramLabel = "TIME",
             defaultValue = "30s",
-            description = "How long to retry a write, and to wait for the source. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "How long to go on while no write succeeds, and to wait for the source. Default: ${DEFAULT-VALUE}.")
     private Duration patience = Duration.ofSeconds(30);
 
     @Option(
@@ -113,11 +115,15 @@ public final class ImportCommand extends ConsoleCommand {
         boolean isUrl = isUrl(urls.getFirst());
         refuse(isUrl && files.isGiven(), "--source-database and --salvage are for files");
         boolean takesAll = allDatabases || (!isUrl && database == null && !strict.isGiven() && !files.namesDatabase());
-        ImportScope scope = new ImportScope(pattern, takesAll, inFlight, console::say);
-        try (ImportSource source = isUrl ? live(scope) : file(scope);
+        try (ImportSource source = isUrl ? live() : file(scope(takesAll, takesAll));
                 DotKv db = open()) {
             return copy(source, takesAll, db);
         }
+    }
+
+    /** @param isOfWholeSource whether no database is singled out */
+    private ImportScope scope(boolean takesAll, boolean isOfWholeSource) {
+        return new ImportScope(pattern, takesAll, isOfWholeSource && pattern.equals("*"), inFlight, console::say);
     }
 
     /** A malformed URL is one too: no message shows that, because it may have a password. */
@@ -137,28 +143,47 @@ public final class ImportCommand extends ConsoleCommand {
         return new FileSource(path, files, scope, console);
     }
 
-    private ImportSource live(ImportScope scope) {
+    private ImportSource live() {
         RedisAddress url = RedisAddress.of(urls.getFirst(), tls.files(), console, patience);
         refuse(
                 allDatabases && (database != null || url.database() != 0),
                 "--all-databases takes no --database, and no database in the URL");
-        return new LiveSource(url, scope);
+        boolean namesNone = database == null && !url.namesDatabase() && !strict.isGiven();
+        return new LiveSource(url, scope(allDatabases, allDatabases || namesNone));
     }
 
     private int copy(ImportSource source, boolean takesAll, DotKv db) throws InterruptedException {
         boolean isStrict = strict.isGiven();
         ImportTally tally = survey(source);
         try (Interruption interruption = Interruption.showing(() -> interrupt(tally))) {
-            try (Importer importer = new Importer(
+            Importer.Destination destination = new Importer.Destination(
                     number -> takesAll ? number : Objects.requireNonNullElse(database, 0),
                     into -> isStrict ? new StrictTarget(db) : new OrdinaryTarget(db, to.level(), into),
-                    db.admin().transfer()::loadLibrary,
-                    inFlight,
-                    tally)) {
+                    db.admin().transfer()::loadLibrary);
+            try (Importer importer =
+                    new Importer(destination, new UnfinishedKeys(patience, System::nanoTime), inFlight, tally)) {
                 importer.copyAll(source);
             }
-            tally.keyOfEachDatabase().forEach(key -> Compatibility.warnIfHidden(db, key, console));
+            for (ImportedKeys keys : tally.importedKeys()) {
+                Compatibility.warnIfHidden(db, keys.any(), console);
+                if (!isStrict && !tally.isStopped()) {
+                    checkForEvictions(keys, db, tally);
+                }
+            }
             return interruption.begun() ? ExitCode.INTERRUPTED : tally.finish(to.form());
+        }
+    }
+
+    /** The keys are written by now, so a failure of this check is only mentioned. */
+    private static void checkForEvictions(ImportedKeys keys, DotKv db, ImportTally tally) throws InterruptedException {
+        try {
+            long evicted = keys.evicted(db);
+            if (evicted > 0) {
+                tally.evicted(keys.database(), evicted);
+            }
+        } catch (DotKvException failure) {
+            tally.say("it is not known whether database " + keys.database() + " is a cache that has evicted keys: "
+                    + failure.getMessage());
         }
     }
 

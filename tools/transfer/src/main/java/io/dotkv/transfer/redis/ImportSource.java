@@ -1,5 +1,8 @@
 package io.dotkv.transfer.redis;
 
+import com.google.common.collect.SetMultimap;
+import io.dotkv.client.data.Bytes;
+
 /** Where the keys of an import come from. One thread. */
 interface ImportSource extends AutoCloseable {
 
@@ -18,6 +21,9 @@ interface ImportSource extends AutoCloseable {
      * @throws SourceException if the source cannot be read any more
      */
     void read(Importer importer) throws InterruptedException;
+
+    /** As {@link #read}, but only for these keys, by the numbers of their databases at the source. */
+    void readAgain(SetMultimap<Integer, Bytes> keys, Importer importer) throws InterruptedException;
 
     /** Called when no key is in flight any more. */
     @Override

@@ -7,9 +7,9 @@ import io.dotkv.cli.format.Output;
 import io.dotkv.cli.format.Progress;
 import io.dotkv.client.collections.StoredKind;
 import io.dotkv.client.data.Bytes;
-import io.dotkv.client.data.Codec;
 import io.dotkv.transfer.Tally;
 import io.dotkv.transfer.TransferReport;
+import io.dotkv.transfer.redis.SourceKey.SourceItem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,11 +29,12 @@ final class ImportTally {
     private final Tally<StoredKind> imported = new Tally<>();
     private final Tally<NotImported.Why> skipped = new Tally<>();
     private final List<Map<String, Object>> listed = new ArrayList<>();
-    private final Map<Integer, Bytes> keyOfDatabase = new TreeMap<>();
+    private final Map<Integer, ImportedKeys> databases = new TreeMap<>();
     private final List<String> missing = new ArrayList<>();
     private long libraries;
     private long elements;
     private long vanished;
+    private long evicted;
     private int database;
     private int stoppedWith = ExitCode.OK;
 
@@ -49,20 +50,21 @@ final class ImportTally {
         database = number;
     }
 
-    /** One imported key of each database that has got some, with the prefix of its database. */
-    synchronized List<Bytes> keyOfEachDatabase() {
-        return keyOfDatabase.entrySet().stream()
-                .map(each -> Codec.binary().inDatabase(each.getKey()).encode(each.getValue()))
-                .toList();
+    /** Those of each database that has got some. Call it when no key is in flight. */
+    synchronized List<ImportedKeys> importedKeys() {
+        return List.copyOf(databases.values());
     }
 
-    synchronized void imported(Bytes key, StoredKind kind) {
-        keyOfDatabase.putIfAbsent(database, key);
-        imported.add(kind);
+    /** @param first the first page of the key */
+    synchronized void imported(SourceKey key, List<SourceItem> first) {
+        databases
+                .computeIfAbsent(database, number -> new ImportedKeys(number, key.name()))
+                .add(key, first);
+        imported.add(key.kind());
         showProgress();
     }
 
-    synchronized void elements(int count) {
+    synchronized void elements(long count) {
         elements += count;
         showProgress();
     }
@@ -86,6 +88,14 @@ final class ImportTally {
             entry.put("message", sentence);
             listed.add(entry);
         }
+    }
+
+    /** A cache has evicted about so many of the imported keys. */
+    synchronized void evicted(int cache, long keys) {
+        evicted += keys;
+        missing("database " + cache + " is a cache that is too small for the import, and has evicted about "
+                + DisplayText.count(keys, "imported key", "imported keys")
+                + ". Give it the maxmemory that dotkv precheck prints, and import again");
     }
 
     synchronized void libraryImported() {
@@ -145,7 +155,8 @@ final class ImportTally {
                 .parts("skippedByReason", skipped)
                 .field("skippedKeys", listed)
                 .field("missing", missing);
-        (libraries == 0 ? report.field("libraries", 0) : report.count("libraries", "libraries", libraries))
+        report.countIfAny("evicted", "evicted", evicted)
+                .countIfAny("libraries", "libraries", libraries)
                 .time(System.nanoTime() - startNanos)
                 .print(console, form);
         return isStopped() || (skipped.total() == 0 && missing.isEmpty()) ? stoppedWith : ExitCode.REFUSED;

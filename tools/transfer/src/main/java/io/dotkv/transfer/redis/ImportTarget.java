@@ -1,5 +1,6 @@
 package io.dotkv.transfer.redis;
 
+import io.dotkv.client.data.Bytes;
 import io.dotkv.transfer.redis.SourceKey.SourceItem;
 import java.util.Collections;
 import java.util.List;
@@ -13,8 +14,12 @@ interface ImportTarget {
      *
      * @param first the first page, which is not empty
      * @param counted is told the number of elements of each page of a collection that is written
+     * @throws DisturbedCopy if the key has other elements afterwards
      */
     void replace(SourceKey key, List<SourceItem> first, IntConsumer counted);
+
+    /** Deletes what an unfinished {@link #replace} has written. It blocks. */
+    default void discard(Bytes name) {}
 
     /** Whether {@link #replaceAll} is of use. */
     default boolean takesBatches() {
@@ -28,6 +33,13 @@ interface ImportTarget {
      */
     default List<Boolean> replaceAll(List<WholeKey> keys) {
         return Collections.nCopies(keys.size(), false);
+    }
+
+    /** Other writes have come between those of a copy. */
+    final class DisturbedCopy extends RuntimeException {
+        DisturbedCopy(String sentence) {
+            super(sentence, null, false, false);
+        }
     }
 
     /** A key with its only page, which is not empty. */

@@ -1,5 +1,8 @@
 package io.dotkv.transfer.redis;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.SetMultimap;
+import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.ErrorCode;
@@ -9,6 +12,8 @@ import io.dotkv.client.data.Bytes;
 import io.dotkv.transfer.Compatibility;
 import io.dotkv.transfer.redis.ImportTarget.WholeKey;
 import io.dotkv.transfer.redis.SourceKey.SourceItem;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,23 +21,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 
 /**
- * Copies the keys that a source hands over, several at once. A key that cannot be taken is left out. When the source or
- * the cluster is away, it stops. One thread calls it.
+ * Copies the keys that a source hands over, several at once. A key that cannot be taken is left out, and one whose copy
+ * is not confirmed is copied again in a further pass. When the source or the cluster is away, it stops. One thread
+ * calls it.
  */
 final class Importer implements AutoCloseable {
 
     /** A batch takes the places of so many keys. */
     private static final int BATCH_PLACES = 4;
 
-    private final Consumer<Bytes> libraries;
-    private final IntUnaryOperator databases;
-    private final IntFunction<ImportTarget> targets;
+    private final Destination destination;
+    private final UnfinishedKeys unfinished;
     private final int mostInFlight;
     private final ImportTally tally;
     private final Semaphore places;
@@ -41,37 +47,41 @@ final class Importer implements AutoCloseable {
     /** A scan can return a key twice, and two copies at once would double a list. */
     private final Set<Bytes> inFlight = ConcurrentHashMap.newKeySet();
 
-    /** Changes only while no key is in flight. */
-    private ImportTarget target;
-
     private final KeyBatch batch = new KeyBatch();
 
+    /** These three change only while no key is in flight. */
+    private ImportTarget target;
+
+    private int sourceDatabase;
+    private boolean isRepeating;
+
+    /** Stops the import with the last failure of a copy. */
+    private volatile Runnable giveUp = () -> {};
+
     /**
+     * Where an import writes.
+     *
      * @param databases for a database of the source, the one that gets its keys
      * @param targets writes into a database
      * @param libraries stores the source of a library
      */
-    Importer(
-            IntUnaryOperator databases,
-            IntFunction<ImportTarget> targets,
-            Consumer<Bytes> libraries,
-            int mostInFlight,
-            ImportTally tally) {
-        this.libraries = libraries;
-        this.databases = databases;
-        this.targets = targets;
+    record Destination(IntUnaryOperator databases, IntFunction<ImportTarget> targets, Consumer<Bytes> libraries) {}
+
+    Importer(Destination destination, UnfinishedKeys unfinished, int mostInFlight, ImportTally tally) {
+        this.destination = destination;
+        this.unfinished = unfinished;
         this.mostInFlight = mostInFlight;
         this.tally = tally;
         this.places = new Semaphore(mostInFlight);
-        this.target = targets.apply(0);
+        this.target = destination.targets.apply(0);
     }
 
-    /** Returns when all keys have begun, or the import has stopped. */
+    /** Returns when all keys are copied, or the import has stopped. */
     void copyAll(ImportSource source) throws InterruptedException {
         try {
             if (!tally.isStopped()) {
                 source.read(this);
-                sendBatch();
+                copyUnfinished(source);
             }
         } catch (SourceException gone) {
             tally.stop(gone.exitCode(), String.valueOf(gone.getMessage()));
@@ -82,13 +92,36 @@ final class Importer implements AutoCloseable {
         }
     }
 
-    /** Waits for the keys in flight. The next keys are of this database of the source. */
-    void select(int database) throws InterruptedException {
+    private void copyUnfinished(ImportSource source) throws InterruptedException {
+        while (true) {
+            awaitKeysInFlight();
+            SetMultimap<Integer, Bytes> keys = unfinished.take();
+            if (keys.isEmpty() || tally.isStopped()) {
+                return;
+            } else if (unfinished.isStuck()) {
+                giveUp.run();
+                return;
+            }
+            tally.say("copying " + DisplayText.count(keys.size(), "key", "keys")
+                    + " again, whose writes were not confirmed.");
+            Thread.sleep(UnfinishedKeys.PAUSE);
+            isRepeating = true;
+            source.readAgain(keys, this);
+        }
+    }
+
+    private void awaitKeysInFlight() throws InterruptedException {
         sendBatch();
         places.acquire(mostInFlight);
         places.release(mostInFlight);
-        int into = databases.applyAsInt(database);
-        target = targets.apply(into);
+    }
+
+    /** Waits for the keys in flight. The next keys are of this database of the source. */
+    void select(int database) throws InterruptedException {
+        awaitKeysInFlight();
+        int into = destination.databases.applyAsInt(database);
+        target = destination.targets.apply(into);
+        sourceDatabase = database;
         tally.begin(into);
     }
 
@@ -112,7 +145,7 @@ final class Importer implements AutoCloseable {
             return;
         }
         places.acquire();
-        work(name, () -> open.get().ifPresentOrElse(this::copy, tally::vanished), () -> {
+        work(() -> guard(List.of(name), () -> open.get().ifPresentOrElse(this::copy, () -> vanished(name))), () -> {
             inFlight.remove(name);
             ended.run();
             places.release();
@@ -120,10 +153,10 @@ final class Importer implements AutoCloseable {
     }
 
     /** Hands a copy to a worker, which then runs {@code ended} in any case. */
-    private void work(Bytes name, Runnable copy, Runnable ended) {
+    private void work(Runnable copy, Runnable ended) {
         workers.execute(() -> {
             try {
-                guard(name, copy);
+                copy.run();
             } finally {
                 ended.run();
             }
@@ -136,7 +169,7 @@ final class Importer implements AutoCloseable {
      */
     void addWhole(SourceKey key, List<SourceItem> page) {
         if (page.isEmpty()) {
-            tally.vanished();
+            vanished(key.name());
             return;
         }
         if (key.kind() == StoredKind.LIST) {
@@ -160,21 +193,25 @@ final class Importer implements AutoCloseable {
         }
         int taken = Math.min(mostInFlight, keys.size() == 1 ? 1 : BATCH_PLACES);
         places.acquireUninterruptibly(taken);
-        work(keys.getFirst().key().name(), () -> write(keys), () -> places.release(taken));
+        work(() -> write(keys), () -> places.release(taken));
     }
 
     private void write(List<WholeKey> keys) {
-        for (int done = 0; done < keys.size() && !tally.isStopped(); ) {
-            for (boolean isReplaced : target.replaceAll(keys.subList(done, keys.size()))) {
-                WholeKey whole = keys.get(done++);
-                SourceKey key = whole.key();
-                if (isReplaced) {
-                    tally.elements(key.kind() == StoredKind.STRING ? 0 : key.elementsIn(whole.page()));
-                    tally.imported(key.name(), key.kind());
-                } else if (!tally.isStopped()) {
-                    guard(key.name(), () -> replace(key, whole.page()));
-                }
+        Deque<WholeKey> left = new ArrayDeque<>(keys);
+        guard(Iterables.transform(left, whole -> whole.key().name()), () -> {
+            while (!left.isEmpty() && !tally.isStopped()) {
+                target.replaceAll(List.copyOf(left)).forEach(isReplaced -> finish(left.removeFirst(), isReplaced));
             }
+        });
+    }
+
+    private void finish(WholeKey whole, boolean isReplaced) {
+        SourceKey key = whole.key();
+        if (isReplaced) {
+            tally.elements(key.kind() == StoredKind.STRING ? 0 : key.elementsIn(whole.page()));
+            imported(key, whole.page());
+        } else if (!tally.isStopped()) {
+            guard(List.of(key.name()), () -> replace(key, whole.page()));
         }
     }
 
@@ -182,7 +219,7 @@ final class Importer implements AutoCloseable {
     void addLibrary(String name, Bytes source) {
         try {
             if (!tally.isStopped()) {
-                libraries.accept(source);
+                destination.libraries.accept(source);
                 tally.libraryImported();
             }
         } catch (RefusedException refused) {
@@ -192,9 +229,14 @@ final class Importer implements AutoCloseable {
         }
     }
 
-    /** A key of the source has expired. */
-    void vanished() {
-        tally.vanished();
+    /** A key of the source has expired or was deleted. An earlier pass may have written a part of it. */
+    void vanished(Bytes name) {
+        guard(List.of(name), () -> {
+            if (isRepeating) {
+                target.discard(name);
+            }
+            tally.vanished();
+        });
     }
 
     /** A key of the source cannot be taken. */
@@ -213,15 +255,21 @@ final class Importer implements AutoCloseable {
         tally.say(sentence);
     }
 
-    private void guard(Bytes name, Runnable copy) {
+    /** @param names of the keys that a failure concerns, which are looked at after that failure */
+    private void guard(Iterable<Bytes> names, Runnable copy) {
+        long beganNanos = unfinished.nowNanos();
         try {
             copy.run();
         } catch (NotImported left) {
-            tally.skipped(name, left.why(), String.valueOf(left.getMessage()));
+            names.forEach(name -> tally.skipped(name, left.why(), String.valueOf(left.getMessage())));
         } catch (SourceException gone) {
             tally.stop(gone.exitCode(), String.valueOf(gone.getMessage()));
+        } catch (RefusedException refusal) {
+            names.forEach(name -> refused(name, refusal));
         } catch (DotKvException failure) {
-            failed(name, failure);
+            postpone(names, beganNanos, ExitCode.of(failure), failure);
+        } catch (ImportTarget.DisturbedCopy failure) {
+            postpone(names, beganNanos, ExitCode.UNAVAILABLE, failure);
         } catch (OutOfMemoryError _) {
             tally.stop(ExitCode.INTERNAL, "too many large values were read at once; lower --in-flight");
         } catch (RuntimeException defect) {
@@ -233,7 +281,7 @@ final class Importer implements AutoCloseable {
         try (key) {
             List<SourceItem> first = key.next();
             if (first.isEmpty()) {
-                tally.vanished();
+                vanished(key.name());
             } else {
                 replace(key, first);
             }
@@ -241,25 +289,49 @@ final class Importer implements AutoCloseable {
     }
 
     private void replace(SourceKey key, List<SourceItem> first) {
-        target.replace(key, first, this::written);
-        tally.imported(key.name(), key.kind());
+        AtomicLong counted = new AtomicLong();
+        try {
+            target.replace(key, first, elements -> {
+                counted.addAndGet(elements);
+                written(elements);
+            });
+        } catch (RuntimeException failure) {
+            tally.elements(-counted.get());
+            throw failure;
+        }
+        imported(key, first);
+    }
+
+    private void imported(SourceKey key, List<SourceItem> first) {
+        unfinished.written();
+        tally.imported(key, first);
     }
 
     /** A large collection does not go on after the import has stopped. */
     private void written(int elements) {
+        unfinished.written();
         tally.elements(elements);
         if (tally.isStopped()) {
             throw new SourceException(ExitCode.UNAVAILABLE, "the import has stopped");
         }
     }
 
-    private void failed(Bytes name, DotKvException failure) {
-        String sentence = String.valueOf(failure.getMessage());
-        boolean isOfAllKeys = failure.code() == ErrorCode.UNAUTHENTICATED || Compatibility.needsUpgrade(failure);
-        if (failure instanceof RefusedException && !isOfAllKeys) {
-            tally.skipped(name, NotImported.Why.REFUSED, sentence);
+    private void refused(Bytes name, RefusedException refusal) {
+        String sentence = String.valueOf(refusal.getMessage());
+        if (refusal.code() == ErrorCode.UNAUTHENTICATED || Compatibility.needsUpgrade(refusal)) {
+            tally.stop(ExitCode.REFUSED, sentence);
         } else {
-            tally.stop(ExitCode.of(failure), sentence);
+            tally.skipped(name, NotImported.Why.REFUSED, sentence);
+        }
+    }
+
+    private void postpone(Iterable<Bytes> names, long beganNanos, int exitCode, RuntimeException failure) {
+        Runnable stop = () -> tally.stop(exitCode, String.valueOf(failure.getMessage()));
+        giveUp = stop;
+        for (Bytes name : names) {
+            if (!unfinished.add(sourceDatabase, name, beganNanos) || tally.isStopped()) {
+                stop.run();
+            }
         }
     }
 

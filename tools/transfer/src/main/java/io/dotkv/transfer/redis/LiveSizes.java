@@ -44,7 +44,6 @@ public final class LiveSizes {
                 while (connections.size() < CONNECTIONS) {
                     connections.add(servers.connect(primary, database));
                 }
-                connections.forEach(LiveSizes::spareTheCache);
                 var _ = servers.scan(primary, database, "*", keys -> {
                     List<Future<?>> tasks = new ArrayList<>();
                     for (List<Bytes> share : Lists.partition(keys, keys.size() / CONNECTIONS + 1)) {
@@ -57,14 +56,6 @@ public final class LiveSizes {
             } finally {
                 connections.forEach(SourceConnection::close);
             }
-        }
-    }
-
-    private static void spareTheCache(SourceConnection server) {
-        try {
-            var _ = server.call("CLIENT", "NO-TOUCH", "ON");
-        } catch (NotImported _) {
-            // Before Redis 7.2, each read counts as a use of its key.
         }
     }
 

@@ -1,6 +1,8 @@
 package io.dotkv.transfer.redis;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.SetMultimap;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.client.data.Bytes;
@@ -44,8 +46,8 @@ final class LiveSource implements ImportSource {
         if (scope.allDatabases() && counts.isEmpty()) {
             throw refusal("INFO of " + url + " does not tell its databases. Import each with --database");
         }
-        if (LIBRARIES.matcher(primaries.get().info()).find()) {
-            scope.say().accept("the source has functions, which an import leaves out.");
+        if (primaries.get().info().contains("# KeyDB")) {
+            scope.say().accept("the source is a KeyDB. An import leaves out the expiries that EXPIREMEMBER has set.");
         }
         long expected = counts.map(this::chooseDatabases).orElse(0L);
         if (scope.allDatabases()) {
@@ -85,18 +87,55 @@ final class LiveSource implements ImportSource {
         Primaries servers = primaries.get();
         for (int database : databases) {
             for (int primary = 0; primary < servers.count(); primary++) {
-                importer.select(database);
-                close();
-                for (int made = 0; made < scope.inFlight(); made++) {
-                    idle.add(servers.connect(primary, database));
-                }
+                select(primary, database, importer);
                 if (importer.isStopped()
                         || !servers.scan(primary, database, scope.pattern(), keys -> begin(keys, importer))) {
                     return;
                 }
             }
         }
+        readLibraries(importer);
         servers.requireUnchanged();
+    }
+
+    /** A user that may only read keys cannot list the functions, but INFO may still tell that there are some. */
+    private void readLibraries(Importer importer) {
+        boolean areKnownToExist = LIBRARIES.matcher(primaries.get().info()).find();
+        try {
+            if (scope.withFunctions()) {
+                Libraries.of(primaries.get()).forEach(importer::addLibrary);
+            } else if (areKnownToExist) {
+                importer.say(ImportScope.WITHOUT_FUNCTIONS);
+            }
+        } catch (NotImported refused) {
+            if (areKnownToExist) {
+                importer.missing("the functions were not imported, " + refused.getMessage());
+            } else {
+                importer.say("it is not known whether the source has functions, " + refused.getMessage());
+            }
+        }
+    }
+
+    @Override
+    public void readAgain(SetMultimap<Integer, Bytes> keys, Importer importer) throws InterruptedException {
+        Primaries servers = primaries.get();
+        for (int database : keys.keySet()) {
+            for (var owned : Multimaps.index(keys.get(database), servers::ownerOf)
+                    .asMap()
+                    .entrySet()) {
+                select(owned.getKey(), database, importer);
+                var _ = begin(List.copyOf(owned.getValue()), importer);
+            }
+        }
+        servers.requireUnchanged();
+    }
+
+    private void select(int primary, int database, Importer importer) throws InterruptedException {
+        importer.select(database);
+        close();
+        for (int made = 0; made < scope.inFlight(); made++) {
+            idle.add(primaries.get().connect(primary, database));
+        }
     }
 
     private boolean begin(List<Bytes> keys, Importer importer) throws InterruptedException {

@@ -4,7 +4,6 @@ import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import io.dotkv.cli.api.DisplayText;
-import io.dotkv.cli.api.ExitCode;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.admin.transfer.KeyPart;
 import io.dotkv.client.admin.transfer.TransferAdmin;
@@ -92,11 +91,14 @@ final class OrdinaryTarget implements ImportTarget {
     private void requireLength(SourceKey list, long elements) {
         long length = collections.inspect(list.name()).map(StoredInfo::size).orElse(elements);
         if (length != elements) {
-            throw new SourceException(
-                    ExitCode.UNAVAILABLE,
-                    "the list " + DisplayText.line(list.name()) + " has " + length + " elements instead of " + elements
-                            + ", because another import or client writes it");
+            throw new DisturbedCopy("the list " + DisplayText.line(list.name()) + " has " + length
+                    + " elements instead of " + elements + ", because another import or client writes it");
         }
+    }
+
+    @Override
+    public void discard(Bytes name) {
+        var _ = collections.delete(name);
     }
 
     @Override

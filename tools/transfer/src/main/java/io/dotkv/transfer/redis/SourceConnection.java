@@ -171,6 +171,10 @@ public final class SourceConnection implements AutoCloseable {
             send(connection, List.of("SELECT", url.database()));
             require(connection, error -> "has refused the database: " + error);
         }
+        // Reads would otherwise count as uses, and a cache would evict the wrong keys. Before Redis 7.2 this is
+        // refused.
+        send(connection, List.of("CLIENT", "NO-TOUCH", "ON"));
+        var _ = connection.getMany(1);
         requireSameServer(runIdOf(connection));
         return connection;
     }

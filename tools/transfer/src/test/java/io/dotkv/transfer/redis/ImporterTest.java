@@ -11,6 +11,7 @@ import io.dotkv.transfer.redis.SourceKey.SourceItem;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
@@ -46,7 +47,11 @@ final class ImporterTest implements ImportTarget {
                 new CheckedOutput(OutputStream.nullOutputStream()),
                 new PrintStream(OutputStream.nullOutputStream()),
                 Screen.NONE);
-        try (Importer importer = new Importer(number -> number, _ -> this, _ -> {}, 8, new ImportTally(silent, 0))) {
+        try (Importer importer = new Importer(
+                new Importer.Destination(number -> number, _ -> this, _ -> {}),
+                new UnfinishedKeys(Duration.ofSeconds(30), () -> 0),
+                8,
+                new ImportTally(silent, 0))) {
             for (Kind kind : kinds) {
                 importer.addWhole(
                         new FileKey(importer, Bytes.of("k"), kind, 0),
