@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code dotkv precheck} on a real Valkey, on its file, and on files of settings. */
@@ -69,7 +70,7 @@ final class PrecheckTest {
             valkey.call("FUNCTION", "LOAD", LIBRARY);
             valkey.call("MSET", "", "x", "k".repeat(4001), "x", "k".repeat(4000), "x");
             valkey.call("SETRANGE", "huge", 16 << 20, "x");
-            valkey.call("ZADD", "ranks", 1, "m".repeat((32 << 10) + 1));
+            valkey.call("ZADD", "ranks", 1, "m".repeat((1 << 20) + 1));
             valkey.call("SELECT", 15);
             valkey.call("RPUSH", "pages", "small", "p".repeat((1 << 20) + 1));
             valkey.call("COPY", "pages", "pages", "DB", 1);
@@ -94,7 +95,7 @@ final class PrecheckTest {
                     .containsExactly(
                             "--redis-strict-database 14",
                             "--redis-maxmemory-policy 0=allkeys-lfu,1=allkeys-lfu,15=allkeys-lfu",
-                            "--redis-maxmemory 0=626mb,1=199mb,15=199mb",
+                            "--redis-maxmemory 0=172mb,1=427mb,15=427mb",
                             "--max-value-bytes 2097152");
             precheck(6, "redis://:hunter22@127.0.0.1:" + server.port());
             precheck(2, "redis:/:hunter2@127.0.0.1");
@@ -184,6 +185,44 @@ final class PrecheckTest {
             })
     void aLineThatRedisWouldRefuseIsNamedButNotQuoted(String line) throws IOException {
         Path config = Files.writeString(folder.resolve("redis.conf"), "port 6379\n" + line);
-        assertThat(precheck(2, "--config", config).err()).containsPattern("line 2 of|includes itself|does not exist");
+        assertThat(precheck(2, "--config", config).err()).containsPattern("line 2 of|includes itself");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            user default on nopass sanitize-payload ~* &* +@all | notes +none
+            user default on nopass >hunter2 ~*                  | clients log in
+            user default off                                    | clients log in
+            user ada on nopass                                  | clients log in
+            user ada off >hunter2                               | notes +none
+            requirepass hunter2; requirepass ""                 | notes +none
+            aclfile /etc/redis/users.acl                        | aclfile, which was not read
+            maxmemory 2gb                                       | add --redis-maxmemory 0=2048mb.(?s).*options +none
+            maxmemory 2gb; maxmemory-policy allkeys-lru         | counts other bytes
+            maxclients 10000                                    | notes +none
+            maxclients 65000                                    | maxclients is 65,000
+            databases 32                                        | only 0 to 15
+            include not-copied/*.conf                           | line 1 of .* includes .*not-copied
+            include *.none                                      | notes +none
+            ; # all is commented out                            | has no directives
+            save; bind                                          | notes +none
+            commandlog-execution-slower-than 5                  | CONFIG SET slowlog-log-slower-than 5
+            sentinel monitor mymaster 10.0.0.1 6379 2           | configures a Sentinel(?s).*options +none
+            SENTINEL MONITOR b h 1 2; sentinel monitor a h 1 2  | same keys(?s).*--redis-sentinel-names a,b
+            sentinel auth-pass mymaster hunter2                 | clients log in
+            """)
+    void anOrdinaryConfigurationGetsWhatIsTrueOfIt(String lines, String expected) throws IOException {
+        Path config = Files.writeString(folder.resolve("redis.conf"), lines.replace("; ", "\n"));
+        assertThat(precheck(0, "--config", config).out()).containsPattern(expected);
+    }
+
+    @Test
+    void severalFilesAreReadInTheirOrderAndStandInForThoseThatAreIncluded() throws IOException {
+        Path common = Files.writeString(
+                folder.resolve("redis.conf"),
+                "maxmemory 1gb\nmaxmemory-policy allkeys-lru\ninclude /opt/etc/master.conf");
+        Path master = Files.writeString(folder.resolve("master.conf"), "maxmemory 2gb");
+        assertThat(precheck(0, "--config", common, "--config", master, "-oraw").out())
+                .contains("0=allkeys-lru", "0=2048mb");
     }
 }

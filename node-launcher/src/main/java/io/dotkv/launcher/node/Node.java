@@ -273,6 +273,10 @@ final class Node {
         }
     }
 
+    Layers layers() {
+        return layers;
+    }
+
     /** The Redis port, once it has started; 0 if there is none. */
     int redisPort() {
         return redis.map(RedisServices::port).orElse(0);

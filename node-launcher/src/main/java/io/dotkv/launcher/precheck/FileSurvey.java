@@ -41,6 +41,7 @@ record FileSurvey(Path path, RedisUsage usage, PrecheckReport report) {
                         rules.library(new String(library.source().array(), StandardCharsets.UTF_8));
                     case RdbItem.ModuleData data -> modules.add(data.module());
                 }
+                usage.usedMemoryBytes = file.usedMemoryBytes();
                 report.showProgress(readBytes::get, sizeBytes);
             };
             var _ = files.walk(items, _ -> hasCommands.set(true));

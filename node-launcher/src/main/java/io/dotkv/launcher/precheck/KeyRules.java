@@ -17,8 +17,8 @@ final class KeyRules {
 
     private KeyRules() {}
 
-    /** Returns whether the key can move. */
-    static boolean judge(KeySize key, Findings obstacles, Findings notes) {
+    /** Returns the kind of a key that can move. */
+    static Optional<Kind> judge(KeySize key, Findings obstacles, Findings notes) {
         Optional<Kind> kind = Stream.of(Kind.values())
                 .filter(each -> each.typeName().equals(key.type()))
                 .findAny();
@@ -44,11 +44,12 @@ final class KeyRules {
                         Topic.SIZE,
                         key,
                         "has " + DisplayText.count(key.elements(), "element", "elements") + " with "
-                                + DisplayText.size(key.bytes()) + ". That is too much for one reply, DUMP or RESTORE.");
+                                + DisplayText.size(key.bytes())
+                                + ". That is too much for DUMP or RESTORE, and may be for one reply.");
             }
-            return true;
+            return kind;
         }
-        return false;
+        return Optional.empty();
     }
 
     private static String bytes(long count) {

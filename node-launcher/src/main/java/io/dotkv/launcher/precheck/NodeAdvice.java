@@ -2,19 +2,17 @@ package io.dotkv.launcher.precheck;
 
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.math.IntMath;
+import io.dotkv.cli.api.DisplayText;
 import io.dotkv.client.data.DatabaseCodec;
-import io.dotkv.cluster.api.state.EvictionPolicy;
 import io.dotkv.launcher.precheck.Findings.Topic;
-import io.dotkv.launcher.precheck.RedisUsage.DatabaseUse;
 import io.dotkv.redis.monitor.SlowCommands;
 import io.dotkv.redis.pubsub.EventLetters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -26,11 +24,11 @@ final class NodeAdvice {
     static final String EVENTS = "notify-keyspace-events";
     static final String CLUSTER = "cluster-enabled";
     static final String SOCKET = "unixsocket";
+    static final String CLIENTS = "maxclients";
+    static final String DATABASES = "databases";
 
-    /** These two are no parameters of Redis: whether clients log in, and the name of the master at its Sentinels. */
+    /** This is no parameter of Redis: whether clients log in. */
     static final String LOGIN = "login";
-
-    static final String MASTER = "master";
 
     /** The parameters that {@code CONFIG SET} changes at a node as in Redis, with the defaults of Redis. */
     private static final Map<String, String> SETTABLE = ImmutableSortedMap.of(
@@ -44,9 +42,15 @@ final class NodeAdvice {
     static final Map<String, String> PARAMETERS = ImmutableSortedMap.<String, String>naturalOrder()
             .putAll(SETTABLE)
             .putAll(Map.of(SIZE, "0", POLICY, "noeviction", EVENTS, "", CLUSTER, "no", SOCKET, "", "tls-port", "0"))
+            .putAll(Map.of(CLIENTS, "10000", DATABASES, "16"))
             .buildOrThrow();
 
     private static final int MIB = 1 << 20;
+
+    /** The connections that a node takes with the default memory, and with any. */
+    private static final int USUAL_CONNECTIONS = 10_240;
+
+    private static final int MOST_CONNECTIONS = 20_000;
 
     private final RedisUsage usage;
     private final SortedSet<Integer> databases;
@@ -96,6 +100,12 @@ final class NodeAdvice {
                 .tailSet(DatabaseCodec.COUNT)
                 .forEach(number -> usage.obstacles.add(
                         Topic.DATABASE, "database " + number + " is in use, and DotKV has only 0 to 15."));
+        if (!usage.hasSource && Long.parseLong(valueOf(DATABASES)) > DatabaseCodec.COUNT) {
+            usage.notes.add(
+                    Topic.DATABASE,
+                    "Redis has " + valueOf(DATABASES)
+                            + " databases, and DotKV has only 0 to 15. The server or its RDB file tells which are in use.");
+        }
         if (databases.contains(1)) {
             options.add("--redis-strict-database "
                     + IntStream.range(2, DatabaseCodec.COUNT)
@@ -107,43 +117,12 @@ final class NodeAdvice {
         }
     }
 
-    /** Redis evicts only with both a policy and a size. It has one size, and DotKV has one for each database. */
+    /** Without a size, Redis evicts nothing, whatever its policy is. */
     private void adviseOnCache() {
-        if (!isChanged(POLICY) || !isChanged(SIZE)) {
-            return;
+        if (isChanged(SIZE)) {
+            SortedSet<Integer> caches = databases.isEmpty() ? new TreeSet<>(List.of(0)) : databases;
+            options.addAll(new CacheAdvice(usage, caches, Long.parseLong(valueOf(SIZE))).options(valueOf(POLICY)));
         }
-        String policy = EvictionPolicy.named(valueOf(POLICY)).isPresent()
-                ? valueOf(POLICY)
-                : valueOf(POLICY).replaceFirst("-.*", "-lru");
-        if (!policy.equals(valueOf(POLICY))) {
-            usage.notes.add(
-                    Topic.SETTING,
-                    "DotKV lacks the policy " + valueOf(POLICY) + ", so the options have " + policy + ".");
-        }
-        SortedSet<Integer> caches = databases.isEmpty() ? new TreeSet<>(List.of(0)) : databases;
-        options.add("--redis-maxmemory-policy " + forEach(caches, _ -> policy));
-        options.add("--redis-maxmemory " + forEach(caches, number -> shareOf(number, caches)));
-        if (caches.size() > 1) {
-            usage.notes.add(
-                    Topic.SETTING,
-                    "each database is a cache of its own in DotKV. The options divide half of maxmemory evenly, and half"
-                            + " by the present sizes. Leave out a database that must lose nothing.");
-        }
-    }
-
-    private static String forEach(SortedSet<Integer> caches, IntFunction<String> value) {
-        return caches.stream().map(number -> number + "=" + value.apply(number)).collect(Collectors.joining(","));
-    }
-
-    private String shareOf(int number, SortedSet<Integer> caches) {
-        SortedMap<Integer, DatabaseUse> used = usage.databases();
-        DatabaseUse none = new DatabaseUse(0, 0);
-        double all = caches.stream()
-                .mapToDouble(each -> 1.0 + used.getOrDefault(each, none).bytes())
-                .sum();
-        double share =
-                (1.0 / caches.size() + (1.0 + used.getOrDefault(number, none).bytes()) / all) / 2;
-        return Math.max(1, Math.round(share * Long.parseLong(valueOf(SIZE)) / MIB)) + "mb";
     }
 
     private void adviseOnEvents() {
@@ -155,7 +134,7 @@ final class NodeAdvice {
                 .mapToObj(Character::toString)
                 .filter(NodeAdvice::isOffered)
                 .collect(Collectors.joining());
-        options.add("--redis-keyspace-events " + (offered.contains("$") ? "'" + offered + "'" : offered));
+        options.add("--redis-keyspace-events " + quoted(offered));
         if (!offered.equals(letters)) {
             usage.obstacles.add(
                     Topic.SETTING,
@@ -176,8 +155,16 @@ final class NodeAdvice {
         if (isChanged(CLUSTER)) {
             options.add("--redis-cluster");
         }
-        if (isChanged(MASTER) && !valueOf(MASTER).equals("mymaster")) {
-            options.add("--redis-sentinel-names " + valueOf(MASTER));
+        adviseOnSentinels();
+        long clients = Long.parseLong(valueOf(CLIENTS));
+        if (clients > USUAL_CONNECTIONS) {
+            usage.notes.add(
+                    Topic.SETTING,
+                    "maxclients is " + DisplayText.number(clients) + ". A default node takes "
+                            + DisplayText.number(USUAL_CONNECTIONS)
+                            + " connections, and one with --memory-mib 2048 takes "
+                            + DisplayText.number(MOST_CONNECTIONS)
+                            + " if its ulimit -n allows that. Spread more clients over the nodes.");
         }
         if (isChanged(LOGIN) || isChanged("tls-port")) {
             usage.notes.add(
@@ -188,5 +175,20 @@ final class NodeAdvice {
         if (isChanged(SOCKET)) {
             usage.notes.add(Topic.SETTING, "DotKV has no Unix socket, so clients that use it must change to TCP.");
         }
+    }
+
+    private void adviseOnSentinels() {
+        if (!Set.of("mymaster").containsAll(usage.masters)) {
+            options.add("--redis-sentinel-names " + quoted(String.join(",", usage.masters)));
+        }
+        if (usage.masters.size() > 1) {
+            usage.notes.add(
+                    Topic.SETTING,
+                    "the Sentinels know several masters. In one DotKV, all these names lead to the same keys.");
+        }
+    }
+
+    private static String quoted(String word) {
+        return word.matches("[\\w.,:-]*") ? word : "'" + word + "'";
     }
 }

@@ -14,9 +14,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,8 +53,9 @@ public final class PrecheckCommand extends ConsoleCommand {
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "The redis.conf of the source. What a running source tells goes before it.")
-    private @Nullable Path config;
+            description = "A redis.conf or sentinel.conf of the source. Repeat it for several, in the order in which "
+                    + "the server reads them. What a running source tells goes before them.")
+    private List<Path> configs = new ArrayList<>();
 
     @Option(
             names = "--patience",
@@ -72,13 +73,12 @@ public final class PrecheckCommand extends ConsoleCommand {
     @Override
     public Integer call() throws InterruptedException, IOException {
         refuse(
-                sources.size() > 1 || (sources.isEmpty() && config == null),
+                sources.size() > 1 || (sources.isEmpty() && configs.isEmpty()),
                 "precheck takes one source, --config, or both");
         RedisUsage usage = new RedisUsage();
         PrecheckReport report = new PrecheckReport(console, usage);
-        if (config != null) {
-            new ConfigFile(usage).read(config);
-        }
+        usage.hasSource = !sources.isEmpty();
+        new ConfigFiles(usage, configs).read();
         int exitCode = ExitCode.OK;
         try {
             for (String source : sources) {

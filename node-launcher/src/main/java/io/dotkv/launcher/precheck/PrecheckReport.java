@@ -87,6 +87,7 @@ final class PrecheckReport {
             entry.put("database", number);
             entry.put("keys", use.keys());
             entry.put("bytes", use.bytes());
+            entry.put("cacheBytes", use.cacheBytes());
             databases.add(entry);
         });
         Map<String, Object> json = new LinkedHashMap<>();

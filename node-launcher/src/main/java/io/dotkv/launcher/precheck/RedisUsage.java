@@ -1,7 +1,9 @@
 package io.dotkv.launcher.precheck;
 
+import io.dotkv.kernel.collections.Kind;
 import io.dotkv.transfer.redis.KeySize;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -19,21 +21,38 @@ final class RedisUsage {
     /** Those of {@link NodeAdvice#PARAMETERS} whose values are known. Sizes are in bytes. */
     final SortedMap<String, String> parameters = new TreeMap<>();
 
+    /** The names under which Sentinels know their masters. */
+    final SortedSet<String> masters = new TreeSet<>();
+
     /** The databases that clients have selected, also those without keys. */
     final NavigableSet<Integer> selected = new TreeSet<>();
 
     private final SortedMap<Integer, DatabaseUse> databases = new TreeMap<>();
     private long longestValue;
 
-    record DatabaseUse(long keys, long bytes) {}
+    /** The {@code used_memory} of all primaries; 0 if that is not known. */
+    long usedMemoryBytes;
+
+    /** Whether the keys were looked at, and not only a configuration. */
+    boolean hasSource;
+
+    /** @param cacheBytes what the keys that can move will count towards {@code maxmemory} */
+    record DatabaseUse(long keys, long bytes, long cacheBytes) {
+        static final DatabaseUse NONE = new DatabaseUse(0, 0, 0);
+    }
 
     /** Counts and judges a key. */
     synchronized void add(KeySize key) {
-        DatabaseUse before = databases.getOrDefault(key.database(), new DatabaseUse(0, 0));
+        Optional<Kind> moves = KeyRules.judge(key, obstacles, notes);
+        DatabaseUse before = databases.getOrDefault(key.database(), DatabaseUse.NONE);
         databases.put(
                 key.database(),
-                new DatabaseUse(before.keys + 1, before.bytes + key.key().size() + key.bytes()));
-        if (KeyRules.judge(key, obstacles, notes)) {
+                new DatabaseUse(
+                        before.keys + 1,
+                        before.bytes + key.key().size() + key.bytes(),
+                        before.cacheBytes
+                                + moves.map(kind -> CacheBytes.of(key, kind)).orElse(0L)));
+        if (moves.isPresent()) {
             longestValue = Math.max(longestValue, key.longestValue());
         }
     }

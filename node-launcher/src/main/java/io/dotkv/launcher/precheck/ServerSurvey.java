@@ -24,6 +24,7 @@ final class ServerSurvey {
 
     private static final Pattern CALLS = Pattern.compile("(?m)^cmdstat_(\\S+):calls=([1-9]\\d{0,17})");
     private static final Pattern CACHE = Pattern.compile("(?m)^maxmemory(?::(\\d{1,18})|_policy:(\\S+))");
+    private static final Pattern USED = Pattern.compile("(?m)^used_memory:(\\d{1,18})");
     private static final Pattern SELECTED = Pattern.compile(" db=([1-9]\\d{0,8}) ");
 
     private final RedisAddress address;
@@ -51,7 +52,7 @@ final class ServerSurvey {
             }
         }
         usage.parameters.put(NodeAdvice.CLUSTER, servers.isCluster() ? "yes" : "no");
-        address.masterName().ifPresent(name -> usage.parameters.put(NodeAdvice.MASTER, name));
+        address.masterName().ifPresent(usage.masters::add);
         CommandRules rules = new CommandRules(usage);
         calls.forEach(rules::called);
         libraries.forEach(rules::library);
@@ -108,7 +109,9 @@ final class ServerSurvey {
         } catch (NotImported _) {
             hidden.add("its settings, which --config can supply");
         }
-        CACHE.matcher(server.info("memory")).results().forEach(found -> {
+        String memory = server.info("memory");
+        USED.matcher(memory).results().forEach(found -> usage.usedMemoryBytes += Long.parseLong(found.group(1)));
+        CACHE.matcher(memory).results().forEach(found -> {
             if (found.group(1) != null) {
                 maxmemory += Long.parseLong(found.group(1));
                 usage.parameters.put(NodeAdvice.SIZE, Long.toString(maxmemory));

@@ -90,6 +90,15 @@ public final class SharedNode implements BeforeEachCallback {
         return RespClient.to(Objects.requireNonNull(running).node.redisPort());
     }
 
+    /** What the keys of a database with a limit count towards it, at the last measurement. */
+    public static long cacheBytes(int database) {
+        return Objects.requireNonNull(
+                        Objects.requireNonNull(running).node.layers().replication())
+                .evictions()
+                .sizes()
+                .getOrDefault(database, 0L);
+    }
+
     public static Channel channel() {
         return Objects.requireNonNull(running).channels.to(endpoint());
     }
