@@ -1,5 +1,6 @@
 // The application of move-check: it writes keys of all types, and adds and runs jobs of BullMQ, until SIGTERM.
 // Arguments: the URL, writes a second, and the number of this run. Its files tell what was acknowledged.
+// Variables: CLUSTER for cluster mode, PASSWORD_<port>, and SNAPSHOTS for the number of those that RedisShake reads.
 const fs = require("fs");
 const Redis = require("ioredis");
 const { Queue, Worker } = require("bullmq");
@@ -8,12 +9,20 @@ const [url, rate, run] = process.argv.slice(2);
 const WRITES_PER_JOB = 100;
 const KEYS = 5000;
 const MOST_IN_FLIGHT = 200;
-const databases = new Map([0, 2].map((number) => [number, new Redis(`${url}/${number}`)]));
-const queue = new Queue("jobs", { connection: { url } });
-const worker = new Worker("jobs", async (job) => note("jobs-run", job.id), { connection: { url }, concurrency: 5 });
+const { CLUSTER, SNAPSHOTS } = process.env;
+const SESSIONS = CLUSTER ? 0 : 2;
+const databases = new Map([...new Set([0, SESSIONS])].map((number) => [number, connect(number)]));
+const queue = new Queue("jobs", { connection: connect(0), prefix: "{bull}" });
+const ofWorker = { connection: connect(0), prefix: "{bull}", concurrency: 5 };
+const worker = new Worker("jobs", async (job) => note("jobs-run", job.id), ofWorker);
 const files = new Map();
 const inFlight = new Set();
 let isAfterSnapshot = run > 1;
+
+function connect(database) {
+  const options = { password: process.env[`PASSWORD_${new URL(url).port}`], maxRetriesPerRequest: null };
+  return CLUSTER ? new Redis.Cluster([url], { redisOptions: options }) : new Redis(`${url}/${database}`, options);
+}
 
 function note(file, line) {
   if (!files.has(file)) files.set(file, fs.openSync(file, "a"));
@@ -44,16 +53,16 @@ function commandOf(n) {
     [0, "PFADD", `w:visitors:${few}`, n],
     [0, "SETBIT", `w:bits:${few}`, n % 9999, 1],
     [0, "HSETEX", `w:codes:${few}`, "EX", 90000, "FIELDS", 1, `f${n % 7}`, n],
-    [0, "SET", `w:draft:${key}`, n, "EX", 90000],
+    [0, "SET", `w:draft:{${key}}`, n, "EX", 90000],
     [0, "XADD", stream, `${run}-${n}`, "n", n],
   ];
   const rare = [
-    [0, "RENAME", `w:draft:${key}`, `w:final:${key}`],
+    [0, "RENAME", `w:draft:{${key}}`, `w:final:{${key}}`],
     [0, "XREADGROUP", "GROUP", "g", `c${n % 3}`, "COUNT", 5, "STREAMS", stream, ">"],
     [0, "XACK", stream, "g", ...Array.from({ length: 40 }, (_, back) => `${run}-${Math.max(1, n - 3 - 60 * back)}`)],
-    [2, "SET", `w:session:${key}`, n, "EX", 90000],
-    [2, "DEL", `w:session:${(key * 3) % KEYS}`],
-    [2, "APPEND", `w:log:${few}`, `${n},`],
+    [SESSIONS, "SET", `w:session:${key}`, n, "EX", 90000],
+    [SESSIONS, "DEL", `w:session:${(key * 3) % KEYS}`],
+    [SESSIONS, "APPEND", `w:log:${few}`, `${n},`],
   ];
   return [...usual, ...(n % 400 < 20 ? rare : usual)][n % 20];
 }
@@ -65,9 +74,13 @@ async function write([database, ...words]) {
 }
 
 // RedisShake 4.2 cannot read a snapshot with consumer groups or with fields that expire. So these begin after it.
+function snapshotsAreMade() {
+  const log = fs.existsSync("shake.log") ? fs.readFileSync("shake.log", "utf8") : "";
+  return new Set(log.match(/(src-\d+, )?syncing (?=rdb|aof)/g)).size >= Number(SNAPSHOTS);
+}
+
 function writeNumber(n) {
-  const log = !isAfterSnapshot && n % 100 === 0 && fs.existsSync("in.log") ? fs.readFileSync("in.log") : "";
-  if (/syncing (rdb|aof)/.test(log)) {
+  if (!isAfterSnapshot && n % 100 === 0 && snapshotsAreMade()) {
     isAfterSnapshot = true;
     [0, 1, 2].forEach((stream) => track(write([0, "XGROUP", "CREATE", `w:stream:${stream}`, "g", "$", "MKSTREAM"])));
   }
