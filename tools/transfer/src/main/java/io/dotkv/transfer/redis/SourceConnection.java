@@ -174,7 +174,7 @@ public final class SourceConnection implements AutoCloseable {
         // Reads would otherwise count as uses, and a cache would evict the wrong keys. Before Redis 7.2 this is
         // refused.
         send(connection, List.of("CLIENT", "NO-TOUCH", "ON"));
-        var _ = connection.getMany(1);
+        var _ = replyOf(connection);
         requireSameServer(runIdOf(connection));
         return connection;
     }
