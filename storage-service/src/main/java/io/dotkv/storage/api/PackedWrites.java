@@ -42,6 +42,12 @@ public final class PackedWrites {
     private static final int HAS_HISTORY = 2;
     private static final int USUAL_BYTES = 256;
 
+    /**
+     * The most writes that become one delta. A replica takes the element rows of a delta before the row of their key,
+     * so its clock has a gap for each joined write meanwhile, and each change of a clock copies all its gaps.
+     */
+    private static final int MAX_JOINED = 64;
+
     private final List<Write> writes;
     private final long weightBytes;
     private volatile @Nullable Bytes encoded;
@@ -65,13 +71,16 @@ public final class PackedWrites {
         this.weightBytes = bytes;
     }
 
-    /** With one delta for all writes of a key that have neither a name nor a record in the history. */
+    /** Joins the writes of each key that have neither a name nor a record in the history. */
     public static PackedWrites joining(List<Write> writes) {
         List<List<Write>> groups = new ArrayList<>(writes.size());
         Map<Key, List<Write>> byKey = HashMap.newHashMap(writes.size());
         for (Write write : writes) {
             List<Write> group = byKey.remove(write.delta.key());
-            if (group == null || !write.mayBeJoined() || !group.getLast().mayBeJoined()) {
+            if (group == null
+                    || group.size() == MAX_JOINED
+                    || !write.mayBeJoined()
+                    || !group.getLast().mayBeJoined()) {
                 group = new ArrayList<>(1);
                 groups.add(group);
             }

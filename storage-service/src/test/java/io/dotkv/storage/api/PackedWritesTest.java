@@ -41,6 +41,20 @@ class PackedWritesTest {
     }
 
     @Test
+    void manyWritesOfAKeyBecomeSeveralDeltasInTheirOrderSoThatAClockGetsFewGaps() {
+        List<PackedWrites.Write> many = LongStream.rangeClosed(1, 1_000)
+                .mapToObj(counter -> new PackedWrites.Write(put(LIST, counter), ""))
+                .toList();
+
+        List<PackedWrites.Write> joined = PackedWrites.joining(many).all();
+
+        assertThat(joined).allMatch(write -> write.delta().events().size() <= 64);
+        assertThat(joined.stream().flatMap(write -> write.delta().events().stream()))
+                .hasSize(1_000)
+                .isSorted();
+    }
+
+    @Test
     void whatWasEncodedIsDecodedAndAPartOfItIsRefused() throws MalformedException {
         Bytes encoded = new PackedWrites(writes).encode();
 
