@@ -153,7 +153,7 @@ class TransactionsTest {
                 assertThat(client.text((Object[])
                                 write.replace("?", name).replace("!", list).split(" ", -1)))
                         .as(write)
-                        .isEqualTo("-ERR a key has 1 to 4000 bytes, not " + length);
+                        .startsWith("-ERR a key has 1 to 4000 bytes, not " + length);
             }
             assertThat(client.text("EXISTS", name, list, name, list)).isEqualTo("2");
             assertThat(client.text("BLPOP", name, list, 0)).isEqualTo("[" + list + ", a]");

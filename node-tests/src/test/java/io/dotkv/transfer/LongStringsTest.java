@@ -1,6 +1,7 @@
 package io.dotkv.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.cli.CommandTest;
 import io.dotkv.client.DotKv;
@@ -134,7 +135,7 @@ final class LongStringsTest extends CommandTest {
         String expected = bitmap("bits", 16 * MIB);
 
         assertThat(redis.text("APPEND", "bits", "x"))
-                .isEqualTo("-ERR string exceeds maximum allowed size (16777216 bytes)");
+                .startsWith("-ERR string exceeds maximum allowed size (16777216 bytes)");
         assertThat(redis.call("BITOP", "OR", "or", "bits", "none")).isEqualTo(16L * MIB);
         assertThat(redis.text("RENAME", "or", "renamed")).isEqualTo("OK");
         redis.send("DUMP", "renamed");
@@ -152,6 +153,18 @@ final class LongStringsTest extends CommandTest {
         assertThat(redis.call("KEYS", "*")).isEqualTo(List.of("bits", "renamed"));
         redis.call("SELECT", 2);
         assertHolds("restored", expected);
+    }
+
+    @Test
+    void grpcAndBackupsSeeALongValueOfSetWhichGrpcCannotPut() {
+        String value = "0123456".repeat(MIB / 3);
+        assertThat(redis.text("SET", "k/page", value)).isEqualTo("OK");
+        expect(0, "backup create " + folder);
+        expect(0, "restore --prefix k/ --into copy/ --mode missing " + folder);
+
+        assertOnly(db.keys().get("k/page").values(), value);
+        assertHolds("copy/page", value);
+        assertThatThrownBy(() -> db.keys().put("k/page", value)).hasMessageContaining("1048576");
     }
 
     @Test

@@ -1,12 +1,32 @@
 package io.dotkv.commands;
 
-/** What one command may return, or change: {@value #MAX_ITEMS} items and {@value #MAX_BYTES} bytes. One thread. */
+/**
+ * What one command may return or change at once: {@value #MAX_ITEMS} items and {@value #MAX_BYTES} bytes. A command
+ * beyond that is refused without a change, and the Redis port then runs it {@linkplain io.dotkv.commands.steps in
+ * steps} if it can. One thread.
+ */
 public final class Allowance {
 
     public static final int MAX_ITEMS = 250_000;
     public static final int MAX_BYTES = 16 << 20;
+
+    /** The most elements of an ordinary key that one write changes. A write is one batch and one message. */
+    public static final int MAX_WRITTEN = 16_384;
+
+    /** The most ids of a stream that one command names. The write also changes some other records. */
+    public static final int MAX_IDS = 16_000;
+
+    // A node of format 6 has other texts. Its refusals must lead to no steps, since it runs the rest of a pipeline.
     public static final String REPLY_TOO_LARGE =
-            "ERR the reply would have more than 250000 items or 16 MiB: read it in pages";
+            "ERR the reply would have more than 250000 items or 16 MiB: ask for fewer elements";
+    public static final String CHANGE_TOO_LARGE =
+            "ERR the command would change too much at once: give it at most 16000 elements and 16 MiB";
+    static final String SEARCH_TOO_LONG =
+            "ERR the command would search more than 1000000 elements: keep the list shorter, or use a sorted set";
+
+    /** The reply of a command that was not run, because an earlier one on its key has exceeded its allowance. */
+    public static final Reply POSTPONED =
+            new Reply.Failed("ERR the command was not run, because an earlier one on its key was too long");
 
     /** A full page of a scan and the name of a field, which must fit beside the largest value. */
     private static final int BESIDE_LARGEST_BYTES = 2 << 20;
@@ -25,7 +45,13 @@ public final class Allowance {
     }
 
     public static Allowance ofChange() {
-        return new Allowance("ERR the command would change more than 250000 elements or 16 MiB: do it in parts");
+        return new Allowance(CHANGE_TOO_LARGE);
+    }
+
+    /** Whether a reply refuses a command as too long to run at once. */
+    public static boolean isExceededBy(Reply reply) {
+        return reply instanceof Reply.Failed(String text)
+                && (text.equals(CHANGE_TOO_LARGE) || text.equals(REPLY_TOO_LARGE) || text.equals(SEARCH_TOO_LONG));
     }
 
     /** Refuses at once what is known to be too many. */

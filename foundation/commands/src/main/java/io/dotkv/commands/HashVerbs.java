@@ -37,15 +37,15 @@ final class HashVerbs {
             reader(
                     "hkeys",
                     2,
-                    (_, slot) -> listed(hash(slot).all(), true, false).array()),
+                    (_, slot) -> listed(hash(slot).allToReply(1), true, false).array()),
             reader(
                     "hvals",
                     2,
-                    (_, slot) -> listed(hash(slot).all(), false, true).array()),
+                    (_, slot) -> listed(hash(slot).allToReply(1), false, true).array()),
             reader(
                     "hgetall",
                     2,
-                    (_, slot) -> listed(hash(slot).all(), true, true).as(Reply.Shape.MAP)),
+                    (_, slot) -> listed(hash(slot).allToReply(2), true, true).as(Reply.Shape.MAP)),
             reader("hrandfield", -2, HashVerbs::random));
 
     private HashVerbs() {}

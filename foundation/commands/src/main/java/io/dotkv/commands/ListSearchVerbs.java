@@ -27,18 +27,10 @@ final class ListSearchVerbs {
     /** A search holds up all other keys of its partition. */
     private static final int MAX_SEARCHED = 1_000_000;
 
-    /**
-     * @param count 0 for all; negative if the reply is one index
-     * @param mostPassed 0 for all
-     */
-    private record Search(long rank, long count, long mostPassed) {}
-
     private ListSearchVerbs() {}
 
     private static void requireSearchable(long passed) {
-        if (passed >= MAX_SEARCHED) {
-            throw new CommandException("ERR a command searches at most " + MAX_SEARCHED + " elements of a list");
-        }
+        CommandException.unless(passed < MAX_SEARCHED, Allowance.SEARCH_TOO_LONG);
     }
 
     private static Reply insert(List<Bytes> words, Slot slot) {
@@ -87,64 +79,38 @@ final class ListSearchVerbs {
     }
 
     private static Reply remove(List<Bytes> words, Slot slot) {
-        long count = Argument.signedCount(words.get(0));
+        ListSearch search = ListSearch.ofRemoval(words);
         SlotElements list = list(slot);
         long removed = 0;
-        long passed = 0;
-        for (Element element : list.walk(Range.ALL, count < 0, 0)) {
-            requireSearchable(passed++);
-            if (element.value().equals(words.get(1))) {
+        for (Iterator<Element> walk = walkOf(list, search); !search.isOver() && walk.hasNext(); ) {
+            requireSearchable(search.passed());
+            Element element = walk.next();
+            if (search.hits(element)) {
                 list.remove(element);
-                if (++removed == Math.abs(count)) {
-                    break;
-                }
+                removed++;
             }
         }
         return Reply.of(removed);
     }
 
     private static Reply positions(List<Bytes> words, Slot slot) {
-        Search search = options(words.listIterator(1));
+        ListSearch search = ListSearch.ofPositions(words);
         SlotElements list = list(slot);
-        long last = search.rank() < 0 ? list.size() - 1 : 0;
+        long size = search.isReverse() ? list.size() : 0;
         ReplyItems found = new ReplyItems();
-        long matches = 0;
-        long passed = 0;
-        for (Element element : list.walk(Range.ALL, search.rank() < 0, 0)) {
-            requireSearchable(passed);
-            if (element.value().equals(words.getFirst()) && ++matches >= Math.abs(search.rank())) {
-                Reply index = Reply.of(Math.abs(last - passed));
-                if (search.count() < 0) {
-                    return index;
+        for (Iterator<Element> walk = walkOf(list, search); !search.isOver() && walk.hasNext(); ) {
+            requireSearchable(search.passed());
+            if (search.hits(walk.next())) {
+                if (search.isForOneIndex()) {
+                    return Reply.of(search.indexIn(size));
                 }
-                found.add(index);
-                if (matches - Math.abs(search.rank()) + 1 == search.count()) {
-                    break;
-                }
-            }
-            if (++passed == search.mostPassed()) {
-                break;
+                found.add(Reply.of(search.indexIn(size)));
             }
         }
-        return search.count() < 0 ? Reply.NIL : found.array();
+        return search.isForOneIndex() ? Reply.NIL : found.array();
     }
 
-    private static Search options(Iterator<Bytes> words) {
-        long rank = 1;
-        long count = -1;
-        long mostPassed = 0;
-        while (words.hasNext()) {
-            switch (Argument.option(words.next())) {
-                case "rank" -> rank = Argument.signedCount(Argument.next(words));
-                case "count" -> count = Argument.integer(Argument.next(words), 0, "ERR COUNT can't be negative");
-                case "maxlen" -> mostPassed = Argument.integer(Argument.next(words), 0, "ERR MAXLEN can't be negative");
-                default -> throw CommandException.syntax();
-            }
-            CommandException.unless(
-                    rank != 0,
-                    "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative"
-                            + " to start from the end of the list");
-        }
-        return new Search(rank, count, mostPassed);
+    private static Iterator<Element> walkOf(SlotElements list, ListSearch search) {
+        return list.walk(Range.ALL, search.isReverse(), 0).iterator();
     }
 }

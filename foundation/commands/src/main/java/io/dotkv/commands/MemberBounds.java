@@ -51,7 +51,7 @@ interface MemberBounds {
     }
 
     private static Bytes orderOf(Element scored, Bytes bound, boolean isAbove) {
-        Bytes order = scored.rank().concat(afterMark(bound));
+        Bytes order = new Element(afterMark(bound), scored.rank(), Bytes.EMPTY).order();
         return isAbove ? Range.above(order) : order;
     }
 

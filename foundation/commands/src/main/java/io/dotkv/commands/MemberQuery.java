@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param limit negative for none
  */
-record MemberQuery(By by, boolean isReverse, boolean hasScores, long offset, long limit) {
+public record MemberQuery(By by, boolean isReverse, boolean hasScores, long offset, long limit) {
 
     /** What the two bounds are. */
-    enum By {
+    public enum By {
         INDEX,
         SCORE,
         NAME
     }
 
     /** @param fixed what an older form implies, which takes no options for that and for the direction */
-    static MemberQuery parse(Iterator<Bytes> words, @Nullable By fixed, boolean isReverseForm) {
+    public static MemberQuery parse(Iterator<Bytes> words, @Nullable By fixed, boolean isReverseForm) {
         By by = fixed;
         boolean isReverse = isReverseForm;
         boolean hasScores = false;
@@ -48,7 +48,7 @@ record MemberQuery(By by, boolean isReverse, boolean hasScores, long offset, lon
         return new MemberQuery(by == null ? By.INDEX : by, isReverse, hasScores, offset, limit);
     }
 
-    MemberQuery {
+    public MemberQuery {
         CommandException.unless(
                 by != By.INDEX || limit == -1,
                 "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");

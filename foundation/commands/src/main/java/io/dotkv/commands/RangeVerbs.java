@@ -14,8 +14,8 @@ import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The verbs of sorted sets that find their members by order or by chance. */
@@ -78,7 +78,7 @@ final class RangeVerbs {
                     MemberBounds bounds = parser.apply(words.get(0), words.get(1));
                     SlotElements sorted = sorted(slot);
                     Range range = bounds.in(sorted);
-                    if (Objects.equals(range, Range.ALL)) {
+                    if (range != null && coversAll(range, sorted)) {
                         sorted.removeAt(new IndexRange(0, sorted.size()));
                         return Reply.of(sorted.size());
                     }
@@ -88,6 +88,14 @@ final class RangeVerbs {
                     return Reply.of(slot.edit().elements().size());
                 })
                 .removing(Kind.SORTED_SET);
+    }
+
+    /** Looks at the ends only of a set that one write could not empty member by member. */
+    private static boolean coversAll(Range range, SlotElements sorted) {
+        return range.equals(Range.ALL)
+                || (sorted.size() > Allowance.MAX_WRITTEN
+                        && Stream.of(sorted.end(false), sorted.end(true))
+                                .allMatch(end -> end != null && range.contains(end.order())));
     }
 
     private static Reply removeByIndex(List<Bytes> words, Slot slot) {

@@ -102,10 +102,13 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
         Edit edit = new Edit();
         claimed.forEach(name -> edit.remove(kind, name));
         int passed = edit.elements().size();
-        Reply reply = verb.handler()
-                .run(
-                        words.subList(1, words.size()),
-                        new Slot(slot.state(), edit, slot.nowMillis(), slot.id(), slot.maxValueBytes()));
+        Slot trial = new Slot(slot.state(), edit, slot.nowMillis(), slot.id(), slot.maxValueBytes(), slot.writer());
+        Reply reply;
+        try {
+            reply = verb.handler().run(words.subList(1, words.size()), trial);
+        } catch (CommandException e) {
+            return Allowance.isExceededBy(e.reply()) ? Reply.NIL : e.reply();
+        }
         SlotElements elements = new SlotElements(slot, kind, !edit.isEmpty());
         if ((edit.clears() ? elements.size() : edit.elements().size() - passed) > MAX_NAMES) {
             return Reply.NIL;

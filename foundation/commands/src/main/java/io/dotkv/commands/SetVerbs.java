@@ -26,7 +26,7 @@ final class SetVerbs {
             reader("scard", 2, (_, slot) -> Reply.of(set(slot).size())),
             reader("sismember", 3, (words, slot) -> Reply.of(set(slot).get(words.getFirst()) != null)),
             reader("smismember", -3, SetVerbs::areMembers),
-            reader("smembers", 2, (_, slot) -> names(set(slot).all()).as(Reply.Shape.SET)),
+            reader("smembers", 2, (_, slot) -> names(set(slot).allToReply(1)).as(Reply.Shape.SET)),
             writer("spop", -2, POPS, SET.event("spop"), SetVerbs::pop).removing(Kind.SET),
             reader("srandmember", -2, SetVerbs::random));
 

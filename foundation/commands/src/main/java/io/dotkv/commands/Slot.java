@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int maxValueBytes, long writer) {
 
-    /** Ends the error for a value that is too large. */
-    public static final String VALUE_OPTION = "; --max-value-bytes allows up to 16 MiB";
+    private static final int DEFAULT_VALUE_BYTES = 1 << 20;
 
     private static final int NODE_BITS = 16;
     private static final int BOOT_BITS = 24;
@@ -74,6 +73,28 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
         edit.putString(value);
     }
 
+    /** Writes the whole string of a key that the edit has cleared. One beyond the limit of a value goes into pages. */
+    void setString(Bytes value) {
+        if (value.length() > maxValueBytes && state.takesLongStrings()) {
+            checkLength(value.length(), maxSetBytes(maxValueBytes));
+            edit.patchString(Patches.of(Patches.Type.VALUE, 0, value));
+        } else {
+            putString(value);
+        }
+    }
+
+    /** The longest string that {@code SET} stores in pages. A limit of values below the default is meant for it too. */
+    public static int maxSetBytes(int maxValueBytes) {
+        return maxValueBytes < DEFAULT_VALUE_BYTES ? maxValueBytes : PagedString.MAX_BYTES;
+    }
+
+    /** Ends the error for a value beyond a limit. */
+    public static String remedyBeyond(int maxBytes) {
+        return maxBytes < PagedString.MAX_BYTES
+                ? "; --max-value-bytes allows up to 16 MiB"
+                : "; compress the value, or spread it over several keys";
+    }
+
     /** The length of the string; 0 for an absent key. */
     int stringLength() {
         return holds(Kind.STRING) ? state.stringLength() : 0;
@@ -100,8 +121,8 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
     void checkStringLength(long bytes) {
         if (bytes > maxValueBytes && !state.takesLongStrings()) {
             checkLength(bytes);
-        } else if (bytes > PagedString.MAX_BYTES) {
-            throw new CommandException("ERR string exceeds maximum allowed size (" + PagedString.MAX_BYTES + " bytes)");
+        } else {
+            checkLength(bytes, PagedString.MAX_BYTES);
         }
     }
 
@@ -111,16 +132,16 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
 
     private static void checkLength(long valueBytes, int maxValueBytes) {
         if (valueBytes > maxValueBytes) {
-            throw new CommandException(
-                    "ERR string exceeds maximum allowed size (" + maxValueBytes + " bytes)" + VALUE_OPTION);
+            throw new CommandException("ERR string exceeds maximum allowed size (" + maxValueBytes + " bytes)"
+                    + remedyBeyond(maxValueBytes));
         }
     }
 
     /** @throws CommandException if no command may write the element */
     public static void checkSizes(Kind kind, Element element, int maxValueBytes) {
         if (element.name().length() > kind.maxNameBytes()) {
-            throw new CommandException(
-                    "ERR member or field exceeds maximum allowed size (" + kind.maxNameBytes() + " bytes)");
+            throw new CommandException("ERR member or field exceeds maximum allowed size (" + kind.maxNameBytes()
+                    + " bytes); keep large data under a key of its own");
         }
         checkLength(element.value().length(), maxValueBytes);
     }

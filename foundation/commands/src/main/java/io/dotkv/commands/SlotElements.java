@@ -62,6 +62,12 @@ final class SlotElements {
         return walk(Range.ALL, false, 0);
     }
 
+    /** All elements, for a reply with so many items for each. Too many are refused before any is read. */
+    Iterable<Element> allToReply(int itemsOfEach) {
+        Allowance.ofReply().expect(size() * itemsOfEach);
+        return all();
+    }
+
     Iterator<Element> scan(long fromHash) {
         return exists ? slot.state().scan(kind, fromHash) : Collections.emptyIterator();
     }
@@ -148,9 +154,16 @@ final class SlotElements {
         slot.edit().expire(field.expiring(millis));
     }
 
+    /** The value of a list's element counts, because the write holds it, and the command's size does not bound it. */
     void remove(Element element) {
-        changes.take(element.name().length());
+        changes.take(kind == Kind.LIST ? element.sizeBytes() : element.name().length());
         slot.edit().remove(kind, element.name());
+        expectWritten(slot.edit().elements().size());
+    }
+
+    /** Ends a removal early that the storage would refuse. A strict key has no such limit. */
+    private void expectWritten(long elements) {
+        CommandException.unless(elements <= Allowance.MAX_WRITTEN || slot.writer() == 0, Allowance.CHANGE_TOO_LARGE);
     }
 
     /** Removes those of the named elements that are there, and says how many they were. */
@@ -177,6 +190,7 @@ final class SlotElements {
             return;
         }
         changes.expect(range.count());
+        expectWritten(range.count());
         long beyond = range.mirrored(size).first();
         Iterator<Element> walk = walk(Range.ALL, beyond < range.first(), Math.min(beyond, range.first()))
                 .iterator();

@@ -43,8 +43,6 @@ final class StreamVerbs {
             reader(".xread", 4, StreamVerbs::read),
             reader(".xnews", -3, StreamVerbs::hasNews));
 
-    private static final int MAX_IDS = 16_000;
-
     private StreamVerbs() {}
 
     private static Reply add(List<Bytes> words, Slot slot) {
@@ -167,7 +165,7 @@ final class StreamVerbs {
 
     /** Each id costs a search. */
     static void checkIds(int count) {
-        CommandException.unless(count <= MAX_IDS, "ERR a command names at most " + MAX_IDS + " ids; split it");
+        CommandException.unless(count <= Allowance.MAX_IDS, Allowance.CHANGE_TOO_LARGE);
     }
 
     private static Reply setId(List<Bytes> words, Slot slot) {

@@ -80,7 +80,7 @@ final class StringVerbs {
     private static void replace(Slot slot, Bytes value, long expiresMillis) {
         slot.edit().clear();
         if (expiresMillis == 0 || expiresMillis > slot.nowMillis()) {
-            slot.putString(value);
+            slot.setString(value);
             if (expiresMillis != 0) {
                 slot.edit().expireAt(expiresMillis);
             }

@@ -83,7 +83,7 @@ class LargeCollectionVerbsTest {
                         TestedKey.command("lrem", List.of(0, "y")),
                         TestedKey.command("linsert", List.of("after", "y", "z"))))
                 .map(search -> search.run(key.slot(endless)))
-                .containsOnly(new Reply.Failed("ERR a command searches at most 1000000 elements of a list"));
+                .containsOnly(new Reply.Failed(Allowance.SEARCH_TOO_LONG));
     }
 
     @Test
@@ -92,7 +92,7 @@ class LargeCollectionVerbsTest {
         assertThat(stepsOf("spop")).isLessThanOrEqualTo(16);
         assertThat(stepsOf("srandmember", -10)).isLessThanOrEqualTo(200);
         assertThat(itemsOf(key.run("srandmember", 400))).hasSize(400).doesNotHaveDuplicates();
-        assertThat(key.text("srandmember", -Long.MAX_VALUE)).endsWith("read it in pages");
+        assertThat(key.text("srandmember", -Long.MAX_VALUE)).endsWith("ask for fewer elements");
     }
 
     @ParameterizedTest

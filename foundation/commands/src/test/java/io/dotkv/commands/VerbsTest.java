@@ -201,12 +201,14 @@ class VerbsTest {
                 .containsOnly(
                         "-ERR string exceeds maximum allowed size (1048576 bytes); --max-value-bytes allows up to 16 MiB");
         key.run("del");
-        assertThat(key.text("zadd", 1, "a", 2, most)).startsWith("-ERR member or field exceeds");
-        assertThat(key.text("rpush", Collections.nCopies(17, most).toArray())).endsWith("do it in parts");
+        assertThat(key.text("zadd", 1, "a", 2, most.concat(Bytes.utf8("x"))))
+                .startsWith("-ERR member or field exceeds");
+        assertThat(key.text("rpush", Collections.nCopies(17, most).toArray()))
+                .isEqualTo("-" + Allowance.CHANGE_TOO_LARGE);
         assertThat(key.text("exists")).isEqualTo("0");
         IntStream.range(0, 17).forEach(_ -> key.run("rpush", most));
         assertThat(List.of(key.text("lrange", 0, -1), key.text("lpop", 17)))
-                .allMatch(text -> text.endsWith("read it in pages"));
+                .allMatch(text -> text.equals("-" + Allowance.REPLY_TOO_LARGE));
         assertThat(key.text("llen")).isEqualTo("17");
         assertThat(editOf(key.value, "ltrim", 1, 0).clears()).isTrue();
     }

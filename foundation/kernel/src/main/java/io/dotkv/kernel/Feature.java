@@ -48,10 +48,15 @@ public enum Feature {
     PAGED_STRINGS(6),
 
     /** Where the same members hold all partitions, one of them runs all commands, and the layout names it. */
-    HOMES(6);
+    HOMES(6),
+
+    /** A member of a sorted set can be longer than the part of it that the order of the set holds. */
+    LONG_MEMBERS(7),
+    /** A long value of {@code SET} is stored in wide pages. */
+    WIDE_PAGES(7);
 
     /** The format of this build. No feature and no data folder has a later one. */
-    public static final int CURRENT_FORMAT = 6;
+    public static final int CURRENT_FORMAT = 7;
 
     /** The newest format whose nodes do not announce it. Flags in their pulls and streams tell it from format 2. */
     public static final int UNANNOUNCED_FORMAT = 4;

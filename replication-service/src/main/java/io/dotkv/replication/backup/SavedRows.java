@@ -29,10 +29,10 @@ public final class SavedRows {
         return ElementRows.ownerOf(key) != null && ElementRows.of(key) == null;
     }
 
-    private static boolean fitsOrder(Element element) {
+    private static boolean fitsOrder(Element element, Kind kind) {
         return element.rank().length() >= Long.BYTES
                 && element.rank().length() <= Element.MAX_RANK_BYTES
-                && element.name().length() <= Element.MAX_SORTED_NAME_BYTES;
+                && element.name().length() <= kind.maxNameBytes();
     }
 
     private static boolean isRecord(Element element) {
@@ -47,8 +47,8 @@ public final class SavedRows {
             throw new MalformedException("a page of a string is not valid");
         }
         Content content = Content.of(isPage ? List.of() : saved.row().leaves());
-        if (!content.list().stream().allMatch(SavedRows::fitsOrder)
-                || !content.sortedSet().stream().allMatch(SavedRows::fitsOrder)) {
+        if (!content.list().stream().allMatch(each -> fitsOrder(each, Kind.LIST))
+                || !content.sortedSet().stream().allMatch(each -> fitsOrder(each, Kind.SORTED_SET))) {
             throw new MalformedException("an element of a list or sorted set has no valid rank, or too long a name");
         }
         for (Leaf leaf : saved.row().leaves()) {

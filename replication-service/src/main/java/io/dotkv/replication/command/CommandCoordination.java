@@ -1,5 +1,6 @@
 package io.dotkv.replication.command;
 
+import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
@@ -57,6 +58,9 @@ final class CommandCoordination {
 
     /** Of the commands that have run or failed. The result is {@link #UNCONFIRMED} while the delta is being sent. */
     private final List<Result<Executed>> results;
+
+    /** The keys of commands that were too long. Those run again in steps, which later commands must not overtake. */
+    private final List<Key> keysOfLong = new ArrayList<>(0);
 
     private final long heldUntilNanos;
     private final long beginsUntilNanos;
@@ -229,12 +233,19 @@ final class CommandCoordination {
         return results.size() == commands.size()
                 || (results.size() >= Math.max(1, sequence.required())
                         && route.doubtful() == 0
-                        && (hasFailed || replyBytes > CALL_BYTES || nowNanos - beginsUntilNanos > 0));
+                        && (hasFailed
+                                || !keysOfLong.isEmpty()
+                                || replyBytes > CALL_BYTES
+                                || nowNanos - beginsUntilNanos > 0));
     }
 
     /** Returns null if there is nothing to wait for, and the next step follows at once. */
     private @Nullable CommandEffect beginNext(long nowNanos) {
         Command command = commands.get(results.size());
+        if (followsLong(command)) {
+            postponeNext();
+            return null;
+        }
         PartitionId partition = targets.partitionOf(command.key());
         Failure tooFew = targets.tooFew(partition, command);
         NodeId node = replicaOf(partition, command);
@@ -267,6 +278,22 @@ final class CommandCoordination {
                     0);
         }
         return null;
+    }
+
+    private boolean followsLong(Command command) {
+        return !keysOfLong.isEmpty() && !command.isLatchOperation() && keysOfLong.contains(command.key());
+    }
+
+    /** A command that may have run in a call without an answer must not be run again under another id. */
+    private void postponeNext() {
+        if (route.doubtful() > 0) {
+            fail(
+                    new Failure(
+                            Failure.Reason.REFUSED_BY_REPLICAS, subjectOfNext() + " was not done (" + trouble + ")."),
+                    0);
+        } else {
+            results.add(new Result.Done<>(new Executed(Allowance.POSTPONED, Executed.Effect.NONE, 0)));
+        }
     }
 
     private @Nullable NodeId replicaOf(PartitionId partition, Command command) {
@@ -333,7 +360,7 @@ final class CommandCoordination {
         int end = from + 1;
         for (; end < commands.size() && bytes < CALL_BYTES && steps < Requests.Execute.STEPS; end++) {
             Command command = commands.get(end);
-            if (!targets.isSingleNode() && !goesAtOnceTo(node, command)) {
+            if (followsLong(command) || (!targets.isSingleNode() && !goesAtOnceTo(node, command))) {
                 break;
             }
             bytes += command.sizeBytes();
@@ -390,6 +417,9 @@ final class CommandCoordination {
     private Result<Executed> take(int index, NodeId node, Execution answered, List<CommandEffect> effects) {
         Execution execution = answered;
         replyBytes += Reply.weightBytes(answered.reply());
+        if (Allowance.isExceededBy(answered.reply())) {
+            keysOfLong.add(commands.get(index).key());
+        }
         if (!sequence.confirmed().isEmpty()) {
             if (!(answered.reply() instanceof Reply.Int)) {
                 return unknown(index, node + " has restarted since it ran the command");

@@ -3,6 +3,7 @@ package io.dotkv.replication.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
+import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
@@ -239,6 +240,17 @@ class CommandCoordinationTest {
         assertThat(run.executed(call(A, 0, 1), refused(Refusal.Reason.CHANGE_IMPOSSIBLE), 0))
                 .containsExactly(call(B, 1, 1));
         assertThat(endings(run.executed(call(B, 1, 1), done(READ), 0))).isEqualTo("NotApplied Done");
+    }
+
+    @Test
+    void aCommandThatIsTooLongEndsTheSequenceAndRequiredCommandsOnItsKeyArePostponed() {
+        Execution tooLong = Execution.unchanged(new Reply.Failed(Allowance.CHANGE_TOO_LARGE));
+        CommandCoordination run = started(3, "ltrim a", "rpush a", "get b", "get c");
+
+        assertThat(run.executed(call(A, 0, 2), done(tooLong), 0)).containsExactly(call(B, 2, 1));
+        assertThat(((Answer) Iterables.getOnlyElement(run.executed(call(B, 2, 1), done(READ), 0))).results())
+                .map(result -> result.orElseThrow().reply())
+                .containsExactly(tooLong.reply(), Allowance.POSTPONED, Reply.NIL);
     }
 
     @Test

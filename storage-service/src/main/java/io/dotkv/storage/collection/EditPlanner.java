@@ -41,8 +41,6 @@ final class EditPlanner {
     /** A write is one batch and one message. */
     private static final long WRITE_BYTES = 32 << 20;
 
-    private static final int MAX_ELEMENTS = 16_384;
-
     private final StoredKey state;
     private final Edit edit;
     private final KeyWrite write;
@@ -91,13 +89,9 @@ final class EditPlanner {
             }
             bytes += key.bytes().length() + sizeOf(change.getValue());
         }
-        if (edit.elements().size() > MAX_ELEMENTS) {
-            throw new CommandException("ERR a command changes at most " + MAX_ELEMENTS + " elements and "
-                    + (Allowance.MAX_BYTES >> 20) + " MiB; split it");
-        } else if (bytes > WRITE_BYTES && edit.elements().size() > 1) {
-            throw new CommandException("ERR the elements of a command, each counted with the key, have at most "
-                    + (WRITE_BYTES >> 20) + " MiB; split it");
-        }
+        int count = edit.elements().size();
+        CommandException.unless(
+                count <= Allowance.MAX_WRITTEN && (bytes <= WRITE_BYTES || count == 1), Allowance.CHANGE_TOO_LARGE);
     }
 
     /** Refuses a whole string whose pages no write can take. */
@@ -143,7 +137,7 @@ final class EditPlanner {
             write.inline().addToString(edit.amount().getAsLong(), string, expiresMillis);
         } else if (patches != null) {
             write.inline().as(isSet ? setting() : keeping);
-            strings.plan(patches, write, expiresMillis);
+            strings.plan(patches, write, expiresMillis, peers.support(Feature.WIDE_PAGES));
             write.inline().as(keeping);
         } else if (kind != null) {
             planElements(kind);
@@ -166,6 +160,11 @@ final class EditPlanner {
         boolean spills = ElementPlace.spills(wasLarge, sizeIfInline(leaves, inline), INLINE_LIMIT) || needsRows(kind);
         if (spills && !wasLarge) {
             require(kind == Kind.STREAM ? Feature.REDIS_FAMILIES : Feature.LARGE_COLLECTIONS);
+        }
+        if (spills
+                && kind == Kind.SORTED_SET
+                && Iterables.any(edit.elements().sequencedValues(), EditPlanner::isLongMember)) {
+            require(Feature.LONG_MEMBERS);
         }
         if (spills) {
             write.expire(kind, expiresMillis);
@@ -195,6 +194,11 @@ final class EditPlanner {
                             && ElementLeaves.kindOf(leaf) == kind
                             && leaving.contains(ElementLeaves.nameOf(leaf)));
         }
+    }
+
+    private static boolean isLongMember(Edit.Change change) {
+        Element member = change.after();
+        return member != null && member.name().length() > Element.MAX_SORTED_NAME_BYTES;
     }
 
     /** Writes one element, and returns where. */
@@ -300,7 +304,8 @@ final class EditPlanner {
             throw new NotServedException(
                     Refusal.Reason.OVERLOADED,
                     Refusal.Cause.PEER_NOT_UPGRADED,
-                    "not all replicas of the key are known to run a release with large collections and renewals");
+                    "not all replicas of the key are known to run a release of format " + feature.firstFormat()
+                            + " or later");
         }
     }
 }

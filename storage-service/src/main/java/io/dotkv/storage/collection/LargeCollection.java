@@ -152,8 +152,9 @@ final class LargeCollection implements AutoCloseable {
                 });
     }
 
+    /** The order of a sorted set's member has all of that member, unless its name is long. */
     private Element element(Bytes order, Bytes digest) {
-        if (!kind.hasValues()) {
+        if (!kind.hasValues() && order.length() <= Scores.BYTES + Element.MAX_SORTED_NAME_BYTES) {
             return new Element(
                     Bytes.wrap(Arrays.copyOfRange(order.array(), Scores.BYTES, order.length())),
                     Bytes.wrap(Arrays.copyOf(order.array(), Scores.BYTES)),

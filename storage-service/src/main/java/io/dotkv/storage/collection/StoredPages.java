@@ -21,8 +21,8 @@ record StoredPages(PagedString string, @Nullable LargeCollection rows) {
     /** The bytes from one offset to before another. Rows lie in the order of digests, so a walk passes all of them. */
     Bytes part(int from, int to) {
         byte[] part = string.inlinePart(from, to);
-        int first = from / PagedString.PAGE_BYTES;
-        int count = Math.ceilDiv(to, PagedString.PAGE_BYTES) - first;
+        int first = from / string.pageBytes();
+        int count = Math.ceilDiv(to, string.pageBytes()) - first;
         if (rows != null && count > 2 && 2L * count > rows.size()) {
             rows.all().forEachRemaining(leaves -> string.fill(part, from, leaves));
         } else if (rows != null) {

@@ -52,7 +52,7 @@ final class StringPlanner {
         boolean isLong = lengthAfter(patches) > (hasHistory ? maxValueBytes : Math.min(SHORT_BYTES, maxValueBytes));
         return state.takesLongStrings()
                 && switch (patches.type()) {
-                    case BITS, WHOLE -> true;
+                    case BITS, WHOLE, VALUE -> true;
                     case BYTES -> isLong || state.paged() != null;
                     case APPEND -> isLong;
                 };
@@ -62,19 +62,26 @@ final class StringPlanner {
         return patches.lengthAfter(state.stringLength());
     }
 
-    /** Writes the patches that are left. */
-    void plan(Patches patches, KeyWrite write, long expiresMillis) {
+    /**
+     * Writes the patches that are left.
+     *
+     * @param hasWidePages whether all replicas can read wide pages
+     */
+    void plan(Patches patches, KeyWrite write, long expiresMillis, boolean hasWidePages) {
         WriteStamp stamp = write.stamp();
         PagedString paged = state.paged();
         int length = lengthAfter(patches);
         boolean isWhole = isWholeWrite(patches, stamp.actor());
         boolean hadRows = !isWhole && paged != null && paged.hasRows();
-        PageChange change = isWhole ? PageChange.ofNew(wholeResult(patches), stamp) : patched(patches, stamp);
+        boolean isWide = patches.type() == Patches.Type.VALUE && hasWidePages;
+        PageChange change = isWide
+                ? PageChange.ofNewWide(wholeResult(patches), stamp)
+                : isWhole ? PageChange.ofNew(wholeResult(patches), stamp) : patched(patches, stamp);
         if (!hadRows && length <= (hasHistory ? maxValueBytes : PagedString.PAGE_BYTES)) {
             change.writeInline(write.inline(), expiresMillis);
             return;
         }
-        if (isWhole) {
+        if (isWhole && !isWide) {
             EditPlanner.checkPages(write.key(), length);
         }
         if (!hadRows) {
@@ -92,7 +99,7 @@ final class StringPlanner {
      */
     private boolean isWholeWrite(Patches patches, Actor own) {
         PagedString paged = state.paged();
-        return patches.type() == Patches.Type.WHOLE
+        return patches.type().isWhole()
                 || (patches.type() == Patches.Type.APPEND
                         && (paged == null
                                 || ((mayBeRetry || !paged.isValueOf(own)) && paged.length() <= maxValueBytes)));
@@ -101,9 +108,7 @@ final class StringPlanner {
     /** Closes the cursors that it opens, because rows are staged next. */
     private Bytes wholeResult(Patches patches) {
         try (state) {
-            return patches.type() == Patches.Type.WHOLE
-                    ? patches.all().getFirst().bytes()
-                    : patches.appliedTo(state.string());
+            return patches.type().isWhole() ? patches.all().getFirst().bytes() : patches.appliedTo(state.string());
         }
     }
 

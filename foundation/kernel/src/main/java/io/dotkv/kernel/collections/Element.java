@@ -20,7 +20,9 @@ public record Element(Bytes name, Bytes rank, Bytes value) {
     /** The most bytes of a name. */
     public static final int MAX_NAME_BYTES = 1 << 20;
 
-    /** The most bytes of a member of a sorted set, which is part of a key of the engine. */
+    /**
+     * The most bytes of a name that its {@link #order} has in full, because an order is part of a key of the engine.
+     */
     public static final int MAX_SORTED_NAME_BYTES = 32 << 10;
 
     /** The most bytes of a rank. */
@@ -65,9 +67,15 @@ public record Element(Bytes name, Bytes rank, Bytes value) {
                 : Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(millis).array());
     }
 
-    /** Sorted sets and lists ascend by these bytes. */
+    /**
+     * Sorted sets and lists ascend by these bytes. A long name has only its start in them, and then its digest, which
+     * keeps the orders of two elements apart.
+     */
     public Bytes order() {
-        return rank.concat(name);
+        return name.length() <= MAX_SORTED_NAME_BYTES
+                ? rank.concat(name)
+                : rank.concat(Bytes.wrap(Arrays.copyOf(name.array(), MAX_SORTED_NAME_BYTES)))
+                        .concat(digestOf(name));
     }
 
     public long sizeBytes() {

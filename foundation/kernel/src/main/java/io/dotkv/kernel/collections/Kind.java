@@ -91,6 +91,6 @@ public enum Kind {
 
     /** The most bytes of the name of an element. */
     public int maxNameBytes() {
-        return isOrdered() ? Element.MAX_SORTED_NAME_BYTES : Element.MAX_NAME_BYTES;
+        return hasNames() ? Element.MAX_NAME_BYTES : Element.MAX_SORTED_NAME_BYTES;
     }
 }

@@ -18,7 +18,13 @@ public record Patches(Type type, List<Patch> all) {
         /** Bytes at the end of the string. */
         APPEND,
         /** One patch is the whole new string. */
-        WHOLE
+        WHOLE,
+        /** The same for a string that will probably never be changed in parts, such as a value of {@code SET}. */
+        VALUE;
+
+        public boolean isWhole() {
+            return this == WHOLE || this == VALUE;
+        }
     }
 
     public record Patch(int offset, Bytes bytes) {
@@ -33,7 +39,7 @@ public record Patches(Type type, List<Patch> all) {
 
     /** The length of a string that had this length before. */
     public int lengthAfter(int before) {
-        int length = type == Type.WHOLE ? 0 : before;
+        int length = type.isWhole() ? 0 : before;
         for (Patch patch : all) {
             length = Math.max(length, patch.end());
         }

@@ -51,6 +51,11 @@ public final class PageChange {
         return of(StringOrigin.ofValue(stamp), value);
     }
 
+    /** The same with {@linkplain PagedString#WIDE_PAGE_BYTES wide pages}. */
+    public static PageChange ofNewWide(Bytes value, WriteStamp stamp) {
+        return of(StringOrigin.ofWideValue(stamp), value);
+    }
+
     /**
      * Puts the whole value that the live leaves of a key hold into pages.
      *
@@ -69,10 +74,11 @@ public final class PageChange {
 
     private static PageChange of(StringOrigin origin, Bytes value) {
         SortedMap<Integer, StringPage> pages = new TreeMap<>();
-        for (int at = 0; at < value.length(); at += StringPage.BYTES) {
-            StringPage page = StringPage.of(Arrays.copyOfRange(value.array(), at, at + StringPage.BYTES));
+        int size = origin.pageBytes();
+        for (int at = 0; at < value.length(); at += size) {
+            StringPage page = StringPage.of(Arrays.copyOfRange(value.array(), at, at + size));
             if (!page.isUnwritten()) {
-                pages.put(at / StringPage.BYTES, page);
+                pages.put(at / size, page);
             }
         }
         return new PageChange(new PagedString(origin, value.length(), false, pages, DotSet.EMPTY), _ -> List.of());
@@ -81,17 +87,18 @@ public final class PageChange {
     /** @param stamp of this write */
     public void apply(Patches patches, WriteStamp stamp) {
         SortedMap<Integer, byte[]> contents = new TreeMap<>();
+        int size = before.pageBytes();
         for (Patches.Patch patch : patches.all()) {
             for (int at = patch.offset(); at < patch.end(); ) {
                 byte[] content = contents.computeIfAbsent(
-                        at / StringPage.BYTES, number -> read(number).bytes().clone());
-                int count = Math.min(patch.end() - at, StringPage.BYTES - at % StringPage.BYTES);
-                System.arraycopy(patch.bytes().array(), at - patch.offset(), content, at % StringPage.BYTES, count);
+                        at / size, number -> read(number).bytes().clone());
+                int count = Math.min(patch.end() - at, size - at % size);
+                System.arraycopy(patch.bytes().array(), at - patch.offset(), content, at % size, count);
                 at += count;
             }
         }
         contents.forEach((number, content) -> {
-            StringPage old = pages.getOrDefault(number, StringPage.ZEROS);
+            StringPage old = pages.getOrDefault(number, StringPage.zeros(size));
             pages.put(
                     number,
                     patches.type() == Patches.Type.BITS ? old.withBits(content) : old.withBytes(content, stamp));
@@ -105,7 +112,7 @@ public final class PageChange {
                 merged.add(leaf.dot());
             }
         }
-        return pages.getOrDefault(number, StringPage.ZEROS);
+        return pages.getOrDefault(number, StringPage.zeros(before.pageBytes()));
     }
 
     /** Writes the header with all pages. The string must have had no rows. */

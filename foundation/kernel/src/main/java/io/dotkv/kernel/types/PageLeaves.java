@@ -67,7 +67,7 @@ public final class PageLeaves {
      * Whether a leaf is the header of a string that began as a whole value. Blank ones merge, and so make none lose.
      */
     static boolean isHeaderOfValue(Leaf leaf) {
-        return isHeader(leaf) && leaf.payload().length() > 1 && leaf.payload().array()[1] == 0;
+        return isHeader(leaf) && leaf.payload().length() > 1 && leaf.payload().array()[1] != StringOrigin.BLANK_CODE;
     }
 
     /** Whether one of the leaves of a key is a header that needs rows. */
@@ -111,7 +111,7 @@ public final class PageLeaves {
     }
 
     static Bytes payloadOf(StringOrigin origin, StringPage page) {
-        ByteWriter writer = new ByteWriter(StringPage.BYTES + 64);
+        ByteWriter writer = new ByteWriter(origin.pageBytes() + 64);
         origin.write(writer);
         page.write(writer);
         return Bytes.wrap(writer.toByteArray());
@@ -126,7 +126,8 @@ public final class PageLeaves {
         }
         try {
             ByteReader reader = new ByteReader(leaf.payload().array());
-            InRow page = new InRow(number, StringOrigin.read(reader), StringPage.read(reader));
+            StringOrigin origin = StringOrigin.read(reader);
+            InRow page = new InRow(number, origin, StringPage.read(reader, origin.pageBytes()));
             reader.expectEnd();
             return page;
         } catch (MalformedException e) {
@@ -188,8 +189,8 @@ public final class PageLeaves {
                         origin, length, true, Collections.emptySortedMap(), readCopies(reader, leaf.dot()));
             }
             SortedMap<Integer, StringPage> inline = new TreeMap<>();
-            for (int left = reader.readSize(Math.ceilDiv(length, StringPage.BYTES)); left > 0; left--) {
-                inline.put(reader.readSize(length / StringPage.BYTES), StringPage.read(reader));
+            for (int left = reader.readSize(Math.ceilDiv(length, origin.pageBytes())); left > 0; left--) {
+                inline.put(reader.readSize(length / origin.pageBytes()), StringPage.read(reader, origin.pageBytes()));
             }
             return new PagedString(origin, length, false, inline, DotSet.EMPTY);
         } catch (MalformedException e) {

@@ -28,7 +28,10 @@ public final class PagedString {
     /** The most bytes of such a string. */
     public static final int MAX_BYTES = 16 << 20;
 
-    public static final int PAGE_BYTES = StringPage.BYTES;
+    public static final int PAGE_BYTES = 1 << 10;
+
+    /** Of a string that is written as one value. Its cost is that of its rows, far more than that of its bytes. */
+    public static final int WIDE_PAGE_BYTES = 32 << 10;
 
     private final StringOrigin origin;
     private final int length;
@@ -126,6 +129,10 @@ public final class PagedString {
         return length;
     }
 
+    public int pageBytes() {
+        return origin.pageBytes();
+    }
+
     /** Whether its pages are in element rows. */
     public boolean hasRows() {
         return hasRows;
@@ -147,8 +154,8 @@ public final class PagedString {
     public void fill(byte[] part, int from, List<Leaf> ofRows) {
         SortedMap<Integer, StringPage> pages = new TreeMap<>();
         ofRows.forEach(leaf -> mergeInto(pages, leaf));
-        pages.forEach(
-                (number, page) -> copy(number, page.merge(inline.getOrDefault(number, StringPage.ZEROS)), part, from));
+        pages.forEach((number, page) ->
+                copy(number, page.merge(inline.getOrDefault(number, StringPage.zeros(pageBytes()))), part, from));
     }
 
     /** Merges the leaf of an element row into some pages, and returns true, if it is of this string. */
@@ -161,11 +168,11 @@ public final class PagedString {
         return true;
     }
 
-    private static void copy(int number, StringPage page, byte[] part, int from) {
-        int start = Math.max(from, number * PAGE_BYTES);
-        int end = Math.min(from + part.length, (number + 1) * PAGE_BYTES);
+    private void copy(int number, StringPage page, byte[] part, int from) {
+        int start = Math.max(from, number * pageBytes());
+        int end = Math.min(from + part.length, (number + 1) * pageBytes());
         if (start < end) {
-            System.arraycopy(page.bytes(), start % PAGE_BYTES, part, start - from, end - start);
+            System.arraycopy(page.bytes(), start % pageBytes(), part, start - from, end - start);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.dotkv.kernel.types;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
+import java.util.List;
 
 /**
  * Tells which whole string a header or a page is a change of. Only changes of one origin merge.
@@ -13,18 +14,45 @@ import io.dotkv.kernel.encoding.MalformedException;
  * @param first of the oldest write that has begun the string. Blank pages below it are left from an earlier string
  * @param last of the newest one. It ranks the string among concurrent values
  */
-record StringOrigin(boolean isBlank, WriteStamp first, WriteStamp last) {
+record StringOrigin(Form form, WriteStamp first, WriteStamp last) {
+
+    /** How the string began. */
+    enum Form {
+        VALUE,
+        BLANK,
+        /** As a whole value, which is cut into wide pages. */
+        WIDE_VALUE
+    }
+
+    /** The index of a form in this list is its stored code. */
+    private static final List<Form> FORMS = List.of(Form.VALUE, Form.BLANK, Form.WIDE_VALUE);
+
+    static final int BLANK_CODE = FORMS.indexOf(Form.BLANK);
+
     static StringOrigin blank(WriteStamp stamp) {
-        return new StringOrigin(true, stamp, stamp);
+        return new StringOrigin(Form.BLANK, stamp, stamp);
     }
 
     static StringOrigin ofValue(WriteStamp stamp) {
-        return new StringOrigin(false, stamp, stamp);
+        return new StringOrigin(Form.VALUE, stamp, stamp);
+    }
+
+    static StringOrigin ofWideValue(WriteStamp stamp) {
+        return new StringOrigin(Form.WIDE_VALUE, stamp, stamp);
+    }
+
+    boolean isBlank() {
+        return form == Form.BLANK;
+    }
+
+    /** The size of each page of the string. */
+    int pageBytes() {
+        return form == Form.WIDE_VALUE ? PagedString.WIDE_PAGE_BYTES : PagedString.PAGE_BYTES;
     }
 
     /** Whether headers with the two origins are of one string. */
     boolean matches(StringOrigin other) {
-        return isBlank ? other.isBlank : equals(other);
+        return isBlank() ? other.isBlank() : equals(other);
     }
 
     /** Whether a page with the other origin belongs to the string whose headers have this one. */
@@ -35,23 +63,23 @@ record StringOrigin(boolean isBlank, WriteStamp first, WriteStamp last) {
     /** Of two that match. */
     StringOrigin merge(StringOrigin other) {
         return new StringOrigin(
-                isBlank,
+                form,
                 first.compareTo(other.first) <= 0 ? first : other.first,
                 last.compareTo(other.last) >= 0 ? last : other.last);
     }
 
     /** {@link io.dotkv.kernel.PlainLeaves#rankOf} reads the time of the last stamp at its place. */
     void write(ByteWriter writer) {
-        writer.writeByte(isBlank ? 1 : 0);
+        writer.writeByte(FORMS.indexOf(form));
         last.write(writer);
-        if (isBlank) {
+        if (isBlank()) {
             first.write(writer);
         }
     }
 
     static StringOrigin read(ByteReader reader) throws MalformedException {
-        boolean isBlank = reader.readSize(1) == 1;
+        Form form = FORMS.get(reader.readSize(FORMS.size() - 1));
         WriteStamp last = WriteStamp.read(reader);
-        return new StringOrigin(isBlank, isBlank ? WriteStamp.read(reader) : last, last);
+        return new StringOrigin(form, form == Form.BLANK ? WriteStamp.read(reader) : last, last);
     }
 }

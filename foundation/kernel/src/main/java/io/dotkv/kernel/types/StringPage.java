@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One KiB of a {@link PagedString}. Immutable.
+ * One page of a {@link PagedString}. All pages of a string have one size. Immutable.
  *
  * <p>Each bit has a count of its flips, and is 1 if that count is odd. Concurrent pages merge by the maximum of each
  * count. So changes of different bits all stay, and a bit that was cleared does not come back. A change of bytes begins
@@ -21,10 +21,8 @@ import org.jspecify.annotations.Nullable;
  * page in which no bit was ever cleared has no other.
  */
 final class StringPage {
-    static final int BYTES = 1 << 10;
-    static final StringPage ZEROS = new StringPage(null, List.of());
-
-    private static final byte[] NO_BITS = new byte[BYTES];
+    private static final byte[] NO_BITS = new byte[PagedString.PAGE_BYTES];
+    private static final byte[] NO_WIDE_BITS = new byte[PagedString.WIDE_PAGE_BYTES];
     private static final Comparator<@Nullable WriteStamp> EPOCHS = Comparator.nullsFirst(Comparator.naturalOrder());
 
     /** Null before the first change of bytes. */
@@ -32,18 +30,27 @@ final class StringPage {
 
     private final List<byte[]> planes;
 
-    private StringPage(@Nullable WriteStamp epoch, List<byte[]> planes) {
+    /** A plane of this page's size with only zeros. */
+    private final byte[] noBits;
+
+    private StringPage(int size, @Nullable WriteStamp epoch, List<byte[]> planes) {
+        this.noBits = size == NO_BITS.length ? NO_BITS : NO_WIDE_BITS;
         int count = planes.size();
-        while (count > 0 && Arrays.equals(planes.get(count - 1), NO_BITS)) {
+        while (count > 0 && Arrays.equals(planes.get(count - 1), noBits)) {
             count--;
         }
         this.epoch = epoch;
         this.planes = planes.subList(0, count);
     }
 
-    /** The page of a whole value with these {@value #BYTES} bytes. */
+    /** A page that nobody has written. */
+    static StringPage zeros(int size) {
+        return new StringPage(size, null, List.of());
+    }
+
+    /** The page of a whole value with these bytes, which fill it. */
     static StringPage of(byte[] content) {
-        return new StringPage(null, List.of(content));
+        return new StringPage(content.length, null, List.of(content));
     }
 
     /** The content. The caller must not change it. */
@@ -52,7 +59,7 @@ final class StringPage {
     }
 
     private byte[] plane(int index) {
-        return index < planes.size() ? planes.get(index) : NO_BITS;
+        return index < planes.size() ? planes.get(index) : noBits;
     }
 
     /** Whether it says no more than an absent page. */
@@ -62,7 +69,7 @@ final class StringPage {
 
     /** The page after a change of bytes. */
     StringPage withBytes(byte[] content, WriteStamp stamp) {
-        return new StringPage(stamp.above(epoch), List.of(content));
+        return new StringPage(noBits.length, stamp.above(epoch), List.of(content));
     }
 
     /** The page after a flip of each bit that differs from this content. */
@@ -72,7 +79,7 @@ final class StringPage {
             raised.add(plane(index).clone());
         }
         byte[] old = bytes();
-        for (int at = 0; at < BYTES; at++) {
+        for (int at = 0; at < noBits.length; at++) {
             int carry = (old[at] ^ content[at]) & 0xff;
             for (int index = 0; carry != 0 && index < raised.size(); index++) {
                 byte[] plane = raised.get(index);
@@ -80,7 +87,7 @@ final class StringPage {
                 carry &= ~plane[at];
             }
         }
-        return new StringPage(epoch, raised);
+        return new StringPage(noBits.length, epoch, raised);
     }
 
     /** Commutative, associative and idempotent. */
@@ -89,14 +96,14 @@ final class StringPage {
         if (order != 0 || planes.isEmpty() || other.planes.isEmpty()) {
             return order > 0 || (order == 0 && other.planes.isEmpty()) ? this : other;
         }
-        byte[][] highest = new byte[Math.max(planes.size(), other.planes.size())][BYTES];
+        byte[][] highest = new byte[Math.max(planes.size(), other.planes.size())][noBits.length];
         // From the highest plane down, the first one in which two counts differ tells the larger.
-        byte[] mineIsLower = new byte[BYTES];
-        byte[] theirsIsLower = new byte[BYTES];
+        byte[] mineIsLower = new byte[noBits.length];
+        byte[] theirsIsLower = new byte[noBits.length];
         for (int index = highest.length - 1; index >= 0; index--) {
             byte[] myPlane = plane(index);
             byte[] theirPlane = other.plane(index);
-            for (int at = 0; at < BYTES; at++) {
+            for (int at = 0; at < noBits.length; at++) {
                 int mine = myPlane[at] & ~mineIsLower[at];
                 int theirs = theirPlane[at] & ~theirsIsLower[at];
                 highest[index][at] = (byte) (mine | theirs);
@@ -104,7 +111,7 @@ final class StringPage {
                 theirsIsLower[at] = (byte) (theirsIsLower[at] | (mine & ~theirs));
             }
         }
-        return new StringPage(epoch, List.of(highest));
+        return new StringPage(noBits.length, epoch, List.of(highest));
     }
 
     /** Each plane is written without the zeros at its ends. */
@@ -115,8 +122,8 @@ final class StringPage {
         }
         writer.writeVarint(planes.size());
         for (byte[] plane : planes) {
-            int from = Math.max(0, Arrays.mismatch(plane, NO_BITS));
-            int to = BYTES;
+            int from = Math.max(0, Arrays.mismatch(plane, noBits));
+            int to = plane.length;
             while (to > from && plane[to - 1] == 0) {
                 to--;
             }
@@ -125,15 +132,15 @@ final class StringPage {
         }
     }
 
-    static StringPage read(ByteReader reader) throws MalformedException {
+    static StringPage read(ByteReader reader, int size) throws MalformedException {
         WriteStamp epoch = reader.readSize(1) == 0 ? null : WriteStamp.read(reader);
         List<byte[]> planes = new ArrayList<>();
         for (int left = reader.readSize(Long.SIZE); left > 0; left--) {
-            int from = reader.readSize(BYTES);
-            byte[] part = reader.readRaw(reader.readSize(BYTES - from));
-            planes.add(new byte[BYTES]);
+            int from = reader.readSize(size);
+            byte[] part = reader.readRaw(reader.readSize(size - from));
+            planes.add(new byte[size]);
             System.arraycopy(part, 0, planes.getLast(), from, part.length);
         }
-        return new StringPage(epoch, planes);
+        return new StringPage(size, epoch, planes);
     }
 }

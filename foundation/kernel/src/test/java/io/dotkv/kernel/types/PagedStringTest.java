@@ -30,8 +30,9 @@ class PagedStringTest {
         static Counted any(RandomSource random) {
             int epoch = random.nextInt(4) == 0 ? 1 + random.nextInt(2) : 0;
             StringPage page = epoch == 0
-                    ? StringPage.ZEROS
-                    : StringPage.ZEROS.withBytes(new byte[StringPage.BYTES], stamp(epoch));
+                    ? StringPage.zeros(PagedString.PAGE_BYTES)
+                    : StringPage.zeros(PagedString.PAGE_BYTES)
+                            .withBytes(new byte[PagedString.PAGE_BYTES], stamp(epoch));
             int[] flips = new int[BITS.length];
             for (int left = random.nextInt(40); left > 0; left--) {
                 flips[random.nextInt(BITS.length)]++;
@@ -77,7 +78,8 @@ class PagedStringTest {
             assertThat(encoded(a.merge(b))).isEqualTo(encoded(b.merge(a)));
             assertThat(encoded(a.merge(b).merge(c))).isEqualTo(encoded(a.merge(b.merge(c))));
             assertThat(encoded(a.merge(a))).isEqualTo(encoded(a));
-            assertThat(encoded(a.merge(StringPage.ZEROS))).isEqualTo(encoded(a));
+            assertThat(encoded(a.merge(StringPage.zeros(PagedString.PAGE_BYTES))))
+                    .isEqualTo(encoded(a));
         });
     }
 
@@ -99,7 +101,7 @@ class PagedStringTest {
     void blankStringsAreOneAndHideThePagesOfThoseBeforeThem() {
         StringOrigin both = StringOrigin.blank(stamp(5)).merge(StringOrigin.blank(stamp(3)));
 
-        assertThat(both).isEqualTo(new StringOrigin(true, stamp(3), stamp(5)));
+        assertThat(both).isEqualTo(new StringOrigin(StringOrigin.Form.BLANK, stamp(3), stamp(5)));
         assertThat(Stream.of(2, 3, 5, 9).map(millis -> both.admits(StringOrigin.blank(stamp(millis)))))
                 .containsExactly(false, true, true, true);
         assertThat(both.admits(StringOrigin.ofValue(stamp(5)))).isFalse();
@@ -113,7 +115,7 @@ class PagedStringTest {
             StringOrigin origin =
                     random.nextInt(2) == 0 ? StringOrigin.blank(stamp(7)) : StringOrigin.ofValue(stamp(8));
             StringPage page = Counted.any(random).page;
-            int number = random.nextInt(PagedString.MAX_BYTES / StringPage.BYTES);
+            int number = random.nextInt(PagedString.MAX_BYTES / PagedString.PAGE_BYTES);
             Leaf inRow = leaf(PageLeaves.pathOf(number), PageLeaves.payloadOf(origin, page));
             Leaf header = leaf(PlainLeaves.HEADER, PageLeaves.headerOf(origin, 3_000, new TreeMap<>(Map.of(1, page))));
 

@@ -65,7 +65,8 @@ record EndPop(List<Key> sources, End end, long count) implements Pop {
     }
 
     static EndPop of(List<Bytes> names, End end, long count) {
-        CommandException.unless(names.size() <= MAX_SOURCES, "ERR a pop takes at most 1024 keys");
+        CommandException.unless(
+                names.size() <= MAX_SOURCES, "ERR a pop takes at most 1024 keys; spread the keys over several clients");
         return new EndPop(names.stream().map(KeyNames::keyOf).distinct().toList(), end, count);
     }
 

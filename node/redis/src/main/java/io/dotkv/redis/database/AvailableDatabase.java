@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A database of ordinary keys, by {@link RunCommands}. */
@@ -56,7 +57,7 @@ final class AvailableDatabase implements Database {
             return new DirectKeyspace(databases, number, (some, origin) -> send(caller, some, millis, origin))
                     .carryOut(caller, program);
         }
-        return runLatched(caller, scope, groups, program, MAX_RUNS);
+        return runLatched(caller, scope, groups, _ -> program, MAX_RUNS);
     }
 
     @Override
@@ -71,9 +72,13 @@ final class AvailableDatabase implements Database {
 
     /** A run that gives way has changed nothing. The next one also latches the keys that it has met. */
     private CompletionStage<Reply> runLatched(
-            Requester caller, Scope scope, SortedMap<Bytes, Bytes> groups, KeyProgram program, int runsLeft) {
+            Requester caller,
+            Scope scope,
+            SortedMap<Bytes, Bytes> groups,
+            Function<LatchedRun, KeyProgram> program,
+            int runsLeft) {
         LatchedRun run = new LatchedRun(databases, number, caller, scope, entangled);
-        return run.carryOut(groups, program).thenCompose(reply -> {
+        return run.carryOut(groups, program.apply(run)).thenCompose(reply -> {
             if (!run.hasGivenWay() || runsLeft == 1) {
                 return CompletableFuture.completedFuture(reply);
             }
@@ -85,6 +90,22 @@ final class AvailableDatabase implements Database {
     }
 
     private CompletionStage<List<Executed>> send(
+            Requester caller, List<Command> commands, long instantMillis, @Nullable String origin) {
+        return new LongCommands(
+                        some -> sendAtOnce(caller, some, instantMillis, origin),
+                        command -> runInSteps(caller, command, instantMillis, origin))
+                .run(commands);
+    }
+
+    /** A long command is a program of its own. It latches only its key, so the other keys of its group stay free. */
+    private CompletionStage<Reply> runInSteps(
+            Requester caller, Command command, long instantMillis, @Nullable String origin) {
+        Scope scope =
+                new Scope(List.of(command.key().bytes()), false, command.verb().writes()).at(instantMillis);
+        return runLatched(caller, scope, new TreeMap<>(), run -> _ -> run.inSteps(command, origin), MAX_RUNS);
+    }
+
+    private CompletionStage<List<Executed>> sendAtOnce(
             Requester caller, List<Command> commands, long instantMillis, @Nullable String origin) {
         return new CommandSender(databases, number, caller, 0)
                 .send(commands, instantMillis, null)

@@ -15,4 +15,9 @@ public record DatabaseSettings(
     public DatabaseSettings(Consistency level, long timeoutNanos, int maxValueBytes, long roomBytes) {
         this(level, timeoutNanos, maxValueBytes, roomBytes, AgreedSettings.DEFAULT);
     }
+
+    /** The most memory of the replies to one command or transaction. It leaves other clients a part of the room. */
+    long maxReplyBytes() {
+        return Math.max(32 << 20, roomBytes / 3 * 2);
+    }
 }

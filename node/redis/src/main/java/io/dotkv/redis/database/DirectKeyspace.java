@@ -19,6 +19,7 @@ class DirectKeyspace implements Keyspace {
     private @Nullable String origin;
     private @Nullable Instant time;
     private boolean mayHaveChanged;
+    private volatile @Nullable Reply errorOfScript;
 
     /** Runs the first of some commands, as {@link Database#run(Requester, List)} does. */
     @FunctionalInterface
@@ -35,7 +36,17 @@ class DirectKeyspace implements Keyspace {
     /** Runs a program. Its reply does not say that nothing was applied if something was. */
     CompletionStage<Reply> carryOut(Requester caller, KeyProgram program) {
         return caller.guard(() -> program.run(this))
-                .thenApply(reply -> mayHaveChanged && !isUndoable() ? Errors.partly(reply) : reply);
+                .thenApply(reply ->
+                        mayHaveChanged && !isUndoable() && !isErrorOfScript(reply) ? Errors.partly(reply) : reply);
+    }
+
+    @Override
+    public void passOn(Reply.Failed error) {
+        errorOfScript = error;
+    }
+
+    boolean isErrorOfScript(Reply reply) {
+        return reply instanceof Reply.Failed && reply.equals(errorOfScript);
     }
 
     /** Whether a fault takes back all that its commands have done. */
@@ -57,7 +68,8 @@ class DirectKeyspace implements Keyspace {
     public CompletionStage<Reply> call(Command command) {
         return KeyNames.isPlaceholder(command.key())
                 ? run(command)
-                : start(List.of(command), origin).thenApply(some -> Replies.bounded(replyOf(some.getFirst())));
+                : start(List.of(command), origin)
+                        .thenApply(some -> Replies.bounded(replyOf(some.getFirst()), databases));
     }
 
     /** Runs the first of some commands. The stage may complete on any thread. */
@@ -66,12 +78,17 @@ class DirectKeyspace implements Keyspace {
     }
 
     private Reply replyOf(Executed executed) {
-        mayHaveChanged |= executed.effect() != Executed.Effect.NONE || Errors.hasCode(executed.reply(), Errors.UNKNOWN);
+        noteChange(executed);
         return executed.reply();
     }
 
+    /** Notes whether a command may have changed something. */
+    void noteChange(Executed executed) {
+        mayHaveChanged |= executed.effect() != Executed.Effect.NONE || Errors.hasCode(executed.reply(), Errors.UNKNOWN);
+    }
+
     private CompletionStage<List<Reply>> runOnKeys(List<Command> commands) {
-        Replies replies = new Replies();
+        Replies replies = new Replies(databases);
         return Requester.repeat(() -> {
                     int from = replies.size();
                     if (from == commands.size()) {

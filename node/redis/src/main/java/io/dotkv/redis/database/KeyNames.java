@@ -73,7 +73,8 @@ public final class KeyNames {
         return new CommandException(
                 isValidLength(length)
                         ? "ERR the key begins with bytes that are reserved"
-                        : "ERR a key has 1 to " + Key.MAX_STRICT_BYTES + " bytes, not " + length);
+                        : "ERR a key has 1 to " + Key.MAX_STRICT_BYTES + " bytes, not " + length
+                                + (length == 0 ? "" : "; use a hash of the name"));
     }
 
     private static boolean isValidLength(int length) {

@@ -59,6 +59,12 @@ public interface Keyspace {
      */
     default void undoIfPossible(String error) {}
 
+    /**
+     * Says that a script has made this error up. If the program ends with it, the client gets it as it is, and nothing
+     * is undone, even if it has the code of a fault.
+     */
+    default void passOn(Reply.Failed error) {}
+
     /** Whether the changes of this run can still be dropped, and the program be run again. */
     boolean isTentative();
 

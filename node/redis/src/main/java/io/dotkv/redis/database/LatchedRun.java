@@ -41,6 +41,7 @@ final class LatchedRun {
     private final Bytes script;
     private final EntangledScripts entangled;
     private final ProgramRun run;
+    private final Keys keyspace;
 
     /** The steps that have not ended. The run has only the first. */
     private final ArrayDeque<Asked> steps = new ArrayDeque<>(2);
@@ -69,18 +70,42 @@ final class LatchedRun {
                         entangled.hasRecentDeadlock(beganNanos),
                         scope.instantMillis()),
                 new Facts());
+        this.keyspace = new Keys();
     }
 
     /** The stage completes on the caller's scheduler, and never fails. */
     CompletionStage<Reply> carryOut(SortedMap<Bytes, Bytes> groups, KeyProgram program) {
-        return new Keys()
-                .carryOut(
-                        caller,
-                        keyspace -> caller.onScheduler(ask(new ProgramStep.Begin(groups)))
-                                .thenCompose(_ -> program.run(keyspace))
-                                .exceptionally(Errors::of)
-                                .thenCompose(reply ->
-                                        ask(new ProgramStep.Finish(reply)).thenApply(_ -> reply)));
+        return keyspace.carryOut(
+                caller,
+                _ -> caller.onScheduler(ask(new ProgramStep.Begin(groups)))
+                        .thenCompose(_ -> program.run(keyspace))
+                        .exceptionally(Errors::of)
+                        .thenCompose(
+                                reply -> ask(new ProgramStep.Finish(keyspace.isErrorOfScript(reply) ? Reply.OK : reply))
+                                        .thenApply(_ -> reply)));
+    }
+
+    /** Runs a long command as a part of the program. The stage completes on any thread. */
+    CompletionStage<Reply> inSteps(Command command, @Nullable String origin) {
+        String named = Objects.requireNonNullElse(origin, command.verb().name());
+        return new StepRun(command, sender.databases(), step -> runStep(step, named)).run(caller);
+    }
+
+    /** Each change is committed by itself, because a commit of many would hold up the shards of all replicas. */
+    private CompletionStage<Executed> runStep(Command step, String origin) {
+        return ask(new ProgramStep.Run(List.of(step), origin)).thenCompose(one -> {
+            Executed executed = one.getFirst();
+            keyspace.noteChange(executed);
+            return executed.effect() == Executed.Effect.NONE
+                    ? CompletableFuture.completedFuture(executed)
+                    : ask(new ProgramStep.Settle()).thenApply(_ -> executed);
+        });
+    }
+
+    private CompletableFuture<List<Executed>> runFirst(List<Command> commands, @Nullable String origin) {
+        return new LongCommands(some -> ask(new ProgramStep.Run(some, origin)), command -> inSteps(command, origin))
+                .run(commands)
+                .toCompletableFuture();
     }
 
     synchronized boolean hasGivenWay() {
@@ -256,12 +281,12 @@ final class LatchedRun {
             super(
                     sender.databases(),
                     sender.database(),
-                    (commands, origin) -> caller.onScheduler(ask(new ProgramStep.Run(commands, origin))));
+                    (commands, origin) -> caller.onScheduler(runFirst(commands, origin)));
         }
 
         @Override
         CompletionStage<List<Executed>> start(List<Command> commands, @Nullable String origin) {
-            return ask(new ProgramStep.Run(commands, origin));
+            return runFirst(commands, origin);
         }
 
         @Override

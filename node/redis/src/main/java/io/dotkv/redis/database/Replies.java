@@ -7,24 +7,32 @@ import java.util.List;
 /** The replies of several commands, bounded in bytes. One that finds no room becomes an error. */
 public final class Replies {
 
-    private static final long MAX_BYTES = 32 << 20;
     private static final long SMALL_BYTES = 128;
-    private static final Reply TOO_LARGE = new Reply.Failed(
-            "ERR the command has run, but the replies are larger than 32 MiB together; ask for less at once");
 
     private final List<Reply> replies = new ArrayList<>();
+    private final long maxBytes;
     private long heldBytes;
 
+    public Replies(Databases databases) {
+        this.maxBytes = databases.settings().maxReplyBytes();
+    }
+
     /** A reply that stands alone. */
-    static Reply bounded(Reply reply) {
-        return Reply.weightBytes(reply) <= MAX_BYTES ? reply : TOO_LARGE;
+    static Reply bounded(Reply reply, Databases databases) {
+        long maxBytes = databases.settings().maxReplyBytes();
+        return Reply.weightBytes(reply) <= maxBytes ? reply : tooLarge(maxBytes);
+    }
+
+    private static Reply tooLarge(long maxBytes) {
+        return new Reply.Failed("ERR the command has run, but the replies are larger than " + (maxBytes >> 20)
+                + " MiB together; ask for less at once, or raise --memory-mib");
     }
 
     public void add(Reply reply) {
         long bytes = Reply.weightBytes(reply);
-        boolean fits = bytes <= SMALL_BYTES || heldBytes + bytes <= MAX_BYTES;
+        boolean fits = bytes <= SMALL_BYTES || heldBytes + bytes <= maxBytes;
         heldBytes += fits ? bytes : 0;
-        replies.add(fits ? reply : TOO_LARGE);
+        replies.add(fits ? reply : tooLarge(maxBytes));
     }
 
     public int size() {

@@ -138,7 +138,7 @@ final class StrictRun implements Keyspace {
             return CompletableFuture.completedFuture(Collections.nCopies(commands.size(), Errors.CROSSSLOT));
         }
         return load(keys).thenCompose(_ -> stamp(commands)).thenApply(_ -> {
-            Replies replies = new Replies();
+            Replies replies = new Replies(databases);
             commands.forEach(command -> replies.add(execute(command).reply()));
             return replies.list();
         });

@@ -7,6 +7,7 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
+import io.dotkv.commands.steps.Page;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Element;
@@ -54,10 +55,7 @@ record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
         if (kind == null) {
             return CompletableFuture.completedFuture(null);
         }
-        Bytes name = Bytes.utf8(kind.name());
-        return readPages(
-                cursor -> keyspace.require(Command.of(Verbs.PAGE, key, name, cursor, Argument.of(PAGE_ELEMENTS))),
-                reader);
+        return readPages(cursor -> keyspace.require(Page.at(key, kind, cursor, PAGE_ELEMENTS, false)), reader);
     }
 
     /** Hands out all elements of a key that exists, and gives the command that deletes only what was handed out. */
@@ -77,17 +75,10 @@ record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
             Function<Bytes, CompletionStage<Reply>> pageAt, Function<List<Element>, CompletionStage<Boolean>> reader) {
         Bytes[] cursor = {Bytes.EMPTY};
         return Requester.repeat(() -> pageAt.apply(cursor[0]).thenCompose(reply -> {
-            List<Reply> parts = ReplyParts.items(reply);
-            cursor[0] = ReplyParts.bytes(parts.getFirst());
-            return reader.apply(elementsOf(parts)).thenApply(more -> more && !cursor[0].isEmpty());
+            Page page = Page.of(reply);
+            cursor[0] = page.next();
+            return reader.apply(page.elements()).thenApply(more -> more && !page.isLast());
         }));
-    }
-
-    private static List<Element> elementsOf(List<Reply> parts) {
-        return Lists.partition(ReplyParts.items(parts.get(3)), 3).stream()
-                .map(three -> new Element(
-                        ReplyParts.bytes(three.get(0)), ReplyParts.bytes(three.get(1)), ReplyParts.bytes(three.get(2))))
-                .toList();
     }
 
     /**
@@ -98,12 +89,11 @@ record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
         if (kind != Kind.STRING && size > PAGE_ELEMENTS) {
             return CompletableFuture.completedFuture(List.of());
         }
-        Bytes name = Bytes.utf8(Objects.requireNonNull(kind).name());
-        return keyspace.run(Command.of(Verbs.PAGE, key, name, Bytes.EMPTY, Argument.of(PAGE_ELEMENTS)))
-                .thenApply(reply -> reply instanceof Reply.Items parts
-                                && ReplyParts.bytes(parts.items().getFirst()).isEmpty()
-                        ? elementsOf(parts.items())
-                        : List.of());
+        return keyspace.run(Page.at(key, Objects.requireNonNull(kind), Bytes.EMPTY, PAGE_ELEMENTS, false))
+                .thenApply(reply -> {
+                    Page page = reply instanceof Reply.Items ? Page.of(reply) : null;
+                    return page != null && page.isLast() ? page.elements() : List.of();
+                });
     }
 
     /** The scores of some names in a set or sorted set: 1 in a set, and NaN for one that is absent. */

@@ -5,12 +5,12 @@ import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.ReplyItems;
 import io.dotkv.commands.Slot;
 import io.dotkv.commands.StringOptions;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyNames;
@@ -66,20 +66,18 @@ final class EachKeyCommands {
     }
 
     private static CompletionStage<Reply> get(Request request, Keyspace keyspace) {
-        return keyspace.run(each(Verbs.GET, request.after(0))).thenApply(all -> {
-            ReplyItems values = new ReplyItems();
-            all.forEach(one ->
-                    values.add(Errors.hasCode(one, CommandException.WRONG_TYPE) ? Reply.NIL : Errors.orThrow(one)));
-            return values.array();
-        });
+        return keyspace.run(each(Verbs.GET, request.after(0)))
+                .thenApply(all -> Reply.array(all.stream()
+                        .map(one -> Errors.hasCode(one, CommandException.WRONG_TYPE) ? Reply.NIL : Errors.orThrow(one))
+                        .toList()));
     }
 
     /** @param options follow the value in each {@code SET} */
-    private static List<Command> sets(List<Bytes> keysAndValues, List<Bytes> options, int maxValueBytes) {
+    private static List<Command> sets(List<Bytes> keysAndValues, List<Bytes> options, int maxBytes) {
         List<List<Bytes>> pairs = Lists.partition(keysAndValues, 2);
         CommandException.unless(
-                pairs.stream().allMatch(pair -> pair.getLast().length() <= maxValueBytes),
-                "ERR string exceeds maximum allowed size (proto-max-bulk-len)" + Slot.VALUE_OPTION);
+                pairs.stream().allMatch(pair -> pair.getLast().length() <= maxBytes),
+                "ERR string exceeds maximum allowed size (proto-max-bulk-len)" + Slot.remedyBeyond(maxBytes));
         return pairs.stream()
                 .map(pair -> new Command(
                         Verbs.SET,
@@ -119,8 +117,10 @@ final class EachKeyCommands {
 
     private static CompletionStage<Reply> set(
             Session session, List<Bytes> keysAndValues, List<Bytes> options, Keyspace keyspace) {
-        List<Command> sets =
-                sets(keysAndValues, options, session.databases().settings().maxValueBytes());
+        int maxValueBytes = session.databases().settings().maxValueBytes();
+        boolean hasPages = !session.caller().isStrict(keyspace.database())
+                && !session.databases().lacks(Feature.PAGED_STRINGS);
+        List<Command> sets = sets(keysAndValues, options, hasPages ? Slot.maxSetBytes(maxValueBytes) : maxValueBytes);
         return session.caller()
                 .require(
                         Access.Role.WRITE,

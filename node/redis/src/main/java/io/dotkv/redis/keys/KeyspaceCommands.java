@@ -4,7 +4,6 @@ import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Glob;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.ReplyItems;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.RandomSource;
@@ -12,6 +11,7 @@ import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyProgram;
 import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.ReplyRoom;
 import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
@@ -21,6 +21,7 @@ import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.StepEvents;
 import io.dotkv.replication.api.Access;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -88,14 +89,21 @@ final class KeyspaceCommands {
 
     private static CompletionStage<Reply> keys(Session session, Request request, Runnable eachPage) {
         Bytes pattern = request.words().get(1);
-        ReplyItems found = new ReplyItems();
+        List<Reply> found = new ArrayList<>();
+        AtomicLong foundBytes = new AtomicLong();
+        ReplyRoom room = new ReplyRoom(session.databases());
         return KeyListing.around(session, pattern)
                 .forEach(page -> {
                     eachPage.run();
-                    page.matching(each -> Glob.matches(pattern, each.key())).forEach(found::add);
+                    for (Bytes key : page.matching(each -> Glob.matches(pattern, each.key()))) {
+                        found.add(Reply.of(key));
+                        foundBytes.addAndGet(Reply.weightBytes(found.getLast()));
+                    }
+                    room.hold(foundBytes.get());
                     return CompletableFuture.completedFuture(null);
                 })
-                .thenApply(_ -> found.array());
+                .whenComplete((_, _) -> room.release())
+                .thenApply(_ -> Reply.array(found));
     }
 
     private static CompletionStage<Reply> size(Session session, Runnable eachPage) {

@@ -2,7 +2,6 @@ package io.dotkv.redis.keys;
 
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.ReplyItems;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
@@ -29,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class SetAlgebra {
 
-    private static final long MAX_BYTES = 24 << 20;
     private static final long MEMBER_BYTES = 96;
 
     private final AlgebraRequest asked;
@@ -38,6 +36,7 @@ final class SetAlgebra {
     private final @Nullable Destination destination;
     private final LinkedHashMap<Bytes, Double> held = new LinkedHashMap<>();
     private final ByteBudget room;
+    private final long maxBytes;
     private long heldBytes;
     private long takenBytes;
     private long count;
@@ -47,6 +46,7 @@ final class SetAlgebra {
     /** @param target the key for a result that is stored */
     SetAlgebra(AlgebraRequest asked, Keyspace keyspace, Bytes target, ByteBudget room) {
         this.room = room;
+        this.maxBytes = Math.max(24 << 20, room.maxBytes() / 2);
         this.asked = asked;
         this.keyspace = keyspace;
         this.target = target;
@@ -124,10 +124,11 @@ final class SetAlgebra {
             }
             takenBytes = heldBytes;
         }
-        if (heldBytes <= MAX_BYTES) {
+        if (heldBytes <= maxBytes) {
             return CompletableFuture.completedFuture(true);
         } else if (destination == null || asked.sources.contains(target)) {
-            throw new CommandException("ERR the result is too large: store it in a key that is none of its sources");
+            throw new CommandException(
+                    "ERR the result is too large: store it in a key that is none of its sources, or raise --memory-mib");
         }
         return drain(destination).thenCompose(destination::write);
     }
@@ -165,14 +166,15 @@ final class SetAlgebra {
         if (asked.kind == Kind.SORTED_SET) {
             elements.sort(Comparator.comparing(Element::rank).thenComparing(Element::name));
         }
-        ReplyItems items = new ReplyItems();
+        List<Reply> items = new ArrayList<>();
         for (Element element : elements) {
-            items.add(element.name());
+            items.add(Reply.of(element.name()));
             if (asked.withScores) {
                 items.add(new Reply.Real(element.score()));
             }
         }
-        return CompletableFuture.completedFuture(items.as(
-                asked.kind == Kind.SET ? Reply.Shape.SET : asked.withScores ? Reply.Shape.PAIRS : Reply.Shape.ARRAY));
+        return CompletableFuture.completedFuture(new Reply.Items(
+                asked.kind == Kind.SET ? Reply.Shape.SET : asked.withScores ? Reply.Shape.PAIRS : Reply.Shape.ARRAY,
+                items));
     }
 }

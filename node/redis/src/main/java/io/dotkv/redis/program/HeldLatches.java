@@ -135,7 +135,8 @@ final class HeldLatches {
             }
         }
         CommandException.unless(
-                heldBytes <= MAX_BYTES, "ERR the script or transaction uses too many keys, and was ended part way");
+                heldBytes <= MAX_BYTES,
+                "ERR the script or transaction uses too many keys, and was ended part way; give it fewer at once");
     }
 
     private boolean add(Key key, long nowNanos) {

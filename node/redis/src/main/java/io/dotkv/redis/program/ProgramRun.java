@@ -141,7 +141,7 @@ public final class ProgramRun {
      * their elements to another key.
      */
     private void finish(Reply reply) {
-        if (latches.hasGivenWay() || (isWhole() && isFaultOfNode(reply))) {
+        if (latches.hasGivenWay() || (isWhole() && ErrorCodes.isFault(reply))) {
             return;
         }
         doNext(Task.COMMIT, Task.ANNOUNCE);
@@ -150,14 +150,6 @@ public final class ProgramRun {
         } else if (!(hasMetFault && ErrorCodes.isFault(reply))) {
             removeNext(removals.takeAll());
         }
-    }
-
-    /**
-     * Tells a fault from an error that the script has made up with the same code. Only the errors of a node end with a
-     * reason in parentheses.
-     */
-    private static boolean isFaultOfNode(Reply reply) {
-        return ErrorCodes.isFault(reply) && ((Reply.Failed) reply).text().endsWith(")");
     }
 
     private boolean isWhole() {

@@ -26,6 +26,10 @@ public sealed interface ProgramStep {
     /** Makes sure that no later change survives a fault without the changes so far. */
     record Barrier() implements ProgramStep {}
 
-    /** The last step. It settles, and releases the latches even if it fails. */
+    /**
+     * The last step. It settles, and releases the latches even if it fails.
+     *
+     * @param reply of the program. An error with the code of a fault counts as a fault of the node
+     */
     record Finish(Reply reply) implements ProgramStep {}
 }

@@ -29,7 +29,8 @@ enum Flavor {
 
     Topic topic(Bytes name) {
         if (name.length() > Topic.MAX_NAME_BYTES) {
-            throw new CommandException("ERR a channel or pattern has at most " + Topic.MAX_NAME_BYTES + " bytes");
+            throw new CommandException(
+                    "ERR a channel or pattern has at most " + Topic.MAX_NAME_BYTES + " bytes; use a shorter name");
         }
         return new Topic(space, name);
     }

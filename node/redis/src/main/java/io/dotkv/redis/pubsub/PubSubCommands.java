@@ -135,7 +135,8 @@ public final class PubSubCommands {
         Topic topic = flavor.topic(request.words().get(1));
         Bytes payload = request.words().get(2);
         if (payload.length() > Bus.MAX_PAYLOAD_BYTES) {
-            throw new CommandException("ERR a message has at most " + Bus.MAX_PAYLOAD_BYTES + " bytes");
+            throw new CommandException("ERR a message has at most " + Bus.MAX_PAYLOAD_BYTES
+                    + " bytes; store it under a key, and publish the name of the key");
         }
         MessageRelay relay = session.caller().relay();
         return allowed(session, List.of(Access.Role.WRITE.on(topic.name())), () -> {

@@ -25,6 +25,14 @@ public final class RequestDecoder {
     /** What a word takes in memory beside its bytes. */
     private static final int WORD_BYTES = 48;
 
+    /**
+     * The longest word that Redis takes by default. Up to that, a refusal tells of a limit, and of no broken client.
+     */
+    private static final int REDIS_BYTES = 512 << 20;
+
+    private static final String TOO_LARGE =
+            ": a request has at most 17 MiB, with 48 bytes for each word; send smaller values, or fewer at once";
+
     private static final int MAX_LINE_BYTES = 64 << 10;
     private static final int STRANGER_WORDS = 10;
     private static final int STRANGER_WORD_BYTES = 16 << 10;
@@ -129,7 +137,7 @@ public final class RequestDecoder {
 
     private void beginArray(long count, boolean isStranger) {
         if (count > MAX_REQUEST_BYTES / WORD_BYTES) {
-            throw new BadFrameException("invalid multibulk length");
+            throw new BadFrameException("invalid multibulk length" + (count <= Integer.MAX_VALUE ? TOO_LARGE : ""));
         }
         if (isStranger && count > STRANGER_WORDS) {
             throw new BadFrameException("unauthenticated multibulk length");
@@ -140,7 +148,7 @@ public final class RequestDecoder {
 
     private void beginWord(long length, boolean isStranger) {
         if (length < 0 || length > MAX_REQUEST_BYTES - wordsBytes - WORD_BYTES) {
-            throw new BadFrameException("invalid bulk length");
+            throw new BadFrameException("invalid bulk length" + (length > 0 && length <= REDIS_BYTES ? TOO_LARGE : ""));
         }
         if (isStranger && length > STRANGER_WORD_BYTES) {
             throw new BadFrameException("unauthenticated bulk length");

@@ -5,6 +5,7 @@ import io.dotkv.kernel.Bytes;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The commands of a node. It begins with the verbs, and is filled before the first session opens. */
@@ -21,6 +22,9 @@ public final class CommandTable {
 
     public CommandTable() {
         Verbs.all().stream().filter(verb -> !verb.isInternal()).forEach(verb -> add(CommandSpec.of(verb)));
+        // When these commands are long, their steps remove elements by an internal verb, which has no events.
+        Stream.of("lrem", "zremrangebyscore", "zremrangebylex")
+                .forEach(name -> events.put(name, StepEvents.of(Verbs.named(name))));
     }
 
     /** Adds a command. It replaces a verb of the same name. */

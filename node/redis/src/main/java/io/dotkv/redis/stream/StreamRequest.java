@@ -75,7 +75,8 @@ public record StreamRequest(
                     + "' list of streams: for each stream key an ID or '" + newest + "' must be specified.");
         }
         CommandException.unless(
-                streams.size() / 2 <= MAX_STREAMS, "ERR a read takes at most " + MAX_STREAMS + " streams");
+                streams.size() / 2 <= MAX_STREAMS,
+                "ERR a read takes at most " + MAX_STREAMS + " streams; spread them over several clients");
         return streams.size() / 2;
     }
 

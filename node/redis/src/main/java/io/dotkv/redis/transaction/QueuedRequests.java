@@ -35,7 +35,10 @@ final class QueuedRequests implements Queueing {
     @Override
     public Reply add(CommandSpec command, Request request) {
         if (sizeBytes + request.sizeBytes() > MAX_BYTES) {
-            return refused(command, new Reply.Failed("ERR a transaction has at most 64 MiB of commands"));
+            return refused(
+                    command,
+                    new Reply.Failed(
+                            "ERR a transaction has at most 64 MiB of commands; split it, or send a pipeline without MULTI"));
         }
         Queued next;
         try {

@@ -150,7 +150,7 @@ final class TransactionRun {
             Function<Queued, CompletionStage<Reply>> runOther) {
         // After a conflict, the transaction runs again from its beginning.
         session.select(selectedBefore);
-        Replies replies = new Replies();
+        Replies replies = new Replies(session.databases());
         return Requester.repeat(() -> {
                     List<Queued> rest = all.subList(replies.size(), all.size());
                     if (rest.isEmpty()) {

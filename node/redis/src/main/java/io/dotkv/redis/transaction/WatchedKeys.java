@@ -53,7 +53,9 @@ final class WatchedKeys {
                 .distinct()
                 .filter(key -> !versions.containsKey(key))
                 .toList();
-        CommandException.unless(versions.size() + keys.size() <= MAX_KEYS, "ERR a client watches at most 1024 keys");
+        CommandException.unless(
+                versions.size() + keys.size() <= MAX_KEYS,
+                "ERR a client watches at most 1024 keys; use a script, or watch one key that all writers change");
         Scope scope = new Scope(keys.stream().map(Key::bytes).toList(), true, false);
         return session.databases()
                 .get(database)

@@ -60,9 +60,14 @@ class RespTest {
         for (String count : List.of("3000000000", "99999999999999999999", "x", "", "01", "+1")) {
             assertRefused("*" + count + "\r\n", false, "invalid multibulk length");
         }
-        for (String length : List.of("-1", "2000000000", "" + RequestDecoder.MAX_REQUEST_BYTES, "1x")) {
+        for (String length : List.of("-1", "2000000000", "1x")) {
             assertRefused("*1\r\n$" + length + "\r\n", false, "invalid bulk length");
         }
+        assertRefused(
+                "*1\r\n$" + RequestDecoder.MAX_REQUEST_BYTES + "\r\n",
+                false,
+                "invalid bulk length: a request has at most 17 MiB, with 48 bytes for each word; send smaller values, or"
+                        + " fewer at once");
         assertRefused("*1\r\n*", false, "expected '$', got '*'");
         assertRefused("*1\r\n$1\r\nab", false, "invalid CRLF in request");
         assertRefused("a".repeat(70_000), false, "too big inline request");

@@ -43,7 +43,7 @@ class TransactionCommandsTest {
     void aFailedWatchLetsNothingCommit() {
         SessionClient client = redis.client();
         String tooMany = IntStream.range(0, 1_025).mapToObj(at -> " k" + at).collect(Collectors.joining());
-        client.expect("WATCH" + tooMany + " > -ERR a client watches at most 1024 keys");
+        assertThat(client.call("WATCH" + tooMany)).startsWith("-ERR a client watches at most 1024 keys");
         assertThat(client.exec("SET unguarded 1")).startsWith("-EXECABORT");
         assertThat(client.exec("GET unguarded")).isEqualTo("[null]");
     }

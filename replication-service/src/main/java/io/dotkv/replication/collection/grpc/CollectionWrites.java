@@ -1,7 +1,6 @@
 package io.dotkv.replication.collection.grpc;
 
 import static io.dotkv.kernel.collections.Element.MAX_NAME_BYTES;
-import static io.dotkv.kernel.collections.Element.MAX_SORTED_NAME_BYTES;
 
 import com.google.protobuf.ByteString;
 import io.dotkv.commands.Argument;
@@ -71,7 +70,7 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
         }
         if (request.has(path + "member", element.hasMember() || element.hasRawMember(), kind != Kind.LIST, kind)) {
             ByteString member = element.hasMember() ? element.getMemberBytes() : element.getRawMember();
-            words.add(request.check.value(path + "member", member, maxMemberBytes(kind)));
+            words.add(request.check.value(path + "member", member, MAX_NAME_BYTES));
         }
         boolean hasValues = kind == Kind.HASH || kind == Kind.LIST;
         if (request.has(path + "value", element.hasValue() || element.hasRawValue(), hasValues, kind)) {
@@ -102,7 +101,7 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
             return incrementPlainValue(increment, request);
         }
         Kind kind = increment.hasAddToScore() ? Kind.SORTED_SET : Kind.HASH;
-        Bytes member = request.check.value("member", AlgebraCodec.encode(request.member()), maxMemberBytes(kind));
+        Bytes member = request.check.value("member", AlgebraCodec.encode(request.member()), MAX_NAME_BYTES);
         IncrementResponse.Builder response = IncrementResponse.newBuilder().setRequestId(request.id());
         if (increment.hasAddToScore()) {
             return request.run(
@@ -195,10 +194,6 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
                         .setDeleted(ElementCodec.integer(reply) > 0)
                         .setRequestId(request.id())
                         .build());
-    }
-
-    private static int maxMemberBytes(Kind kind) {
-        return kind == Kind.SORTED_SET ? MAX_SORTED_NAME_BYTES : MAX_NAME_BYTES;
     }
 
     private static Bytes word(double score) {

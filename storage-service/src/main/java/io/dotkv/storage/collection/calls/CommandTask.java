@@ -1,5 +1,6 @@
 package io.dotkv.storage.collection.calls;
 
+import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Claim;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Verbs;
@@ -171,6 +172,10 @@ final class CommandTask implements Task {
             int before = done.size();
             refusal = run(found, own);
             if (done.size() == before) {
+                break;
+            }
+            if (Allowance.isExceededBy(done.getLast().reply())) {
+                // The Redis port runs that command in steps, and the next commands must not overtake it.
                 break;
             }
             bytes += done.getLast().weightBytes();

@@ -1,0 +1,159 @@
+package io.dotkv.commands.steps;
+
+import io.dotkv.commands.Allowance;
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The steps of a command that names its elements, such as {@code HSET}. Each step names some of them. */
+final class ArgumentSteps extends Steps {
+
+    private static final long STEP_BYTES = 1 << 20;
+
+    /** {@code INCR} is no option of a long command, and so makes one malformed. */
+    private static final Set<String> OPTIONS_OF_ADD = Set.of("nx", "xx", "gt", "lt", "ch");
+
+    /** With these options, {@code HSETEX} decides for all its fields together. */
+    private static final Set<String> CONDITIONS = Set.of("nx", "xx", "fnx", "fxx");
+
+    /** The commands whose reply is that of the last step. All others sum up counts, or list items. */
+    private static final Set<String> REPLY_LAST = Set.of("lpush", "rpush", "lpushx", "rpushx", "hmset", "hsetex");
+
+    /**
+     * Where the elements stand among the arguments.
+     *
+     * @param first the index of the first element's first word
+     * @param width the words of each element
+     * @param isCounted whether the word before the first element is the number of elements
+     */
+    private record Layout(int first, int width, boolean isCounted) {}
+
+    private final List<Bytes> words;
+    private final Layout layout;
+
+    /** The index of the first word that no step has had yet. */
+    private int from;
+
+    private ArgumentSteps(Command command, Layout layout) {
+        super(command);
+        this.words = command.arguments();
+        this.layout = layout;
+        this.from = layout.first;
+    }
+
+    /** Null for another command, and for one whose words make no whole elements. */
+    public static @Nullable ArgumentSteps of(Command command) {
+        List<Bytes> words = command.arguments();
+        Layout layout = layoutOf(command.verb().name(), words);
+        if (layout == null || layout.first >= words.size() || (words.size() - layout.first) % layout.width != 0) {
+            return null;
+        }
+        ArgumentSteps steps = new ArgumentSteps(command, layout);
+        boolean isCountRight = !layout.isCounted
+                || Argument.asInteger(words.get(layout.first - 1)).equals(OptionalLong.of(steps.elements()));
+        return isCountRight ? steps : null;
+    }
+
+    static boolean isLongWrite(Command command) {
+        ArgumentSteps steps = command.verb().writes() ? of(command) : null;
+        return steps != null
+                && steps.elements()
+                        > (steps.isVerb("xdel") || steps.isVerb("xack") ? Allowance.MAX_IDS : Allowance.MAX_WRITTEN);
+    }
+
+    private static @Nullable Layout layoutOf(String verb, List<Bytes> words) {
+        return switch (verb) {
+            case "sadd", "srem", "hdel", "zrem", "xdel", "lpush", "rpush", "lpushx", "rpushx" ->
+                new Layout(0, 1, false);
+            case "hmget", "smismember", "zmscore", "geopos", "geohash" -> new Layout(0, 1, false);
+            case "xack" -> new Layout(1, 1, false);
+            case "hset", "hmset" -> new Layout(0, 2, false);
+            case "zadd" -> new Layout(optionsOfAdd(words), 2, false);
+            case "geoadd" -> new Layout(optionsOfAdd(words), 3, false);
+            case "hexpire", "hpexpire", "hexpireat", "hpexpireat", "hpersist", "hgetex", "hgetdel" ->
+                new Layout(optionsBeforeFields(words).size() + 2, 1, true);
+            case "httl", "hpttl", "hexpiretime", "hpexpiretime" -> new Layout(2, 1, true);
+            case "hsetex" -> {
+                List<String> options = optionsBeforeFields(words);
+                yield options.stream().anyMatch(CONDITIONS::contains) ? null : new Layout(options.size() + 2, 2, true);
+            }
+            default -> null;
+        };
+    }
+
+    private static int optionsOfAdd(List<Bytes> words) {
+        return (int) words.stream()
+                .map(Argument::option)
+                .takeWhile(OPTIONS_OF_ADD::contains)
+                .count();
+    }
+
+    private static List<String> optionsBeforeFields(List<Bytes> words) {
+        return words.stream()
+                .map(Argument::option)
+                .takeWhile(word -> !word.equals("fields"))
+                .toList();
+    }
+
+    private int elements() {
+        return (words.size() - layout.first) / layout.width;
+    }
+
+    @Override
+    public List<Command> trials() {
+        List<Command> all = new ArrayList<>();
+        for (int at = layout.first; command.verb().writes() && at < words.size(); at = endOfStep(at)) {
+            all.add(stepAt(at));
+        }
+        return all;
+    }
+
+    @Override
+    public Command next() {
+        return stepAt(from);
+    }
+
+    private Command stepAt(int start) {
+        int end = endOfStep(start);
+        List<Bytes> head = new ArrayList<>(words.subList(0, layout.first));
+        if (layout.isCounted) {
+            head.set(layout.first - 1, Argument.of((end - start) / layout.width));
+        }
+        return step(command.verb(), head, words.subList(start, end));
+    }
+
+    private int endOfStep(int start) {
+        int end = start;
+        long bytes = 0;
+        for (int count = 0; count < size && bytes < STEP_BYTES && end < words.size(); count++) {
+            for (int word = 0; word < layout.width; word++) {
+                bytes += words.get(end++).length();
+            }
+        }
+        return end;
+    }
+
+    @Override
+    void advance(Reply ofStep) {
+        from = endOfStep(from);
+        boolean isLast = from == words.size();
+        if (ofStep instanceof Reply.Items) {
+            collectAll(ofStep);
+            if (isLast) {
+                endWithItems();
+            }
+            return;
+        }
+        boolean repliesLast = REPLY_LAST.contains(command.verb().name());
+        total += repliesLast ? 0 : numberOf(ofStep);
+        if (isLast) {
+            end(repliesLast ? ofStep : Reply.of(total));
+        }
+    }
+}

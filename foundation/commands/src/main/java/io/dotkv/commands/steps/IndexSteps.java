@@ -1,0 +1,97 @@
+package io.dotkv.commands.steps;
+
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.IndexRange;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Bytes;
+import java.util.List;
+
+/**
+ * The steps of a command whose first two arguments are indexes of a list or sorted set. The first step asks for the
+ * size, which gives negative indexes their meaning. The steps that read or remove are the same command with other
+ * indexes.
+ *
+ * <p>A fault can end the latch of the key, and another client may then send the same trim. Indexes from before that
+ * would remove what both trims keep. So the size is asked for again before each removal.
+ */
+final class IndexSteps extends Steps {
+
+    private static final Reply.Failed INTERRUPTED = new Reply.Failed(
+            "UNKNOWN The command was applied in part. After a fault, another client has changed its key.");
+
+    /** The elements that are still to be read or removed. For {@code LTRIM}, those before the ones that it keeps. */
+    private IndexRange left = new IndexRange(0, 0);
+
+    /** How many elements {@code LTRIM} has yet to remove behind those that it keeps. */
+    private long leftAtTail;
+
+    /** The size before the first removal; negative until it is known. */
+    private long firstSize = -1;
+
+    private boolean asksForSize = true;
+
+    IndexSteps(Command command) {
+        super(command);
+    }
+
+    @Override
+    public Command next() {
+        if (asksForSize) {
+            return step(isVerb("lrange") || isVerb("ltrim") ? Verbs.LLEN : Verbs.ZCARD);
+        }
+        long count = Math.min(size, left.count());
+        if (!isVerb("ltrim")) {
+            return between(left.first(), left.first() + count - 1);
+        }
+        return count > 0 ? between(count, -1) : between(0, -1 - Math.min(size, leftAtTail));
+    }
+
+    private Command between(long start, long stop) {
+        List<Bytes> words = command.arguments();
+        return step(command.verb(), List.of(Argument.of(start), Argument.of(stop)), words.subList(2, words.size()));
+    }
+
+    @Override
+    void advance(Reply ofStep) {
+        if (!asksForSize) {
+            pass(ofStep);
+        } else if (firstSize < 0) {
+            begin(numberOf(ofStep));
+        } else if (numberOf(ofStep) != firstSize - total) {
+            end(INTERRUPTED);
+            return;
+        }
+        asksForSize = !asksForSize && command.verb().writes();
+        if (left.count() > 0 || leftAtTail > 0) {
+            return;
+        } else if (command.verb().writes()) {
+            end(isVerb("ltrim") ? Reply.OK : Reply.of(total));
+        } else {
+            endWithItems();
+        }
+    }
+
+    private void begin(long elements) {
+        List<Bytes> words = command.arguments();
+        IndexRange named = IndexRange.of(Argument.integer(words.get(0)), Argument.integer(words.get(1)), elements);
+        firstSize = elements;
+        left = isVerb("ltrim") ? new IndexRange(0, named.first()) : named;
+        leftAtTail = isVerb("ltrim") ? named.mirrored(elements).first() : 0;
+    }
+
+    /** Passes the elements of a step. A removal moves the remaining ones to the index at which it began. */
+    private void pass(Reply ofStep) {
+        long count = Math.min(size, left.count());
+        if (!command.verb().writes()) {
+            collectAll(ofStep);
+            left = new IndexRange(left.first() + count, left.count() - count);
+            return;
+        }
+        long atTail = count > 0 ? 0 : Math.min(size, leftAtTail);
+        total += count + atTail;
+        leftAtTail -= atTail;
+        left = new IndexRange(left.first(), left.count() - count);
+    }
+}

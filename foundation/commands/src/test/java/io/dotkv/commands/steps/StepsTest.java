@@ -1,0 +1,174 @@
+package io.dotkv.commands.steps;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.commands.Allowance;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.MemoryValue;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verb;
+import io.dotkv.commands.Verbs;
+import io.dotkv.commands.testkit.CommandForms;
+import io.dotkv.commands.testkit.RandomCommands;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.testkit.Seeds;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class StepsTest {
+
+    private static final long NOW_MILLIS = 1_000_000;
+    private static final Reply.Failed NO_ROOM = new Reply.Failed("ERR no room");
+
+    private final MemoryValue value = new MemoryValue();
+    private int commands;
+
+    @Test
+    void theStepsOfACommandHaveItsReplyAndItsEffect() {
+        Set<String> stepped = new HashSet<>();
+        Seeds.run(3, random -> {
+            RandomCommands source = new RandomCommands(random, "k", CommandForms.ONE_KEY);
+            Map<String, MemoryValue> keys = new HashMap<>();
+            for (int done = 0; done < 3_000; done++) {
+                List<String> words = source.next();
+                Verb verb = Verbs.find(words.getFirst());
+                if (verb != null && words.size() > 1) {
+                    Command command = command(verb.name(), words.subList(2, words.size()));
+                    MemoryValue key = keys.computeIfAbsent(words.get(1), _ -> new MemoryValue());
+                    if (compare(command, key, 1 + random.nextInt(4))) {
+                        stepped.add(verb.name());
+                    }
+                }
+            }
+        });
+        assertThat(stepped).contains("hset", "lpop", "ltrim", "lrem", "zrangebyscore", "zremrangebyscore", "hgetall");
+    }
+
+    /** Runs a command on a key, and its steps on a copy. Returns whether it has steps. */
+    private boolean compare(Command command, MemoryValue key, int size) {
+        Bytes stored = key.encode();
+        MemoryValue copy =
+                stored == null ? new MemoryValue() : MemoryValue.decode(stored, key.endMillis(), Bytes.utf8("v"));
+        Reply whole = run(key, command);
+        Steps steps = whole instanceof Reply.Failed || stored == null ? null : Steps.of(command);
+        if (steps == null || whole.equals(Reply.NIL_ARRAY) || isEmptyRange(whole)) {
+            return false;
+        }
+        steps.size = size;
+        Reply reply = finish(steps, copy);
+        String verb = command.verb().name();
+        if (verb.equals("spop")) {
+            assertThat(Steps.itemsOf(reply)).hasSameSizeAs(Steps.itemsOf(whole)).doesNotHaveDuplicates();
+            assertThat(copy.size(Kind.SET)).isEqualTo(key.size(Kind.SET));
+            return true;
+        }
+        if (List.of("smembers", "hgetall", "hkeys", "hvals").contains(verb)) {
+            assertThat(((Reply.Items) reply).shape()).isEqualTo(((Reply.Items) whole).shape());
+            assertThat(Steps.itemsOf(reply)).containsExactlyInAnyOrderElementsOf(Steps.itemsOf(whole));
+        } else {
+            assertThat(reply).as("%s", command).isEqualTo(whole);
+        }
+        assertThat(contentOf(copy)).as("%s", command).isEqualTo(contentOf(key));
+        return true;
+    }
+
+    /** No replica refuses an empty reply as too long, and no step would tell its shape. */
+    private static boolean isEmptyRange(Reply whole) {
+        return whole instanceof Reply.Items items && items.items().isEmpty();
+    }
+
+    /** The names and ranks of a list's elements follow from the ids of the commands, and no client sees them. */
+    private static Object contentOf(MemoryValue key) {
+        List<Element> elements = new ArrayList<>();
+        key.elements().forEach(elements::add);
+        return key.kind() == Kind.LIST ? elements.stream().map(Element::value).toList() : Set.copyOf(elements);
+    }
+
+    @Test
+    void aStepWithLargeElementsIsTriedAgainWithFewer() {
+        String large = "x".repeat(1 << 20);
+        IntStream.range(0, 40).forEach(_ -> run(value, command("rpush", List.of(large))));
+        Command trim = command("ltrim", List.of("-2", "-1"));
+
+        assertThat(Allowance.isExceededBy(run(value, trim))).isTrue();
+        assertThat(finish(stepsOf(trim), value)).isEqualTo(Reply.OK);
+        assertThat(value.size(Kind.LIST)).isEqualTo(2);
+    }
+
+    @Test
+    void aTrimThatAnotherOneHasOvertakenRemovesNothingMore() {
+        run(value, command("rpush", List.of("a", "b", "c", "d", "e", "f")));
+        Command trim = command("ltrim", List.of("-2", "-1"));
+        Steps steps = stepsOf(trim);
+        steps.size = 1;
+        steps.took(run(value, steps.next()));
+        steps.took(run(value, steps.next()));
+        run(value, trim);
+
+        assertThat(((Reply.Failed) finish(steps, value)).text()).startsWith("UNKNOWN The command was applied in part");
+        assertThat(value.size(Kind.LIST)).isEqualTo(2);
+    }
+
+    @Test
+    void aPopWithoutRoomRepliesWhatItHasTakenAndAReadFails() {
+        run(value, command("rpush", List.of("a", "b", "c")));
+        Steps read = stepsOf(command("lrange", List.of("0", "-1")));
+        Steps pop = stepsOf(command("lpop", List.of("3")));
+        pop.size = 2;
+        for (Steps steps : List.of(read, pop)) {
+            steps.took(run(value, steps.next()));
+            steps.outOfRoom(NO_ROOM);
+        }
+
+        assertThat(read.reply()).isEqualTo(NO_ROOM);
+        assertThat(pop.reply()).isEqualTo(Reply.array(List.of(Reply.text("a"), Reply.text("b"))));
+    }
+
+    @Test
+    void onlyAWriteThatNoReplicaTakesAtOnceIsKnownToNeedSteps() {
+        List<String> most = Collections.nCopies(2 * Allowance.MAX_WRITTEN, "1");
+        List<String> more = Collections.nCopies(2 * Allowance.MAX_WRITTEN + 2, "1");
+
+        assertThat(Stream.of(command("hset", more), command("zadd", more), command("srem", most)))
+                .allMatch(Steps::areNeededFor);
+        assertThat(Stream.of(
+                        command("hset", most), command("hmget", more), command("hset", more.subList(1, more.size()))))
+                .noneMatch(Steps::areNeededFor);
+    }
+
+    private static Steps stepsOf(Command command) {
+        return Objects.requireNonNull(Steps.of(command));
+    }
+
+    private Reply finish(Steps steps, MemoryValue key) {
+        while (steps.reply() == null) {
+            steps.took(run(key, steps.next()));
+        }
+        return Objects.requireNonNull(steps.reply());
+    }
+
+    private Reply run(MemoryValue key, Command command) {
+        return key.run(command, NOW_MILLIS, new CommandId(7, commands++), 1 << 20)
+                .reply();
+    }
+
+    private static Command command(String verb, List<String> words) {
+        return new Command(
+                Verbs.named(verb),
+                Key.of("key"),
+                words.stream().map(Bytes::utf8).toList());
+    }
+}

@@ -1,0 +1,73 @@
+package io.dotkv.redis.database;
+
+import io.dotkv.commands.Allowance;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.steps.Steps;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Tells the commands that run at once from those that need {@link Steps}. Most commands are sent as they are, because
+ * only their replica knows how many elements they concern. It refuses one that is too long, without a change.
+ *
+ * @param atOnce runs the first of some commands, at least one
+ * @param inSteps runs a command that has steps, under the latch of its key
+ */
+record LongCommands(
+        Function<List<Command>, CompletionStage<List<Executed>>> atOnce,
+        Function<Command, CompletionStage<Reply>> inSteps) {
+
+    /** Gives what the first commands have done, at least one. */
+    CompletionStage<List<Executed>> run(List<Command> commands) {
+        int count = 0;
+        while (count < commands.size() && !Steps.areNeededFor(commands.get(count))) {
+            count++;
+        }
+        if (count == 0) {
+            return runInSteps(commands.getFirst()).thenApply(List::of);
+        }
+        return atOnce.apply(count == commands.size() ? commands : commands.subList(0, count))
+                .thenCompose(some -> hasRefusal(some) ? runRefused(commands, some) : done(some));
+    }
+
+    private static boolean hasRefusal(List<Executed> results) {
+        for (int at = 0; at < results.size(); at++) {
+            if (Allowance.isExceededBy(results.get(at).reply())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Without a home, the commands on other keys may have gone on behind a refused one. */
+    private CompletionStage<List<Executed>> runRefused(List<Command> commands, List<Executed> first) {
+        List<Executed> all = new ArrayList<>(first.size());
+        return Requester.repeat(() -> runIfRefused(commands.get(all.size()), first.get(all.size()))
+                        .thenApply(executed -> all.add(executed) && all.size() < first.size()))
+                .thenApply(_ -> all);
+    }
+
+    private CompletionStage<Executed> runIfRefused(Command command, Executed first) {
+        if (first.reply().equals(Allowance.POSTPONED)) {
+            return run(List.of(command)).thenApply(List::getFirst);
+        }
+        return Allowance.isExceededBy(first.reply()) && Steps.of(command) != null ? runInSteps(command) : done(first);
+    }
+
+    /** The steps have announced their own changes. The effect here only tells that the key may have changed. */
+    private CompletionStage<Executed> runInSteps(Command command) {
+        return inSteps.apply(command).thenApply(reply -> {
+            boolean mayHaveChanged = command.verb().writes() && !Errors.hasCode(reply, Errors.NOT_APPLIED);
+            return new Executed(reply, mayHaveChanged ? Executed.Effect.CHANGED : Executed.Effect.NONE, 0);
+        });
+    }
+
+    private static <T> CompletionStage<T> done(T value) {
+        return CompletableFuture.completedFuture(value);
+    }
+}

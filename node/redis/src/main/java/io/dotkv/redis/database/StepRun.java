@@ -1,0 +1,81 @@
+package io.dotkv.redis.database;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.steps.Steps;
+import io.dotkv.redis.ErrorCodes;
+import java.util.Iterator;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * The shell of the {@link Steps} of one long command. Each step is a task of its own on the caller's scheduler, so the
+ * other clients of that scheduler are served in between.
+ */
+final class StepRun {
+
+    private final Steps steps;
+    private final Iterator<Command> trials;
+    private final Databases databases;
+    private final Function<Command, CompletionStage<Executed>> send;
+    private final ReplyRoom room;
+    private boolean hasChanged;
+
+    /** @param send runs a step under the latch of its key */
+    StepRun(Command command, Databases databases, Function<Command, CompletionStage<Executed>> send) {
+        this.steps = Objects.requireNonNull(Steps.of(command));
+        this.trials = steps.trials().iterator();
+        this.databases = databases;
+        this.send = send;
+        this.room = new ReplyRoom(databases);
+    }
+
+    /** The stage fails if the program of the steps cannot go on. It completes on any thread. */
+    CompletionStage<Reply> run(Requester caller) {
+        return Requester.repeat(() -> CompletableFuture.completedFuture(true)
+                        .thenComposeAsync(_ -> trials.hasNext() ? tryNext() : sendNext(), caller.scheduler()::execute))
+                .whenComplete((_, _) -> room.release())
+                .thenApply(_ -> reply());
+    }
+
+    private CompletionStage<Boolean> tryNext() {
+        if (databases.tryOnAbsentKey(trials.next()).reply() instanceof Reply.Failed error) {
+            steps.fail(error);
+        }
+        return CompletableFuture.completedFuture(steps.reply() == null);
+    }
+
+    private CompletionStage<Boolean> sendNext() {
+        return send.apply(steps.next()).thenApply(executed -> {
+            hasChanged |= executed.effect() != Executed.Effect.NONE;
+            steps.took(executed.reply());
+            if (steps.reply() == null) {
+                holdReply();
+            }
+            return steps.reply() == null;
+        });
+    }
+
+    private void holdReply() {
+        try {
+            room.hold(steps.heldBytes());
+        } catch (CommandException e) {
+            steps.outOfRoom((Reply.Failed) e.reply());
+        }
+    }
+
+    /** An error must not look as if the command had changed nothing. */
+    private Reply reply() {
+        Reply reply = Objects.requireNonNull(steps.reply());
+        if (!hasChanged || !(reply instanceof Reply.Failed(String text))) {
+            return reply;
+        }
+        return ErrorCodes.isFault(reply)
+                ? Errors.partly(reply)
+                : new Reply.Failed(text + " (the first steps of the command have been applied)");
+    }
+}

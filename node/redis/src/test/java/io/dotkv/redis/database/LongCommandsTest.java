@@ -1,0 +1,64 @@
+package io.dotkv.redis.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.SessionClient;
+import io.dotkv.redis.SimulatedRedis;
+import java.time.Duration;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Commands on more elements than one write takes, beside other clients and under faults. */
+class LongCommandsTest {
+
+    private static final int MANY = 17_000;
+
+    @AutoClose
+    private final SimulatedRedis redis = new SimulatedRedis();
+
+    private final SessionClient client = redis.client();
+    private final SessionClient other = redis.client(1, 0);
+
+    private static String many(IntFunction<String> words) {
+        return IntStream.range(0, MANY).mapToObj(words).collect(Collectors.joining(" ", " ", ""));
+    }
+
+    private static boolean names(Command command, String word) {
+        return command.arguments().contains(Bytes.utf8(word));
+    }
+
+    @Test
+    void othersWaitOnlyForTheKeyAndNeverSeeAPart() {
+        redis.delayCommands(step -> names(step, "m9000"), Duration.ofSeconds(1));
+        client.send("SADD {t}long" + many(at -> "m" + at));
+        redis.pass(Duration.ofMillis(500));
+
+        assertThat(other.exec("INCR {t}a", "INCR {t}b")).isEqualTo("[1, 1]");
+        assertThat(client.hasReply()).isFalse();
+        other.expect("SCARD {t}long > 17000");
+        assertThat(client.read()).isEqualTo("17000");
+    }
+
+    @Test
+    void aBadWordAtTheEndChangesNothing() {
+        assertThat(client.call("ZADD z" + many(at -> at + " m" + at) + " bad last"))
+                .isEqualTo("-ERR value is not a valid float");
+        client.expect("EXISTS z > 0");
+    }
+
+    @Test
+    void afterAFaultTheErrorTellsWhetherAnythingStays() {
+        redis.loseCommands(step -> step.verb().equals(Verbs.RPUSH) && (names(step, "a0") || names(step, "b2500")));
+
+        assertThat(client.call("RPUSH small" + many(at -> "a" + at))).startsWith("-TRYAGAIN");
+        assertThat(client.call("RPUSH large" + many(at -> "b" + at)))
+                .startsWith("-UNKNOWN The command was applied in part.");
+        client.expect("LLEN small > 0\nLLEN large > 2000");
+    }
+}
