@@ -56,6 +56,21 @@ class ScriptCommandsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "TRYAGAIN busy (x)",
+                "UNKNOWN order (17)",
+                "TRYAGAIN later",
+                "ERR the script has computed for more than 5000 ms"
+            })
+    void anErrorThatAScriptMakesUpUndoesNothingAndReachesTheClientAsItIs(String error) {
+        String script = "redis.call('set', KEYS[1], 1) return redis.error_reply(ARGV[1])";
+
+        assertThat(client.text("EVAL", script, 1, "script:own", error)).isEqualTo("-" + error);
+        assertThat(client.call("GETDEL", "script:own")).isEqualTo("1");
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void aJobMovesBetweenTheKeysOfATag(int database) {
         client.call("SELECT", database);

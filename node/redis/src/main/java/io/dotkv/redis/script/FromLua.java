@@ -125,8 +125,8 @@ final class FromLua {
     private void charge(long more) {
         bytes += more;
         if (bytes > ScriptLimits.MAX_VALUE_BYTES) {
-            throw new CommandException(
-                    "ERR a call or the result of the script has more than " + ScriptLimits.MAX_VALUE_BYTES + " bytes");
+            throw new CommandException("ERR a call or the result of the script has more than "
+                    + ScriptLimits.MAX_VALUE_BYTES + " bytes; give the script less work at once");
         }
         budget.use(more);
         budget.check();

@@ -19,14 +19,18 @@ final class Interpreters {
 
     private final SandboxPool pool;
     private final ScriptLimits limits;
-    private final LongSupplier nanos;
+    private final ScriptClocks clocks;
     private final ByteBudget memory;
     private final ScriptThreads threads = new ScriptThreads();
 
-    /** @param nanos monotonic; neither throws nor allocates */
+    /** With one clock, for threads that compute all the time. */
     Interpreters(ScriptLimits limits, LongSupplier nanos) {
+        this(limits, new ScriptClocks(nanos, _ -> nanos.getAsLong()));
+    }
+
+    Interpreters(ScriptLimits limits, ScriptClocks clocks) {
         this.limits = limits;
-        this.nanos = nanos;
+        this.clocks = clocks;
         this.memory = new ByteBudget(limits.memoryBytes());
         SandboxPool sandboxes = new SandboxPool(limits.poolBytes());
         this.pool = sandboxes;
@@ -41,8 +45,9 @@ final class Interpreters {
      * @param loop ends a run that does not end by itself; this is called on it
      */
     CompletionStage<Reply> run(String user, LuaScript script, @Nullable Invocation invocation, Scheduler loop) {
-        ScriptBudget budget =
-                new ScriptBudget(limits, memory, nanos, invocation == null ? () -> null : invocation.killedBy());
+        ScriptBudget budget = invocation == null
+                ? new ScriptBudget(limits, memory, clocks, () -> null, _ -> {})
+                : new ScriptBudget(limits, memory, clocks, invocation.killedBy(), invocation.onLimit());
         ScriptSteps steps = new ScriptSteps(user, script, invocation, budget, pool);
         new ScriptRun(
                         steps,

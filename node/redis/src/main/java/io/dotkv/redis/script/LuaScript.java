@@ -27,7 +27,8 @@ record LuaScript(Bytes source, String sha, ScriptMode mode, boolean isLibrary) {
     /** @throws CommandException if it is too long, or its first line asks for something unknown */
     static LuaScript of(Bytes source) {
         if (source.length() > ScriptLimits.MAX_SOURCE_BYTES) {
-            throw new CommandException("ERR a script has at most " + ScriptLimits.MAX_SOURCE_BYTES + " bytes");
+            throw new CommandException(
+                    "ERR a script has at most " + ScriptLimits.MAX_SOURCE_BYTES + " bytes; pass its data as arguments");
         }
         ScriptMode mode = source.startsWith(SHEBANG) ? ScriptMode.of(flagsOf(source)) : ScriptMode.MAY_WRITE;
         return new LuaScript(source, shaOf(source), mode, false);

@@ -1,6 +1,7 @@
 package io.dotkv.redis.script;
 
 import io.dotkv.commands.Reply;
+import io.dotkv.redis.ErrorCodes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.session.Guest;
 import io.dotkv.redis.session.Session;
@@ -20,6 +21,7 @@ final class RunningScript {
     private final long beganNanos;
     private final @Nullable BiFunction<Session, Request, CompletionStage<Reply>> atHome;
     private volatile @Nullable String killedBy;
+    private volatile boolean hasMetFault;
     private boolean hasWritten;
 
     /**
@@ -70,6 +72,19 @@ final class RunningScript {
     @Nullable
     String killedBy() {
         return killedBy;
+    }
+
+    /** Takes the reply to one of its calls, and returns it. */
+    Reply noteReply(Reply reply) {
+        if (ErrorCodes.isFault(reply)) {
+            hasMetFault = true;
+        }
+        return reply;
+    }
+
+    /** Whether a call has met a fault. If none has, the script itself has made any error with the code of a fault. */
+    boolean hasMetFault() {
+        return hasMetFault;
     }
 
     /** False if the run has been killed. */

@@ -4,9 +4,8 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.kernel.ByteBudget;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +23,11 @@ final class ScriptBudget {
 
     static final String COMPUTED_TOO_LONG = "ERR the script has computed for more than ";
 
-    private static final String RAN_TOO_LONG = "ERR the script has run for more than ";
-    private static final String OWN_MEMORY_FULL = "OOM the script needs more than ";
-    private static final String SHARED_MEMORY_FULL = "OOM the scripts of this node need more than ";
+    private static final String LESS_WORK = "; give it less work at once";
+    private static final String MORE_MEMORY = ", or raise --memory-mib";
+
+    /** A stretch of computing below this counts with its elapsed time, which spares a reading of the CPU clock. */
+    private static final long SHORT_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
     private enum Excess {
         KILLED,
@@ -38,53 +39,87 @@ final class ScriptBudget {
 
     private final ScriptLimits limits;
     private final ByteBudget shared;
-    private final LongSupplier nanos;
+    private final ScriptClocks clocks;
     private final Supplier<@Nullable String> killedBy;
+    private final Consumer<String> onLimit;
     private final long arrivedNanos;
+    private Thread thread = Thread.currentThread();
     private long computedNanos;
     private long resumedNanos;
+    private long resumedCpuNanos;
+    private long pausedNanos;
+    private volatile long longestCallNanos;
+
+    /** The earliest time at which the computing can be used up. Until then the costly CPU clock is not read. */
     private volatile long computesUntilNanos;
+
     private long usedBytes;
     private long takenBytes;
     private @Nullable Excess excess;
 
-    /** @throws CommandException if the node has no memory for another script */
-    ScriptBudget(ScriptLimits limits, ByteBudget shared, LongSupplier nanos, Supplier<@Nullable String> killedBy) {
+    /**
+     * See {@link Invocation} for the last two parameters.
+     *
+     * @throws CommandException if the node has no memory for another script
+     */
+    ScriptBudget(
+            ScriptLimits limits,
+            ByteBudget shared,
+            ScriptClocks clocks,
+            Supplier<@Nullable String> killedBy,
+            Consumer<String> onLimit) {
         this.killedBy = killedBy;
+        this.onLimit = onLimit;
         this.limits = limits;
         this.shared = shared;
-        this.nanos = nanos;
-        this.arrivedNanos = nanos.getAsLong();
+        this.clocks = clocks;
+        this.arrivedNanos = clocks.nanos();
         if (!use(UNIT_BYTES)) {
-            throw new CommandException("BUSY too many scripts are running on this node");
+            throw new CommandException("BUSY too many scripts are running on this node; try again" + MORE_MEMORY);
         }
     }
 
     void resumed() {
-        resumedNanos = nanos.getAsLong();
+        thread = Thread.currentThread();
+        resumedNanos = clocks.nanos();
+        resumedCpuNanos = clocks.cpuNanos(thread);
         computesUntilNanos = resumedNanos + limits.computingNanos() - computedNanos;
     }
 
     void paused() {
-        computedNanos += nanos.getAsLong() - resumedNanos;
+        pausedNanos = clocks.nanos();
+        long elapsedNanos = pausedNanos - resumedNanos;
+        computedNanos = elapsedNanos < SHORT_NANOS ? computedNanos + elapsedNanos : spentNanos();
+    }
+
+    /** The call at which the script has paused has ended. The longest call does not count towards the total time. */
+    void callEnded() {
+        longestCallNanos = Math.max(longestCallNanos, clocks.nanos() - pausedNanos);
     }
 
     /** For how long a script that has been resumed has computed. */
     long spentNanos() {
-        return computedNanos + nanos.getAsLong() - resumedNanos;
+        return computedNanos + clocks.cpuNanos(thread) - resumedCpuNanos;
     }
 
     /** Whether a script that has been resumed may go on. */
     boolean isLeft() {
-        long now = nanos.getAsLong();
-        if (excess == null && computedNanos + now - resumedNanos > limits.computingNanos()) {
-            excess = Excess.COMPUTING;
-        } else if (excess == null && now - arrivedNanos > limits.totalNanos()) {
+        long now = clocks.nanos();
+        if (excess == null && now - computesUntilNanos > 0) {
+            long leftNanos = limits.computingNanos() - spentNanos();
+            computesUntilNanos = now + leftNanos;
+            excess = leftNanos < 0 ? Excess.COMPUTING : null;
+        }
+        if (excess == null && hasRunTooLongAt(now)) {
             excess = Excess.TOTAL_TIME;
         } else if (excess == null && killedBy.get() != null) {
             excess = Excess.KILLED;
         }
         return excess == null;
+    }
+
+    private boolean hasRunTooLongAt(long nanos) {
+        return nanos - arrivedNanos - longestCallNanos > limits.totalNanos();
     }
 
     /** Counts memory, or gives it back if negative. False if the script has exceeded a limit. */
@@ -113,30 +148,28 @@ final class ScriptBudget {
     /** The error of a script that should have ended some time ago; null for any other. */
     @Nullable
     CommandException overdue(boolean isResumed) {
-        long then = nanos.getAsLong() - GRACE_NANOS;
-        if (isResumed && then - computesUntilNanos > 0) {
+        long then = clocks.nanos() - GRACE_NANOS;
+        if (isResumed && then - computesUntilNanos > 0 && spentNanos() - GRACE_NANOS > limits.computingNanos()) {
             return errorOf(Excess.COMPUTING);
         }
-        return then - arrivedNanos > limits.totalNanos() ? errorOf(Excess.TOTAL_TIME) : null;
-    }
-
-    /**
-     * Whether an error says that a script has met a limit of time or memory. A pause or other scripts can cause that.
-     */
-    static boolean isErrorOfLimit(String error) {
-        return Stream.of(COMPUTED_TOO_LONG, RAN_TOO_LONG, OWN_MEMORY_FULL, SHARED_MEMORY_FULL)
-                .anyMatch(error::startsWith);
+        return hasRunTooLongAt(then) ? errorOf(Excess.TOTAL_TIME) : null;
     }
 
     private CommandException errorOf(Excess what) {
-        return new CommandException(
-                switch (what) {
-                    case KILLED -> "ERR Script killed by user with " + killedBy.get() + "...";
-                    case COMPUTING -> COMPUTED_TOO_LONG + millis(limits.computingNanos());
-                    case TOTAL_TIME -> RAN_TOO_LONG + millis(limits.totalNanos());
-                    case OWN_MEMORY -> OWN_MEMORY_FULL + limits.memoryOfOneBytes() + " bytes";
-                    case SHARED_MEMORY -> SHARED_MEMORY_FULL + limits.memoryBytes() + " bytes";
-                });
+        String error = switch (what) {
+            case KILLED -> "ERR Script killed by user with " + killedBy.get() + "...";
+            case COMPUTING -> COMPUTED_TOO_LONG + millis(limits.computingNanos()) + LESS_WORK;
+            case TOTAL_TIME -> "ERR the script has run for more than " + millis(limits.totalNanos()) + LESS_WORK;
+            case OWN_MEMORY ->
+                "OOM the script needs more than " + limits.memoryOfOneBytes() + " bytes" + LESS_WORK + MORE_MEMORY;
+            case SHARED_MEMORY ->
+                "OOM the scripts of this node need more than " + limits.memoryBytes() + " bytes; try again"
+                        + MORE_MEMORY;
+        };
+        if (what != Excess.KILLED) {
+            onLimit.accept(error);
+        }
+        return new CommandException(error);
     }
 
     void release() {

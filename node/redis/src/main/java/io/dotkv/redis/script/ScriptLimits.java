@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
  * What the scripts of a node may take.
  *
  * @param memoryBytes of all running scripts together, with their garbage. One may take half
- * @param computingNanos of one script, without its waits for commands and for a thread
- * @param totalNanos of one script, with them
+ * @param computingNanos the CPU time of one script, without that of its commands
+ * @param totalNanos the elapsed time of one script. Its longest command is left out, which may work in many steps
  */
 public record ScriptLimits(long memoryBytes, long computingNanos, long totalNanos) {
 

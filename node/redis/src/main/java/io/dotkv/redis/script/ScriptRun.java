@@ -156,9 +156,13 @@ final class ScriptRun {
         CompletableFuture<Reply> called =
                 CompletableFuture.completedFuture(request).thenCompose(commands);
         if (keepsThread && called.state() == Future.State.SUCCESS) {
+            budget.callEnded();
             return called.resultNow();
         }
-        var _ = called.whenComplete((_, _) -> enter(Phase.QUEUED))
+        var _ = called.whenComplete((_, _) -> {
+                    budget.callEnded();
+                    enter(Phase.QUEUED);
+                })
                 .whenCompleteAsync(
                         (reply, thrown) -> {
                             if (thrown == null) {

@@ -45,7 +45,7 @@ final class ScriptRunner {
     ScriptRunner(ScriptLimits limits, RunningScripts running, boolean isOn) {
         this.running = running;
         this.isOn = isOn;
-        this.interpreters = new Interpreters(limits, System::nanoTime);
+        this.interpreters = new Interpreters(limits, ScriptClocks.SYSTEM);
     }
 
     long heldBytes() {
@@ -106,15 +106,16 @@ final class ScriptRunner {
                 (int) session.caller().random().nextLong(),
                 call -> writes(session, call) && (isReadOnly || !run.beginWrite())
                         ? CompletableFuture.completedFuture(NO_WRITES)
-                        : session.call(keyspace, call),
+                        : session.call(keyspace, call).thenApply(run::noteReply),
                 callee.function(),
-                run::killedBy);
+                run::killedBy,
+                keyspace::undoIfPossible);
         CompletionStage<Reply> result = interpreters.run(run.user(), callee.script(), invocation, session.scheduler());
         running.add(run);
         return result.whenComplete((reply, _) -> {
             running.remove(run);
-            if (reply instanceof Reply.Failed(String error) && ScriptBudget.isErrorOfLimit(error)) {
-                keyspace.undoIfPossible(error);
+            if (reply instanceof Reply.Failed error && !run.hasMetFault()) {
+                keyspace.passOn(error);
             }
         });
     }

@@ -137,7 +137,7 @@ class InterpretersTest {
 
         assertThat(stuck)
                 .extracting(reply -> errorOf(reply.getNow(Reply.NIL)))
-                .containsOnly("ERR the script has computed for more than 5000 ms");
+                .allMatch(error -> error.startsWith("ERR the script has computed for more than 5000 ms"));
         assertThat(run(sticky, "return 1")).isEqualTo(Reply.of(1));
         freed.complete(null);
     }
@@ -241,6 +241,31 @@ class InterpretersTest {
     }
 
     @Test
+    void aScriptThatWaitsForAProcessorHasNotComputed() {
+        ScriptClocks starved = new ScriptClocks(() -> clock.addAndGet(TimeUnit.SECONDS.toNanos(1)), _ -> 0);
+        Interpreters slow =
+                new Interpreters(new ScriptLimits(MEMORY_BYTES, TimeUnit.SECONDS.toNanos(5), Long.MAX_VALUE), starved);
+
+        assertThat(run(slow, "local n = 0 for i = 1, 10000 do n = n + 1 end return n"))
+                .isEqualTo(Reply.of(10_000));
+    }
+
+    @Test
+    void oneCommandOfAScriptMayTakeAnyTime() throws InterruptedException {
+        CountDownLatch isCalled = new CountDownLatch(1);
+        CompletableFuture<Reply> trimmed = new CompletableFuture<>();
+        CompletableFuture<Reply> script = start(patient, "redis.call('ltrim') for i = 1, 1000 do end return 1", _ -> {
+            isCalled.countDown();
+            return trimmed;
+        });
+        assertThat(isCalled.await(1, TimeUnit.MINUTES)).isTrue();
+        clock.addAndGet(TimeUnit.MINUTES.toNanos(5));
+        trimmed.complete(Reply.OK);
+
+        assertThat(script.join()).isEqualTo(Reply.of(1));
+    }
+
+    @Test
     void waitsCountOnlyTowardsTheTotalTime() {
         Reply reply = start(patient, "while true do redis.pcall('ping') end", call -> {
                     calls.add(call);
@@ -250,7 +275,7 @@ class InterpretersTest {
                 .join();
 
         assertThat(errorOf(reply)).startsWith("ERR the script has run for more than 30000 ms");
-        assertThat(calls).hasSize(5);
+        assertThat(calls).hasSize(6);
     }
 
     @Test

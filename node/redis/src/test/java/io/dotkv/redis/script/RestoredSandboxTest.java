@@ -227,7 +227,7 @@ class RestoredSandboxTest {
     }
 
     private CompletableFuture<Reply> call(LuaScript library) {
-        Invocation invocation = new Invocation(List.of(), List.of(), 1, this::reply, "f0", () -> null);
+        Invocation invocation = new Invocation(List.of(), List.of(), 1, this::reply, "f0", () -> null, _ -> {});
         return ofDefaultNode
                 .run("ada", library, invocation, timer)
                 .toCompletableFuture()
