@@ -32,9 +32,7 @@ public final class KeyEstimate {
     /** May read the disk. Any thread. */
     public long keys(Engine engine, long nowNanos) {
         Taken taken = last;
-        return taken != null
-                        && taken.sample.rowsRead() >= LARGE_SAMPLE_ROWS
-                        && isReused(taken, nowNanos, REUSE_NANOS)
+        return taken != null && taken.sample.rowsRead() >= LARGE_SAMPLE_ROWS && isReused(taken, nowNanos, REUSE_NANOS)
                 ? taken.sample.keys()
                 : sample(engine, nowNanos);
     }

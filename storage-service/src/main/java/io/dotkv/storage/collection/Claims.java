@@ -42,6 +42,12 @@ public final class Claims {
 
     private final ConcurrentSkipListMap<Key, OfKey> byKey = new ConcurrentSkipListMap<>();
     private long bytes;
+    private volatile long taken;
+
+    /** How many claims were taken so far. */
+    public long taken() {
+        return taken;
+    }
 
     public boolean isEmpty() {
         return byKey.isEmpty();
@@ -120,12 +126,13 @@ public final class Claims {
         return Reply.of(Math.max(command.arguments().size(), size - claimed));
     }
 
-    private void add(Key key, Claim claim, long nowNanos) {
+    private synchronized void add(Key key, Claim claim, long nowNanos) {
         long held = OVERHEAD_BYTES + claim.carriedOut(key).sizeBytes();
         bytes += held;
         byKey.computeIfAbsent(key, _ -> new OfKey(new LinkedHashMap<>(), new ArrayList<>(0)))
                 .byToken
                 .put(claim.token(), new Held(claim.withoutReply(), held, nowNanos + LEASE_NANOS));
+        taken = taken + 1;
     }
 
     private void end(Key key, Bytes token) {

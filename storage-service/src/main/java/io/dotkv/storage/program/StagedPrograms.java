@@ -150,8 +150,16 @@ public final class StagedPrograms {
         return List.copyOf(all);
     }
 
-    /** The open program of a holder, or a new one that counts from its first {@linkplain #wrote write}. */
-    public StagedProgram openFor(long holder) {
+    /**
+     * The program to which a holder's write of a key belongs: its open one, or a new one that counts from its first
+     * {@linkplain #wrote write}. On the thread of the key's shard.
+     */
+    public StagedProgram openFor(long holder, Key key) {
+        // Another thread may just have begun to undo the program. A new one would take its change for the old row.
+        StagedProgram writer = undecided(key);
+        if (writer != null && writer.holder() == holder) {
+            return writer;
+        }
         return Objects.requireNonNullElseGet(openByHolder.get(holder), () -> new StagedProgram(holder));
     }
 

@@ -180,7 +180,7 @@ public final class CommandCalls {
             return null;
         }
         CommandRunner runner = found.replica().commands();
-        long latched = runner.latches().taken();
+        long holds = countHolds(runner);
         try {
             Row row = runner.latches().blocks(command.key(), 0)
                             || runner.claims().has(command.key())
@@ -192,7 +192,8 @@ public final class CommandCalls {
                             || row.leaves().size() > CommandRunner.SMALL_LEAVES
                             || LargeCollections.hasHead(row)
                             || found.replica().knowsNothing()
-                            || runner.latches().taken() != latched
+                            || shared.programs().undecided(command.key()) != null
+                            || countHolds(runner) != holds
                     ? null
                     : runner.read(
                             command,
@@ -203,5 +204,15 @@ public final class CommandCalls {
         } catch (DamagedRowException | EngineException e) {
             return null;
         }
+    }
+
+    /**
+     * A number that grows when a latch or a claim is taken, and when a program is undone. If it grows during a read
+     * without a lock, the row may show what a holder hides, even if that holder has gone again.
+     */
+    private long countHolds(CommandRunner runner) {
+        return runner.latches().taken()
+                + runner.claims().taken()
+                + shared.programs().undone();
     }
 }

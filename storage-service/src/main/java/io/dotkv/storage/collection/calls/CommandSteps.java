@@ -216,7 +216,7 @@ final class CommandSteps {
     }
 
     private Execution runUndoably(StorageState.Found found, Command command, CommandRunner.Attempt attempt) {
-        StagedProgram program = shared.programs().openFor(request.holder());
+        StagedProgram program = shared.programs().openFor(request.holder(), command.key());
         if (!shared.programs().hasRoomFor(program)) {
             throw new NotServedException(Refusal.Reason.OVERLOADED, "scripts and transactions hold too much memory");
         }
