@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * All workloads run at once, through gRPC and the Redis port, while nodes are killed, paused and cut off. Each is
- * checked at the end. All connections have TLS. A round has every fault once; {@code -Ddotkv.drill.rounds} sets their
- * number, and {@code -Ddotkv.seed} the schedule.
+ * checked at the end. All connections have TLS, and each node has several shards, whatever the machine has. A round has
+ * every fault once; {@code -Ddotkv.drill.rounds} sets their number, and {@code -Ddotkv.seed} the schedule.
  */
 @Tag("acceptance")
 @Tag("drill")
@@ -67,7 +67,8 @@ final class DrillTest {
             authority.node(node.name());
             node.secured(certs.resolve(node.name()), certs.resolve("clients"))
                     .withRedis()
-                    .with("--redis-redeliver", "--redis-cluster")
+                    .withProcessors(node.name().equals("n2") ? 6 : 4)
+                    .with("--redis-redeliver", "--redis-cluster", "--metrics", "localhost:0")
                     .start();
         };
     }
@@ -79,6 +80,7 @@ final class DrillTest {
         Faults faults = new Faults(nodes, random);
         List<Workload> workloads = new ArrayList<>(workloads(faults, seed));
         workloads.add(new PoppedJobs(faults));
+        workloads.add(new WritesAcrossShards(faults));
         try (Clients clients = new Clients(workloads, random)) {
             clients.awaitProgress();
             ClusterProbes.awaitOnly(nodes);

@@ -28,6 +28,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.net.URI;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
+import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /** A process of the program that serves on a port, with a client. */
@@ -50,6 +53,7 @@ final class RunningNode implements AutoCloseable {
     private SocketFactory sockets = SocketFactory.getDefault();
     private int redisPort;
     private List<String> launcher = List.of();
+    private List<String> claimedProcessors = List.of();
     private @Nullable Process process;
 
     RunningNode(String name, int port, Path folder, String... options) {
@@ -135,6 +139,16 @@ final class RunningNode implements AutoCloseable {
         return this;
     }
 
+    /**
+     * From now on it works as on a machine with so many processors, with a shard for every two. The property {@code
+     * dotkv.cores} takes precedence.
+     */
+    RunningNode withProcessors(int count) {
+        String options = "-XX:ActiveProcessorCount=" + count + " $DOTKV_JAVA_OPTS";
+        claimedProcessors = List.of("bash", "-c", "DOTKV_JAVA_OPTS=\"" + options + "\" exec \"$@\"", "bash");
+        return this;
+    }
+
     String name() {
         return name;
     }
@@ -154,7 +168,7 @@ final class RunningNode implements AutoCloseable {
     /** Starts it with further options, this once. */
     RunningNode startWith(String... more) {
         process = Program.start(
-                launcher,
+                Stream.concat(claimedProcessors.stream(), launcher.stream()).toList(),
                 log,
                 log,
                 Stream.concat(arguments.stream(), Stream.of(more)).toArray(String[]::new));
@@ -265,8 +279,14 @@ final class RunningNode implements AutoCloseable {
     String metrics() {
         String url = DocumentedMetric.matches("has metrics at (\\S+)", String.join("\n", logLines()))
                 .getLast();
-        try (InputStream in = URI.create(url).toURL().openStream()) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        try {
+            URLConnection connection = URI.create(url).toURL().openConnection();
+            if (connection instanceof HttpsURLConnection secured) {
+                secured.setSSLSocketFactory((SSLSocketFactory) sockets);
+            }
+            try (InputStream in = connection.getInputStream()) {
+                return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

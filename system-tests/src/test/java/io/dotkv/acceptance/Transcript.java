@@ -74,7 +74,8 @@ record Transcript(List<Step> steps) {
 
     /**
      * Prints the commands of a file with what the program on the class path answers. Takes the file, and the options
-     * that lead a command to its node. The property {@code redis} is the URL of its Redis port. Output for people is no promise, and is left out.
+     * that lead a command to its node. The property {@code redis} is the URL of its Redis port. Output for people is no
+     * promise, and is left out.
      */
     public static void main(String[] arguments) throws IOException {
         Map<String, String> fields = new HashMap<>(Map.of("dir", ".", "redis", System.getProperty("redis")));

@@ -96,8 +96,9 @@ final class InfoCommand implements Handler.Local {
         Predicate<String> isAsked = name -> asked.contains(name)
                 || !Collections.disjoint(asked, ALL)
                 || ((asked.isEmpty() || asked.contains("default")) && !ON_REQUEST.contains(name));
-        CompletionStage<List<DatabaseSize>> sizes =
-                isAsked.test("keyspace") ? keyspace.get(session.scheduler()) : CompletableFuture.completedFuture(List.of());
+        CompletionStage<List<DatabaseSize>> sizes = isAsked.test("keyspace")
+                ? keyspace.get(session.scheduler())
+                : CompletableFuture.completedFuture(List.of());
         return port.survey(client -> waitingOf(client.session()))
                 .thenApply(ofClients -> ofClients.stream().flatMap(Set::stream).toList())
                 .thenCombineAsync(
