@@ -145,6 +145,9 @@ final class RedisAccessTest {
                     .startsWith("-NOAUTH This node requires TLS")
                     .hasLineCount(1);
             awaitAudit("denied", "TLS_REQUIRED");
+            assertThat(Run.of("precheck", "redis://localhost:" + node.redisPort())
+                            .err())
+                    .contains("so write rediss://");
         }
     }
 

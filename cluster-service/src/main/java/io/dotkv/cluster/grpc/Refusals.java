@@ -79,7 +79,11 @@ final class Refusals {
             case INVALID_ARGUMENT -> new IllegalArgumentException(description, refused);
             case DEADLINE_EXCEEDED -> new IOException("it did not answer in time", refused);
             case UNAVAILABLE -> new IOException("it cannot be reached: " + description, refused);
-            default -> new IOException("it failed: " + refused.getMessage(), refused);
+            // gRPC reports an exception of HTTP/2 if the first bytes of the answer are of another protocol.
+            default ->
+                description.equals("http2 exception")
+                        ? new IOException("it does not speak gRPC; is this the port of its --listen?", refused)
+                        : new IOException("it failed: " + refused.getMessage(), refused);
         };
     }
 

@@ -205,17 +205,23 @@ public final class SourceConnection implements AutoCloseable {
         }
     }
 
-    /** The next reply while a connection is opened. The main port of a DotKV node refuses every command. */
+    /**
+     * The next reply while a connection is opened. DotKV refuses every command at the wrong port, or without its TLS.
+     */
     private @Nullable Object replyOf(Connection connection) {
         Object reply = connection.getMany(1).getFirst();
-        if (reply instanceof JedisDataException error
-                && String.valueOf(error.getMessage()).startsWith("ERR This is the main port")) {
-            close();
-            throw new SourceException(
-                    ExitCode.UNAVAILABLE,
-                    url + " is the main port of a DotKV node. Give the port of a Redis, or that of the node's --redis");
+        String error = reply instanceof JedisDataException refusal ? String.valueOf(refusal.getMessage()) : "";
+        if (error.startsWith("ERR This is the main port")) {
+            throw wrongUrl("is the main port of a DotKV node. Give the port of a Redis, or that of the node's --redis");
+        } else if (error.endsWith("(TLS_REQUIRED)")) {
+            throw wrongUrl("requires TLS, so write rediss://");
         }
         return reply;
+    }
+
+    private SourceException wrongUrl(String sentence) {
+        close();
+        return new SourceException(ExitCode.UNAVAILABLE, url + " " + sentence);
     }
 
     private Socket socket() {
