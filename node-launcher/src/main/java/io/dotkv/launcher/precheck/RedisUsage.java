@@ -52,7 +52,7 @@ final class RedisUsage {
                         before.bytes + key.key().size() + key.bytes(),
                         before.cacheBytes
                                 + moves.map(kind -> CacheBytes.of(key, kind)).orElse(0L)));
-        if (moves.isPresent()) {
+        if (moves.filter(kind -> kind != Kind.STRING).isPresent()) {
             longestValue = Math.max(longestValue, key.longestValue());
         }
     }
@@ -65,7 +65,7 @@ final class RedisUsage {
         return databases.values().stream().mapToLong(DatabaseUse::keys).sum();
     }
 
-    /** Among the keys that can move. */
+    /** Among the elements of the collections that can move. A long string needs no option of the nodes. */
     synchronized long longestValue() {
         return longestValue;
     }
