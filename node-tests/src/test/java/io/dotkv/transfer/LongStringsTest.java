@@ -164,7 +164,19 @@ final class LongStringsTest extends CommandTest {
 
         assertOnly(db.keys().get("k/page").values(), value);
         assertHolds("copy/page", value);
+        assertThat(folder.resolve("backup-000001/manifest.json")).content().startsWith("{\"format\":5");
         assertThatThrownBy(() -> db.keys().put("k/page", value)).hasMessageContaining("1048576");
+    }
+
+    @Test
+    void aBackupHoldsALongMemberOfASortedSet() {
+        String job = "j".repeat(40_000);
+        redis.call("ZADD", "k/due", 7, job);
+        expect(0, "backup create " + folder);
+        expect(0, "restore --prefix k/ --into copy/ --mode missing " + folder);
+
+        assertThat(redis.call("ZRANGE", "copy/due", 0, -1)).isEqualTo(List.of(job));
+        assertThat(folder.resolve("backup-000001/manifest.json")).content().startsWith("{\"format\":5");
     }
 
     @Test

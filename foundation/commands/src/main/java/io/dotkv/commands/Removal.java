@@ -6,6 +6,7 @@ import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -117,6 +118,9 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
                 reply,
                 Reply.of(edit.clears() || (edit.elements().size() == elements.size() && elements.isOnlyKind())),
                 Reply.of(slot.state().expiresMillis() != 0)));
+        if (edit.clears() && !canRemoveOneByOne(elements)) {
+            return Reply.NIL;
+        }
         long bytes = 0;
         Iterable<Bytes> names = edit.clears()
                 ? namesOf(elements.all())
@@ -129,6 +133,15 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
             parts.add(Reply.of(name));
         }
         return Reply.array(parts);
+    }
+
+    /** A planned clear is carried out element by element, and that counts the values of a list. */
+    private static boolean canRemoveOneByOne(SlotElements elements) {
+        long bytes = 0;
+        for (Iterator<Element> rest = elements.all().iterator(); bytes <= Allowance.MAX_BYTES && rest.hasNext(); ) {
+            bytes += rest.next().sizeBytes();
+        }
+        return bytes <= Allowance.MAX_BYTES;
     }
 
     private static Iterable<Bytes> namesOf(Iterable<Element> elements) {

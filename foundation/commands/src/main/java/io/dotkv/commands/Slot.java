@@ -75,11 +75,18 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
 
     /** Writes the whole string of a key that the edit has cleared. One beyond the limit of a value goes into pages. */
     void setString(Bytes value) {
-        if (value.length() > maxValueBytes && state.takesLongStrings()) {
-            checkLength(value.length(), maxSetBytes(maxValueBytes));
+        checkCarried(value.length());
+        if (value.length() > maxValueBytes) {
             edit.patchString(Patches.of(Patches.Type.VALUE, 0, value));
         } else {
-            putString(value);
+            edit.putString(value);
+        }
+    }
+
+    /** Refuses a string, or a part of one, that is too long for the argument of a command. */
+    void checkCarried(int bytes) {
+        if (bytes > maxValueBytes) {
+            checkLength(bytes, state.takesLongStrings() ? maxSetBytes(maxValueBytes) : maxValueBytes);
         }
     }
 

@@ -58,7 +58,7 @@ final class SubstringVerbs {
     /** Replies with the new length. */
     private static Reply write(Slot slot, Patches.Type type, long offset, Bytes part) {
         int length = slot.stringLength();
-        slot.checkLength(part.length());
+        slot.checkCarried(part.length());
         slot.patchString(type, offset, part);
         return Reply.of(Math.max(length, offset + part.length()));
     }

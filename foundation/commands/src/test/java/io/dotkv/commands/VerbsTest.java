@@ -210,6 +210,7 @@ class VerbsTest {
         assertThat(List.of(key.text("lrange", 0, -1), key.text("lpop", 17)))
                 .allMatch(text -> text.equals("-" + Allowance.REPLY_TOO_LARGE));
         assertThat(key.text("llen")).isEqualTo("17");
+        assertThat(key.text(".plan", "ltrim", 1, 0)).isEqualTo("nil");
         assertThat(editOf(key.value, "ltrim", 1, 0).clears()).isTrue();
     }
 

@@ -3,6 +3,8 @@ package io.dotkv.replication.backup;
 import io.dotkv.commands.MemoryValue;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Feature;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
@@ -27,13 +29,35 @@ public final class BackupFormat {
     /** Adds strings in pages. */
     public static final int PAGED_STRINGS = 4;
 
+    /** Adds strings in wide pages, and long members of sorted sets. */
+    public static final int LONG_VALUES = 5;
+
     private BackupFormat() {}
 
+    /** What all nodes of a cluster need to take rows of a format. */
+    static Feature featureOf(int format) {
+        return switch (format) {
+            case LONG_VALUES -> Feature.WIDE_PAGES.and(Feature.LONG_MEMBERS);
+            case PAGED_STRINGS -> Feature.PAGED_STRINGS;
+            case REDIS_FAMILIES -> Feature.REDIS_FAMILIES;
+            default -> Feature.NONE;
+        };
+    }
+
     static int of(List<KeyedRow> rows) {
+        if (rows.stream().flatMap(saved -> saved.row().leaves().stream()).anyMatch(BackupFormat::isOfLongValue)) {
+            return LONG_VALUES;
+        }
         if (rows.stream().flatMap(saved -> saved.row().leaves().stream()).anyMatch(PageLeaves::isOfPages)) {
             return PAGED_STRINGS;
         }
         return rows.stream().anyMatch(BackupFormat::needsRedisFamilies) ? REDIS_FAMILIES : COLLECTIONS;
+    }
+
+    private static boolean isOfLongValue(Leaf leaf) {
+        return PageLeaves.isOfWidePages(leaf)
+                || (ElementLeaves.kindOf(leaf) == Kind.SORTED_SET
+                        && ElementLeaves.nameOf(leaf).length() > Element.MAX_SORTED_NAME_BYTES);
     }
 
     private static boolean needsRedisFamilies(KeyedRow saved) {

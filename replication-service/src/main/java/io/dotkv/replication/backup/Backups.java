@@ -2,7 +2,6 @@ package io.dotkv.replication.backup;
 
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.kernel.DotSet;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.replication.api.BackupOperation;
@@ -143,18 +142,16 @@ public final class Backups {
                 topologyOf(next.clusterId()),
                 topology -> BackupFormat.of(next.rows()) > maxFormat(topology)
                         ? Result.refused(UpgradeGate.refusal(
-                                "The restore of these rows",
-                                topology.supports(Feature.REDIS_FAMILIES)
-                                        ? Feature.PAGED_STRINGS
-                                        : Feature.REDIS_FAMILIES))
+                                "The restore of these rows", BackupFormat.featureOf(maxFormat(topology) + 1)))
                         : new RestoreCall(next, port, keys).start());
     }
 
     private static int maxFormat(Topology topology) {
-        if (topology.supports(Feature.PAGED_STRINGS)) {
-            return BackupFormat.PAGED_STRINGS;
+        int format = BackupFormat.LONG_VALUES;
+        while (format > BackupFormat.COLLECTIONS && !topology.supports(BackupFormat.featureOf(format))) {
+            format--;
         }
-        return topology.supports(Feature.REDIS_FAMILIES) ? BackupFormat.REDIS_FAMILIES : BackupFormat.COLLECTIONS;
+        return format;
     }
 
     private CompletionStage<Result<Topology>> topologyOf(String clusterId) {

@@ -4,6 +4,7 @@ import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,9 +63,7 @@ final class ArgumentSteps extends Steps {
 
     static boolean isLongWrite(Command command) {
         ArgumentSteps steps = command.verb().writes() ? of(command) : null;
-        return steps != null
-                && steps.elements()
-                        > (steps.isVerb("xdel") || steps.isVerb("xack") ? Allowance.MAX_IDS : Allowance.MAX_WRITTEN);
+        return steps != null && steps.elements() > (steps.namesIds() ? Allowance.MAX_IDS : Allowance.MAX_WRITTEN);
     }
 
     private static @Nullable Layout layoutOf(String verb, List<Bytes> words) {
@@ -101,6 +100,10 @@ final class ArgumentSteps extends Steps {
                 .toList();
     }
 
+    private boolean namesIds() {
+        return isVerb("xdel") || isVerb("xack");
+    }
+
     private int elements() {
         return (words.size() - layout.first) / layout.width;
     }
@@ -109,7 +112,8 @@ final class ArgumentSteps extends Steps {
     public List<Command> trials() {
         List<Command> all = new ArrayList<>();
         for (int at = layout.first; command.verb().writes() && at < words.size(); at = endOfStep(at)) {
-            all.add(stepAt(at));
+            // XDEL and XACK do not read their ids if the key is absent.
+            all.add(namesIds() ? step(Verbs.XNEWS, List.of(), words.subList(at, endOfStep(at))) : stepAt(at));
         }
         return all;
     }

@@ -7,6 +7,12 @@ import io.dotkv.commands.Reply;
 /** The steps of a pop with a count. Each step is the same pop with a lower count. */
 final class PopSteps extends Steps {
 
+    /**
+     * No step begins beyond this. With the largest further step, the reply then still fits into that of a transaction,
+     * which would otherwise drop the popped elements.
+     */
+    private static final long ENOUGH_BYTES = 14 << 20;
+
     private long left;
 
     PopSteps(Command command) {
@@ -27,14 +33,18 @@ final class PopSteps extends Steps {
         left -= popped;
         if (total == 0) {
             end(ofStep);
-        } else if (left == 0 || popped < size) {
+        } else if (left == 0 || popped < size || heldBytes() > ENOUGH_BYTES) {
             endWithItems();
         }
     }
 
     /** Replies fewer elements than were asked for, because an error would lose those that have been popped. */
     @Override
-    public void outOfRoom(Reply.Failed error) {
-        endWithItems();
+    public void fail(Reply.Failed error) {
+        if (total > 0) {
+            endWithItems();
+        } else {
+            end(error);
+        }
     }
 }

@@ -84,8 +84,8 @@ public abstract class Steps {
     public final void took(Reply ofStep) {
         if (size > 1 && Allowance.isExceededBy(ofStep)) {
             size = Math.ceilDiv(size, 4);
-        } else if (ofStep instanceof Reply.Failed) {
-            end(ofStep);
+        } else if (ofStep instanceof Reply.Failed error) {
+            fail(error);
         } else {
             advance(ofStep);
         }
@@ -101,13 +101,8 @@ public abstract class Steps {
         return heldBytes;
     }
 
-    /** Ends the command with an error. */
-    public final void fail(Reply.Failed error) {
-        end(error);
-    }
-
-    /** Ends the command, because its reply cannot grow any more. */
-    public void outOfRoom(Reply.Failed error) {
+    /** Ends the command, because it cannot go on. */
+    public void fail(Reply.Failed error) {
         end(error);
     }
 

@@ -123,6 +123,16 @@ class StepsTest {
     }
 
     @Test
+    void aPopEndsBeforeItsReplyOutgrowsThatOfATransaction() {
+        IntStream.range(0, 50).forEach(_ -> run(value, command("rpush", List.of("x".repeat(1 << 20)))));
+
+        Reply popped = finish(stepsOf(command("lpop", List.of("50"))), value);
+
+        assertThat(Reply.weightBytes(popped)).isLessThan(32 << 20);
+        assertThat(Steps.itemsOf(popped)).hasSize(50 - (int) value.size(Kind.LIST));
+    }
+
+    @Test
     void aPopWithoutRoomRepliesWhatItHasTakenAndAReadFails() {
         run(value, command("rpush", List.of("a", "b", "c")));
         Steps read = stepsOf(command("lrange", List.of("0", "-1")));
@@ -130,7 +140,7 @@ class StepsTest {
         pop.size = 2;
         for (Steps steps : List.of(read, pop)) {
             steps.took(run(value, steps.next()));
-            steps.outOfRoom(NO_ROOM);
+            steps.fail(NO_ROOM);
         }
 
         assertThat(read.reply()).isEqualTo(NO_ROOM);

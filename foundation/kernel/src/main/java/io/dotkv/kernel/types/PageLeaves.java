@@ -49,6 +49,12 @@ public final class PageLeaves {
         return isHeader(leaf) || isPage(leaf) || isHead(leaf);
     }
 
+    /** Whether a leaf is a header or a page of a string with {@linkplain PagedString#WIDE_PAGE_BYTES wide pages}. */
+    public static boolean isOfWidePages(Leaf leaf) {
+        StringOrigin origin = isHeader(leaf) || isPage(leaf) ? originOf(leaf) : null;
+        return origin != null && origin.form() == StringOrigin.Form.WIDE_VALUE;
+    }
+
     static boolean isPage(Leaf leaf) {
         return !leaf.path().isEmpty() && leaf.path().array()[0] == PAGE;
     }

@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -102,7 +103,12 @@ final class AvailableDatabase implements Database {
             Requester caller, Command command, long instantMillis, @Nullable String origin) {
         Scope scope =
                 new Scope(List.of(command.key().bytes()), false, command.verb().writes()).at(instantMillis);
-        return runLatched(caller, scope, new TreeMap<>(), run -> _ -> run.inSteps(command, origin), MAX_RUNS);
+        AtomicReference<@Nullable Reply> ofSteps = new AtomicReference<>();
+        Function<LatchedRun, KeyProgram> program =
+                run -> _ -> run.inSteps(command, origin).whenComplete((reply, _) -> ofSteps.set(reply));
+        // A pop that a fault has cut short replies the elements of its committed steps, although its run fails.
+        return runLatched(caller, scope, new TreeMap<>(), program, MAX_RUNS)
+                .thenApply(ofRun -> ofSteps.get() instanceof Reply.Items popped ? popped : ofRun);
     }
 
     private CompletionStage<List<Executed>> sendAtOnce(

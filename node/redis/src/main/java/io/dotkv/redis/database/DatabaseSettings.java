@@ -18,6 +18,6 @@ public record DatabaseSettings(
 
     /** The most memory of the replies to one command or transaction. It leaves other clients a part of the room. */
     long maxReplyBytes() {
-        return Math.max(32 << 20, roomBytes / 3 * 2);
+        return Math.max(Replies.UNCOUNTED_BYTES, roomBytes / 3 * 2);
     }
 }

@@ -104,6 +104,7 @@ class DirectKeyspace implements Keyspace {
                         return true;
                     });
                 })
+                .whenComplete((_, _) -> replies.release())
                 .thenApply(_ -> replies.list());
     }
 

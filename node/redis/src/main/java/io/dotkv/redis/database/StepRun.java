@@ -34,7 +34,7 @@ final class StepRun {
         this.room = new ReplyRoom(databases);
     }
 
-    /** The stage fails if the program of the steps cannot go on. It completes on any thread. */
+    /** The stage completes on any thread. */
     CompletionStage<Reply> run(Requester caller) {
         return Requester.repeat(() -> CompletableFuture.completedFuture(true)
                         .thenComposeAsync(_ -> trials.hasNext() ? tryNext() : sendNext(), caller.scheduler()::execute))
@@ -50,9 +50,9 @@ final class StepRun {
     }
 
     private CompletionStage<Boolean> sendNext() {
-        return send.apply(steps.next()).thenApply(executed -> {
-            hasChanged |= executed.effect() != Executed.Effect.NONE;
-            steps.took(executed.reply());
+        return send.apply(steps.next()).handle((executed, thrown) -> {
+            hasChanged |= thrown == null && executed.effect() != Executed.Effect.NONE;
+            steps.took(thrown == null ? executed.reply() : Errors.of(thrown));
             if (steps.reply() == null) {
                 holdReply();
             }
@@ -64,7 +64,7 @@ final class StepRun {
         try {
             room.hold(steps.heldBytes());
         } catch (CommandException e) {
-            steps.outOfRoom((Reply.Failed) e.reply());
+            steps.fail((Reply.Failed) e.reply());
         }
     }
 

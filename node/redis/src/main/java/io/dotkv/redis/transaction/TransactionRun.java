@@ -175,6 +175,7 @@ final class TransactionRun {
                             },
                             session.scheduler()::execute);
                 })
+                .whenComplete((_, _) -> replies.release())
                 .thenApply(_ -> Reply.array(replies.list()));
     }
 

@@ -3,11 +3,13 @@ package io.dotkv.redis.database;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Command;
+import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.SessionClient;
 import io.dotkv.redis.SimulatedRedis;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -49,7 +51,22 @@ class LongCommandsTest {
     void aBadWordAtTheEndChangesNothing() {
         assertThat(client.call("ZADD z" + many(at -> at + " m" + at) + " bad last"))
                 .isEqualTo("-ERR value is not a valid float");
-        client.expect("EXISTS z > 0");
+        client.expect("EXISTS z > 0\nXADD s 1-1 a b > 1-1");
+        assertThat(client.call("XDEL s" + many(at -> "1-" + at) + " bad")).startsWith("-ERR Invalid stream ID");
+        client.expect("XLEN s > 1");
+    }
+
+    @Test
+    void aPopThatAFaultCutsShortRepliesWhatItHasRemoved() {
+        client.call("RPUSH q" + many(at -> "j"));
+        AtomicInteger steps = new AtomicInteger();
+        redis.loseCommands(
+                step -> step.verb().equals(Verbs.LPOP) && names(step, "1000") && steps.incrementAndGet() > 2);
+
+        client.send("LPOP q " + MANY);
+
+        assertThat(((Reply.Items) client.reply()).items()).hasSize(2_000);
+        client.expect("LLEN q > 15000");
     }
 
     @Test

@@ -33,8 +33,8 @@ public final class BackupStore {
     /** Of a backup with further databases, streams, functions or float increments. */
     static final int FORMAT_OF_REDIS_FAMILIES = 3;
 
-    /** Of a backup with strings in pages. It is the highest. */
-    static final int FORMAT_OF_PAGED_STRINGS = 4;
+    /** The highest format that this client knows. */
+    static final int LATEST_FORMAT = 5;
 
     static final String MANIFEST = "manifest.json";
     static final String CHECKSUM = "manifest.sha256";
@@ -151,7 +151,7 @@ public final class BackupStore {
         } catch (InvalidProtocolBufferException e) {
             throw damaged(number, MANIFEST, "it cannot be decoded");
         }
-        if (manifest.getFormat() < FORMAT || manifest.getFormat() > FORMAT_OF_PAGED_STRINGS) {
+        if (manifest.getFormat() < FORMAT || manifest.getFormat() > LATEST_FORMAT) {
             throw new BackupException("backup " + number + " has format " + manifest.getFormat()
                     + ". Use the version of DotKV that wrote it.");
         } else if (manifest.getPartitionsCount() != manifest.getSource().getPartitions()) {

@@ -41,7 +41,7 @@ final class SnapshotWriter {
         ReadSnapshotRequest.Builder request = ReadSnapshotRequest.newBuilder()
                 .setClusterId(clusterId)
                 .setPartition(partition)
-                .setMaxFormat(BackupStore.FORMAT_OF_PAGED_STRINGS);
+                .setMaxFormat(BackupStore.LATEST_FORMAT);
         if (parents != null) {
             request.setSince(
                     parents.manifest().getPartitions(partition).getSnapshot().getClock());
