@@ -36,7 +36,7 @@ final class CacheBytes {
     private CacheBytes() {}
 
     static long of(KeySize key, Kind kind) {
-        long name = key.key().size() + (key.database() == 0 ? 0 : DatabaseKeys.PREFIX_BYTES);
+        long name = (long) key.key().size() + (key.database() == 0 ? 0 : DatabaseKeys.PREFIX_BYTES);
         boolean isPaged = kind == Kind.STRING && key.bytes() > INLINE_STRING_BYTES;
         long elements = isPaged ? Math.ceilDiv(key.bytes(), PagedString.PAGE_BYTES) : key.elements();
         long leaves = key.bytes() + elements * (LEAF + (isPaged ? PAGE_HEADER : orderBytes(kind)));

@@ -52,7 +52,7 @@ final class ServerSurvey {
             }
         }
         usage.parameters.put(NodeAdvice.CLUSTER, servers.isCluster() ? "yes" : "no");
-        address.masterName().ifPresent(usage.masters::add);
+        address.masterName().ifPresent(name -> usage.masters.add(name));
         CommandRules rules = new CommandRules(usage);
         calls.forEach(rules::called);
         libraries.forEach(rules::library);

@@ -60,7 +60,8 @@ final class SearchSteps extends Steps {
         for (Element element : page.elements()) {
             if (search.isOver() || !search.hits(element)) {
                 continue;
-            } else if (isVerb("lrem")) {
+            }
+            if (isVerb("lrem")) {
                 hits.add(element.name());
             } else if (search.isForOneIndex()) {
                 end(Reply.of(search.indexIn(page.size())));

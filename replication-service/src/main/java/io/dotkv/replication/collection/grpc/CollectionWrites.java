@@ -100,7 +100,6 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
         if (increment.hasAddToPlainValue()) {
             return incrementPlainValue(increment, request);
         }
-        Kind kind = increment.hasAddToScore() ? Kind.SORTED_SET : Kind.HASH;
         Bytes member = request.check.value("member", AlgebraCodec.encode(request.member()), MAX_NAME_BYTES);
         IncrementResponse.Builder response = IncrementResponse.newBuilder().setRequestId(request.id());
         if (increment.hasAddToScore()) {

@@ -5,7 +5,7 @@ import io.dotkv.client.collections.CollectionKeys;
 import io.dotkv.client.collections.StoredKind;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
-import io.dotkv.transfer.redis.KeySample.SampledKey;
+import io.dotkv.transfer.redis.SampledKeys.SampledKey;
 import io.dotkv.transfer.redis.SourceKey.SourceItem;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,9 +30,9 @@ final class ImportedKeys {
     private final Bytes first;
 
     /** The volatile policies evict only keys that expire, which may be too rare for a common sample. */
-    private final KeySample expiring = new KeySample();
+    private final SampledKeys expiring = new SampledKeys();
 
-    private final KeySample lasting = new KeySample();
+    private final SampledKeys lasting = new SampledKeys();
 
     ImportedKeys(int database, Bytes first) {
         this.database = database;
@@ -68,7 +68,7 @@ final class ImportedKeys {
         return evicted(expiring, keys) + evicted(lasting, keys);
     }
 
-    private static long evicted(KeySample sample, CollectionKeys<Bytes, Bytes> keys) {
+    private static long evicted(SampledKeys sample, CollectionKeys<Bytes, Bytes> keys) {
         return sample.extrapolate(sample.keys().stream()
                 .gather(Gatherers.mapConcurrent(READS_AT_ONCE, key -> isEvicted(key, keys)))
                 .filter(isEvicted -> isEvicted)

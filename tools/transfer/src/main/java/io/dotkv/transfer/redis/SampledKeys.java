@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** A uniform sample of imported keys, by reservoir sampling. One thread at a time. */
-final class KeySample {
+final class SampledKeys {
 
     private static final int MOST_KEYS = 1_000;
 
