@@ -25,17 +25,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class DrillTest {
     private static final int ROUNDS = Integer.getInteger("dotkv.drill.rounds", Program.SOAK ? 20 : 1);
 
-    /** The nodes need a Redis port. */
-    static List<Workload> workloads(Faults faults, long seed) {
-        return workloads(faults, seed, new OlderNodes(0));
-    }
 
-    static List<Workload> workloads(Faults faults, long seed, OlderNodes older) {
+    /** The nodes need a Redis port. */
+ static List<Workload> workloads(Faults faults, long seed) {
         return List.of(
                 new SiblingPuts(faults),
-                new RetriedWrites(faults, older),
+                new RetriedWrites(faults),
                 new StrictCalls(faults),
-                RedisCalls.merging(faults, seed, older),
+                RedisCalls.merging(faults, seed),
                 RedisCalls.strict(faults, seed));
     }
 

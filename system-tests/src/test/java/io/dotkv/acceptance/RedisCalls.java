@@ -34,27 +34,22 @@ final class RedisCalls implements Workload {
 
     private final CommandHistory history;
     private final Faults faults;
-    private final OlderNodes older;
     private final RandomSource random;
     private final Map<PipelineAnswer.Ending, Integer> counts = new EnumMap<>(PipelineAnswer.Ending.class);
 
     /** Connections are used again, since a handshake of TLS costs more than a command. */
     private final Map<RunningNode, Queue<RespClient>> idle = new ConcurrentHashMap<>();
 
-    RedisCalls(CommandHistory history, Faults faults, long seed) {
-        this(history, faults, seed, new OlderNodes(0));
-    }
 
-    private RedisCalls(CommandHistory history, Faults faults, long seed, OlderNodes older) {
-        this.older = older;
+    RedisCalls(CommandHistory history, Faults faults, long seed) {
         this.history = history;
         this.faults = faults;
         this.random = new SeededRandom(seed);
     }
 
     /** Database 0 loses nothing, and brings nothing back. */
-    static RedisCalls merging(Faults faults, long seed, OlderNodes older) {
-        return new RedisCalls(new MergingHistory(0, new Attempts(System::nanoTime)), faults, seed, older);
+    static RedisCalls merging(Faults faults, long seed) {
+        return new RedisCalls(new MergingHistory(0, new Attempts(System::nanoTime)), faults, seed);
     }
 
     /** Database 1 is linearizable. */
@@ -69,11 +64,11 @@ final class RedisCalls implements Workload {
             synchronized (this) {
                 pipeline = history.next(random);
             }
-            BooleanSupplier hasMetStop = older.watchStops();
+            
             PipelineAnswer answer = send(pipeline, faults.anyNode(ofClient));
             synchronized (this) {
-                // A node sends a command to another replica if the first one stops before it has answered.
-                pipeline.ended().accept(hasMetStop.getAsBoolean() ? answer.perhapsTwice() : answer);
+                
+                pipeline.ended().accept(answer);
                 counts.merge(answer.ending(), 1, Integer::sum);
             }
             if (!answer.isDone()) {

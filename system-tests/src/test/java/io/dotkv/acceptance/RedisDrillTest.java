@@ -47,7 +47,7 @@ final class RedisDrillTest {
             Faults faults = new Faults(nodes, new Random(seed));
             RedisCalls calm = new RedisCalls(new LinearHistory(0, System::nanoTime), faults, seed);
             RedisCalls strict = RedisCalls.strict(faults, seed);
-            RedisCalls merging = RedisCalls.merging(faults, seed, new OlderNodes(0));
+            RedisCalls merging = RedisCalls.merging(faults, seed);
             nodes.forEach(node -> Calls.await(node.name() + " has its boot", node::hasBoot));
             Calls.await("all know that all are alive", () -> RunningCluster.allSeeAllAlive(nodes));
             during(List.of(calm), () -> IntStream.range(0, 10).forEach(_ -> awaitProgress(calm)));

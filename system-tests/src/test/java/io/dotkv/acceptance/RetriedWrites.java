@@ -13,41 +13,31 @@ import io.dotkv.proto.replication.v1.UpdateRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Clients repeat each write under its request id, through any node, until it is acknowledged. Each counts once. Only
- * while a cluster has nodes of an older release can a further attempt stay: an addition then counts again, and a
- * replaced value returns.
+ * Clients repeat each write under its request id, through any node, until it is acknowledged. Each counts once.
  */
 final class RetriedWrites implements Workload {
     private static final int COUNTERS = 8;
     private static final int WRITES_OF_SET = 1_000;
 
     private final Faults faults;
-    private final OlderNodes older;
     private final AtomicLong writes = new AtomicLong();
 
     /** By key, the sum of a counter or the size of a set. */
     private final Map<String, Long> amounts = new ConcurrentHashMap<>();
 
-    /** By counter, the further attempts of the additions that began beside older nodes. */
-    private final Map<String, Long> mayCountAgain = new ConcurrentHashMap<>();
 
-    /** The values whose puts had further attempts, and began or got their context beside older nodes. */
-    private final Set<String> mayStay = ConcurrentHashMap.newKeySet();
 
     private final Map<String, String> lastValues = new ConcurrentHashMap<>();
 
-    RetriedWrites(Faults faults, OlderNodes older) {
-        this.older = older;
+    RetriedWrites(Faults faults) {
         this.faults = faults;
     }
 
@@ -55,12 +45,11 @@ final class RetriedWrites implements Workload {
     @Override
     public BooleanSupplier client(int number, Random random) {
         AtomicReference<String> context = new AtomicReference<>("");
-        AtomicBoolean isContextOld = new AtomicBoolean();
+        
         return () -> {
             long write = writes.incrementAndGet();
             String id = "write-" + write;
-            boolean isBesideOlder = older.exist();
-            AtomicLong attempts = new AtomicLong();
+            
             UpdateRequest.Builder update = UpdateRequest.newBuilder().setRequestId(id);
             if (write % 3 == 0) {
                 update.setKey("count-" + write % COUNTERS)
@@ -75,24 +64,15 @@ final class RetriedWrites implements Workload {
                         .setContext(context.get())
                         .setRequestId(id)
                         .build();
-                PutResponse answer = again(random, stub -> {
-                    attempts.incrementAndGet();
-                    return stub.put(put);
-                });
+                PutResponse answer = again(random, stub -> stub.put(put));
                 context.set(answer.getContext());
-                boolean hadOldContext = isContextOld.getAndSet(isBesideOlder);
-                if ((isBesideOlder || hadOldContext) && attempts.get() > 1) {
-                    mayStay.add(id);
-                }
+                
                 lastValues.put(put.getKey(), id);
                 return true;
             }
-            boolean isExcused = update.hasCounter() && isBesideOlder;
-            again(random, stub -> {
-                attempts.incrementAndGet();
-                return stub.update(update.build());
-            });
-            mayCountAgain.merge(update.getKey(), isExcused ? attempts.get() - 1 : 0, Long::sum);
+            
+            again(random, stub -> stub.update(update.build()));
+            
             amounts.merge(update.getKey(), 1L, Long::sum);
             return true;
         };
@@ -116,15 +96,13 @@ final class RetriedWrites implements Workload {
                 Content found = Calls.read(node, key, Consistency.ALL);
                 long surplus = found.getCounter().getValue() + found.getSet().getElementsCount() - amount;
                 assertThat(surplus).as("the surplus of %s", key).isNotNegative();
-                return surplus <= mayCountAgain.getOrDefault(key, 0L);
+                return surplus == 0;
             }));
             lastValues.forEach((key, value) -> Calls.await(key + " is " + value + " through " + node.name(), () -> {
                 List<String> found = Calls.values(Calls.get(node, key, Consistency.ALL));
                 assertThat(found).as("the values of %s", key).contains(value);
-                if (found.size() > 1) {
-                    System.out.println(key + " has " + found + ", and these may stay: " + mayStay);
-                }
-                return found.stream().allMatch(each -> each.equals(value) || mayStay.contains(each));
+                
+                return found.stream().allMatch(value::equals);
             }));
         }
     }

@@ -2,8 +2,6 @@ package io.dotkv.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.kernel.Feature;
-import io.dotkv.launcher.RespClient;
 import io.dotkv.launcher.Run;
 import io.dotkv.proto.storage.v1.DescribeRequest;
 import java.io.IOException;
@@ -20,7 +18,6 @@ import org.junit.jupiter.api.condition.EnabledIf;
 /**
  * A cluster of the last release is upgraded node by node, as {@code docs/operate/upgrade.md} says, while the clients of
  * the drill work through all nodes. {@code make test} builds that release, and names its start script in the property.
- * The property may also name an earlier release, from 1.0.0 on.
  */
 @Tag("acceptance")
 @Order(2)
@@ -44,33 +41,21 @@ final class RollingUpgradeTest {
         System.out.println("The upgrade has -Ddotkv.seed=" + seed);
         Random random = new Random(seed);
         try (RunningCluster cluster =
-                new RunningCluster(3, node -> ofRelease(node).withRedis().start(), "--partitions", "16")) {
+                new RunningCluster(3, node -> node.ofRelease(RELEASE).withRedis().start(), "--partitions", "16")) {
             Faults faults = new Faults(cluster.nodes(), random);
-            // Only nodes that do not rank the attempts of a write are an excuse for a second attempt that stays.
-            OlderNodes older = new OlderNodes(
-                    Feature.RANKED_ATTEMPTS.isIn(formatOf(cluster.node(1)))
-                            ? 0
-                            : cluster.nodes().size());
-            List<Workload> workloads = DrillTest.workloads(faults, seed, older);
+                        List<Workload> workloads = DrillTest.workloads(faults, seed);
             JobsInDatabases jobs = new JobsInDatabases(cluster.nodes());
-            boolean hasFamilies = Feature.REDIS_FAMILIES.isIn(formatOf(cluster.node(1)));
+            
             try (Clients clients = new Clients(workloads, random)) {
                 clients.awaitProgress();
-                if (hasFamilies) {
-                    jobs.workThroughEachNode();
-                }
+                jobs.workThroughEachNode();
                 for (RunningNode node : cluster.nodes()) {
-                    older.stop(() -> assertThat(node.stop()).isZero());
+                    assertThat(node.stop()).isZero();
                     clients.awaitProgress();
                     node.through().start().awaitServing();
                     awaitWhole(cluster);
                     assertStatusTellsFormats(cluster);
-                    older.oneIsUpgraded();
-                    if (hasFamilies || !older.exist()) {
-                        jobs.workThroughEachNode();
-                    } else {
-                        assertFurtherDatabasesAreRefused(node);
-                    }
+                    jobs.workThroughEachNode();
                     clients.awaitProgress();
                 }
             }
@@ -81,23 +66,10 @@ final class RollingUpgradeTest {
         }
     }
 
-    private static void assertFurtherDatabasesAreRefused(RunningNode upgraded) throws IOException {
-        try (RespClient client = upgraded.connectRedis()) {
-            assertThat(client.text("SELECT", 2)).startsWith("-ERR Database 2").contains("finish the upgrade");
-        }
-    }
 
-    /** The shell replaces the start script of this version with that of the release. */
-    private static RunningNode ofRelease(RunningNode node) {
-        return node.through(
-                "bash",
-                "-c",
-                "shift && exec \"$0\" \"$@\"",
-                Path.of(RELEASE).toAbsolutePath().toString());
-    }
 
     /** Each node coordinates writes, whichever version the acceptors of the register run. */
-    private static void awaitWhole(RunningCluster cluster) {
+    static void awaitWhole(RunningCluster cluster) {
         Calls.await(
                 "the cluster is whole",
                 () -> Run.of("cluster", "status", "--require", "whole", "-e", cluster.endpoints())

@@ -139,6 +139,11 @@ final class RunningNode implements AutoCloseable {
         return this;
     }
 
+    /** From now on it starts as a release: a shell replaces the start script of this build with that of the release. */
+    RunningNode ofRelease(String startScript) {
+        return through("bash", "-c", "shift && exec \"$0\" \"$@\"", Path.of(startScript).toAbsolutePath().toString());
+    }
+
     /**
      * From now on it works as on a machine with so many processors, with a shard for every two. The property {@code
      * dotkv.cores} takes precedence.

@@ -1,5 +1,9 @@
 package io.dotkv.cluster.api;
 
+import java.util.stream.Collectors;
+import java.util.List;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.Feature;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.DepartedMember;
 
@@ -44,5 +48,14 @@ public final class ClusterMessages {
     /** The same to the node itself. */
     public static String ofOwn(DepartedMember gone) {
         return "This node stops: " + of(gone) + ".";
+    }
+
+    /** Says that members run a release which this build cannot work with, and names the ways to upgrade. */
+    public static String tooOld(List<NodeId> members) {
+        return "these members last ran a release before " + Feature.OLDEST_RELEASE + ": "
+                + members.stream().map(NodeId::name).collect(Collectors.joining(", "))
+                + ". Either upgrade all nodes to " + Feature.OLDEST_RELEASE
+                + " first, one at a time, or stop all nodes and then start each with this release. Remove a member"
+                + " that will not return with \"dotkv cluster remove\"";
     }
 }

@@ -36,15 +36,24 @@ public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement
     }
 
     /**
-     * The lowest format that the members of the agreement have announced; unknown if one of them has announced none.
+     * The members whose last known format is before {@link Feature#OLDEST_FORMAT}, in order of name. A member whose
+     * record has not arrived yet is not among them.
      */
-    public int format() {
-        return format(Feature.UNKNOWN_FORMAT);
+    public List<NodeId> tooOld() {
+        return members.stream()
+                .filter(member -> member.isTooOld()
+                        && agreement
+                                .filter(agreed -> agreed.numberOf(member.node()).isPresent())
+                                .isPresent())
+                .map(Member::node)
+                .toList();
     }
 
     /**
-     * The same for a caller that has already used a format. A member whose record has not arrived yet counts with that
-     * one, so a node that joins does not switch features off for a moment.
+     * The lowest format that the members of the agreement have announced.
+     *
+     * @param used the format that the caller has used so far. It stands for a member whose record has not arrived yet,
+     *     so that a node which joins does not switch features off for a moment
      */
     public int format(int used) {
         return agreement.stream()
@@ -56,7 +65,7 @@ public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement
 
     /** The members that run the commands of their regions, in order of name. */
     public List<NodeId> homes() {
-        if (agreement.isEmpty() || !Feature.HOMES.isIn(format())) {
+        if (agreement.isEmpty()) {
             return List.of();
         }
         Agreement agreed = agreement.get();

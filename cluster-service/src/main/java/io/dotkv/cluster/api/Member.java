@@ -22,8 +22,7 @@ import java.util.TreeSet;
  * @param sinceMillis wall time of this observer when the health changed, in milliseconds since 1970; never travels
  * @param accusers of a suspect, those who found on their own that it does not answer, in order of name: the first
  *     {@value #MAX_ACCUSERS} names, since more make no difference; else empty
- * @param format the {@linkplain Feature format} of this incarnation. Unknown if the member announces none, or if the
- *     record came through a node that does not know the field
+ * @param format the {@linkplain Feature format} of this incarnation. Unknown if the member announces none
  */
 public record Member(
         NodeId node,
@@ -141,6 +140,11 @@ public record Member(
 
     private Member inState(long number, Health state, String noticer, String why, List<NodeId> accusing) {
         return new Member(node, number, state, addresses, instance, boot, noticer, why, sinceMillis, accusing, format);
+    }
+
+    /** Whether this incarnation runs a release that this build cannot work with. */
+    public boolean isTooOld() {
+        return format < Feature.OLDEST_FORMAT;
     }
 
     public Member withFormat(int newFormat) {

@@ -1,6 +1,7 @@
 package io.dotkv.cluster.local;
 
 import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.cluster.api.ClusterStore;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.register.format.RegisterFields;
 import io.dotkv.kernel.Bytes;
@@ -8,13 +9,15 @@ import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The formats of the other members on disk, so that a node knows them at its start, also of members that are down. They
- * have a document of their own, because a node of format 4 must be able to read that of the members.
+ * The formats of the other members on disk, so that a node knows them at its start, also of members that are down. The
+ * formats have a document of their own, which is saved before that of the members.
  */
 record SavedFormats(List<SavedFormats.Announced> entries) {
     static final SavedFormats NONE = new SavedFormats(List.of());
@@ -30,7 +33,7 @@ record SavedFormats(List<SavedFormats.Announced> entries) {
                 .toList());
     }
 
-    /** The members with their formats. A later incarnation was saved by a release without formats, and may have any. */
+    /** The members with their formats. No member goes back to an older format, so a saved one holds for later starts. */
     List<Member> addTo(List<Member> members) {
         Map<String, Announced> byNode = new TreeMap<>();
         entries.forEach(entry -> byNode.put(entry.node, entry));
@@ -38,9 +41,7 @@ record SavedFormats(List<SavedFormats.Announced> entries) {
                 .map(member -> {
                     Announced entry = byNode.get(member.node().name());
                     return member.withFormat(
-                            entry != null && entry.incarnation >= member.incarnation()
-                                    ? entry.format
-                                    : Feature.UNKNOWN_FORMAT);
+                            entry == null ? Feature.UNKNOWN_FORMAT : entry.format);
                 })
                 .toList();
     }
@@ -53,6 +54,16 @@ record SavedFormats(List<SavedFormats.Announced> entries) {
             out.writeVarint(entry.format);
         });
         return Bytes.wrap(writer.toByteArray());
+    }
+
+    /** Damage is no error: the first exchange with another member tells the formats again. */
+    static SavedFormats read(ClusterStore store) {
+        try {
+            Optional<ClusterStore.Saved> saved = store.load(ClusterStore.Document.FORMATS);
+            return saved.isEmpty() ? NONE : decode(saved.get().content());
+        } catch (IOException | MalformedException e) {
+            return NONE;
+        }
     }
 
     static SavedFormats decode(Bytes bytes) throws MalformedException {

@@ -69,7 +69,7 @@ final class StateLoader {
         // The record first: an instance without one has forgotten what it promised.
         AcceptorRecord acceptor = acceptor(state.instance(), members.isPresent());
         ports.store().save(Document.MEMBERS, state.encode());
-        return new Start(state.with(formats()), agreed, acceptor, grants, randomLong());
+        return new Start(state.with(SavedFormats.read(ports.store())), agreed, acceptor, grants, randomLong());
     }
 
     private KeptGrants grants() throws IOException {
@@ -81,17 +81,6 @@ final class StateLoader {
         return saved.get().isCopy() ? grants.ofCopy() : grants;
     }
 
-    private SavedFormats formats() {
-        try {
-            Optional<Saved> saved = ports.store().load(Document.FORMATS);
-            return saved.isEmpty()
-                    ? SavedFormats.NONE
-                    : SavedFormats.decode(saved.get().content());
-        } catch (IOException | MalformedException e) {
-            // The first exchange with another member tells them again, and the document is then replaced.
-            return SavedFormats.NONE;
-        }
-    }
 
     private DurableState empty() {
         String instance = HexFormat.of().formatHex(ports.secureBytes().apply(INSTANCE_BYTES));

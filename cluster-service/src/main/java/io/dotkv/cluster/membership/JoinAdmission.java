@@ -38,17 +38,14 @@ public final class JoinAdmission {
     }
 
     /**
-     * An older node would shut the databases that are in use, or could not read the layout. It gets a reason that it
-     * knows, and at which it stops.
+     * Refuses a node of a release that is too old, with a reason at which that release stops. A cluster that still has
+     * such members lets it pass, because they may serve while this node waits for their upgrade.
      */
     private void checkFormat(Member sender) {
-        boolean hasHomes =
-                table.state().filter(state -> !state.layout().homes().isEmpty()).isPresent();
-        Feature needed = hasHomes ? Feature.HOMES : table.hasSettings() ? Feature.REDIS_FAMILIES : Feature.NONE;
-        if (!needed.isIn(sender.format())) {
+        if (sender.isTooOld() && table.isUpgraded()) {
             throw new PeerRefusedException(
                     Reason.DEPARTED,
-                    "the cluster runs format " + needed.firstFormat() + ", and node " + sender.node()
+                    "the cluster runs format " + Feature.OLDEST_FORMAT + " or later, and node " + sender.node()
                             + " an older one. Upgrade that node");
         }
     }

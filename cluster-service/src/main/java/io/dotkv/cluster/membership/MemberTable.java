@@ -122,11 +122,20 @@ public final class MemberTable {
         return agreement == null ? "" : agreement.clusterId();
     }
 
-    /** Whether the register holds settings of databases, which nodes of format 4 cannot read. */
-    boolean hasSettings() {
+    /** Whether there is an agreement, and each of its members is known to run a release that is not too old. */
+    public boolean isUpgraded() {
         return agreement != null
-                && (agreement.state().settings().revision() > 0
-                        || !agreement.state().regions().equals(Regions.NONE));
+                && agreement.nodes().stream()
+                        .allMatch(node -> get(node).filter(member -> !member.isTooOld()).isPresent());
+    }
+
+    /** The members of the agreement that are known to run a release which is too old. */
+    public List<NodeId> tooOld() {
+        return agreement == null
+                ? List.of()
+                : agreement.nodes().stream()
+                        .filter(node -> get(node).filter(Member::isTooOld).isPresent())
+                        .toList();
     }
 
     /** The version of the agreement that is known, 0 for none. */

@@ -3,7 +3,6 @@ package io.dotkv.cluster.register;
 import io.dotkv.cluster.api.ClusterMessages;
 import io.dotkv.cluster.api.ClusterSettings;
 import io.dotkv.cluster.api.Health;
-import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.ProposalOutcome;
 import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.cluster.api.state.AcceptorId;
@@ -17,7 +16,6 @@ import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.cluster.membership.MemberTable;
 import io.dotkv.cluster.membership.Now;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,12 +136,9 @@ final class Reconciler {
 
     private List<RegisterEffect> join(ClusterState state, String region, Now now) {
         NodeId node = table.own().node();
-        Optional<Member> older = region.isEmpty() || state.member(node).isPresent()
-                ? Optional.empty()
-                : withoutRegions(state).flatMap(table::get);
-        if (older.isPresent()) {
-            return List.of(stop("Node " + node + " cannot join with --region, because node "
-                    + older.get().node() + " runs a release without regions. Upgrade all nodes first."));
+        if (state.member(node).isEmpty() && !table.tooOld().isEmpty()) {
+            return List.of(
+                    stop("Node " + node + " cannot join, because " + ClusterMessages.tooOld(table.tooOld()) + "."));
         }
         return joining.isDue(now)
                 ? propose(
@@ -176,26 +171,16 @@ final class Reconciler {
                 : List.of();
     }
 
-    /** A member that starts without the option keeps its region. While a cluster upgrades, the region waits. */
+    /** A member that starts without the option keeps its region. The first region waits until no member is too old to read it. */
     private List<RegisterEffect> name(RegisteredMember self, ClusterState state, String option, Now now) {
         String named = state.regions().named(self.number());
         String region = option.isEmpty() ? named : option;
         boolean isWanted = !region.isEmpty() && (!region.equals(named) || RegionChange.SetRegion.isDue(state));
-        return isWanted && naming.isDue(now) && withoutRegions(state).isEmpty()
+        return isWanted && naming.isDue(now) && (!state.regions().equals(Regions.NONE) || table.isUpgraded())
                 ? propose(naming, new RegionChange.SetRegion(self.node(), self.instance(), region), now)
                 : List.of();
     }
 
-    /** A member that is not known to understand a state with regions. */
-    private Optional<NodeId> withoutRegions(ClusterState state) {
-        return state.members().stream()
-                .map(RegisteredMember::node)
-                .filter(node -> state.regions().equals(Regions.NONE)
-                        && table.get(node)
-                                .filter(member -> Feature.REGIONS.isIn(member.format()))
-                                .isEmpty())
-                .findFirst();
-    }
 
     /** A member that wants to leave does so when others have its partitions and its place among the acceptors. */
     private List<RegisterEffect> leave(RegisteredMember self, ClusterState state, Now now) {

@@ -18,7 +18,7 @@ class SavedFormatsTest {
     void foundersKnowTheFormatInTheirFirstViewAndAfterARestartWithoutPeers() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 3, 1);
         Set<Integer> seen = new TreeSet<>();
-        cluster.observe((_, view) -> view.agreement().ifPresent(_ -> seen.add(view.format())));
+        cluster.observe((_, view) -> view.agreement().ifPresent(_ -> seen.add(view.format(Feature.UNKNOWN_FORMAT))));
         cluster.startAll().untilFormed(20);
         cluster.nodes().forEach(SimulatedNode::crash);
         cluster.node(0).start();
@@ -36,16 +36,18 @@ class SavedFormatsTest {
         node.putBack(disk);
         node.start();
         cluster.run(1);
-        assertThat(node.view().format()).isEqualTo(Feature.UNKNOWN_FORMAT);
+        assertThat(node.view().tooOld()).hasSize(2);
         cluster.node(1).start();
-        cluster.until("it is told", 5, () -> node.view().format() == Feature.CURRENT_FORMAT);
+        cluster.until("it is told", 5, () -> node.view().tooOld().isEmpty());
     }
 
     @Test
-    void aFormatDoesNotHoldForALaterIncarnationThatAnOlderReleaseHasSaved() {
+    void aSavedFormatHoldsForALaterIncarnation() {
         Member member = MemberTest.member("a", 1, Health.ALIVE, "0", 0);
-        assertThat(SavedFormats.of(List.of(member)).addTo(List.of(member, member.withIncarnation(2, "started"))))
+        Member later = member.withIncarnation(2, "started").withFormat(Feature.UNKNOWN_FORMAT);
+
+        assertThat(SavedFormats.of(List.of(member)).addTo(List.of(later)))
                 .extracting(Member::format)
-                .containsExactly(Feature.CURRENT_FORMAT, Feature.UNKNOWN_FORMAT);
+                .containsExactly(Feature.CURRENT_FORMAT);
     }
 }

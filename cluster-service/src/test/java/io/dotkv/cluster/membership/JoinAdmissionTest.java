@@ -1,5 +1,7 @@
 package io.dotkv.cluster.membership;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.cluster.api.Agreement;
@@ -7,10 +9,6 @@ import io.dotkv.cluster.api.ClusterPeer.Knowledge;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.MemberTest;
-import io.dotkv.cluster.api.state.ClusterState;
-import io.dotkv.cluster.api.state.KeyspaceSettings;
-import io.dotkv.cluster.api.state.SettingsChange;
-import io.dotkv.cluster.api.state.SettingsRecord;
 import io.dotkv.cluster.api.state.States;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
@@ -19,19 +17,38 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class JoinAdmissionTest {
+    private final MemberTable table = new MemberTable(new NodeId("a"));
+    private final JoinAdmission admission = new JoinAdmission(table, 0);
+
+    private static Member member(String name, int format) {
+        return MemberTest.member(name, 1, Health.ALIVE, name, 0).withFormat(format);
+    }
+
+    private void admit(Member sender) {
+        admission.check(new Knowledge(sender, List.of(), Optional.empty(), 0));
+    }
+
     @Test
-    void aClusterWithSettingsAdmitsNoOlderNode() {
-        MemberTable table = new MemberTable(new NodeId("a"));
-        table.put(MemberTest.member("a", 1, Health.ALIVE, "0", 0));
-        JoinAdmission admission = new JoinAdmission(table, 0);
-        Member current = MemberTest.member("b", 1, Health.ALIVE, "1", 0);
-        Knowledge old = new Knowledge(current.withFormat(Feature.UNKNOWN_FORMAT), List.of(), Optional.empty(), 0);
-        ClusterState state = States.formedBy("a");
-        table.learn(Agreement.of(state));
-        admission.check(old);
-        table.learn(
-                Agreement.of(States.after(state, new SettingsChange(new SettingsRecord(1, KeyspaceSettings.DEFAULT)))));
-        admission.check(new Knowledge(current, List.of(), Optional.empty(), 0));
-        assertThatThrownBy(() -> admission.check(old)).hasMessageContaining("Upgrade that node");
+    void anUpgradedClusterAdmitsTheLastReleaseAndNoOlderOne() {
+        table.put(member("a", Feature.CURRENT_FORMAT));
+        table.learn(Agreement.of(States.formedBy("a")));
+
+        admit(member("b", Feature.OLDEST_FORMAT));
+
+        for (int format : List.of(Feature.UNKNOWN_FORMAT, Feature.OLDEST_FORMAT - 1)) {
+            assertThatThrownBy(() -> admit(member("b", format))).hasMessageContaining("Upgrade that node");
+        }
+    }
+
+    @Test
+    void aNodeThatWaitsForTheUpgradeOfAMemberDoesNotStopThatMember() {
+        Member old = member("b", Feature.OLDEST_FORMAT - 1);
+        table.put(member("a", Feature.CURRENT_FORMAT));
+        table.learn(Agreement.of(States.formedBy("a", "b")));
+
+        assertThatCode(() -> admit(old)).as("before its record has arrived").doesNotThrowAnyException();
+        table.put(old);
+        assertThatCode(() -> admit(old)).doesNotThrowAnyException();
+        assertThat(table.tooOld()).containsExactly(old.node());
     }
 }

@@ -1,7 +1,6 @@
 package io.dotkv.commands;
 
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Kind;
 import java.util.Collection;
@@ -23,10 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param pop the name of a verb that pops from one end of a list or sorted set
  */
 public record Claim(Bytes token, Bytes pop, Removal removal) {
-    static final Verb TAKE = Verb.writer(".claim", -5, Behavior.EXCHANGES, Verb.Events.NONE, Claim::take)
-            .needing(Feature.CLAIMS);
-    static final Verb END = Verb.writer(".endclaim", -4, Behavior.CHANGES, Claim::events, Claim::end)
-            .needing(Feature.CLAIMS);
+    static final Verb TAKE = Verb.writer(".claim", -5, Behavior.EXCHANGES, Verb.Events.NONE, Claim::take);
+    static final Verb END = Verb.writer(".endclaim", -4, Behavior.CHANGES, Claim::events, Claim::end);
 
     private static final int POP_AT = 1;
     private static final int NAMES_AT = 2;

@@ -1,7 +1,6 @@
 package io.dotkv.commands;
 
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import java.util.List;
 
@@ -63,10 +62,6 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) {
         return verb.behavior(arguments) == Behavior.LATCHES;
     }
 
-    /** What nodes need to understand the command, and what it writes. */
-    public Feature feature() {
-        return verb.feature().and(TransferVerbs.featureOfData(verb, arguments));
-    }
 
     /** The keyspace notifications for the change that this command has made. */
     public List<KeyEvent> events(Executed executed) {

@@ -9,7 +9,6 @@ import static io.dotkv.commands.Verb.reader;
 import static io.dotkv.commands.Verb.writer;
 
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import java.util.List;
@@ -91,8 +90,7 @@ final class ListVerbs {
                     list.remove(end);
                     return Reply.of(end.value());
                 })
-                .removing(Kind.LIST)
-                .needing(Feature.COPY_CONTEXTS);
+                .removing(Kind.LIST);
     }
 
     private static @Nullable Element at(SlotElements list, Bytes word) {

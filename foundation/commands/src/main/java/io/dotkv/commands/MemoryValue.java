@@ -1,7 +1,6 @@
 package io.dotkv.commands;
 
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.KeyState;
@@ -68,9 +67,9 @@ public final class MemoryValue implements KeyState {
         return value;
     }
 
-    /** What a node needs to read a stored value. A node without that feature would take the value for a string. */
-    public static Feature featureOf(Bytes stored) {
-        return ValueFormat.featureOf(stored);
+    /** Whether a stored value is a stream, or a hash with a field that expires. Release 1.0.0 reads neither. */
+    public static boolean hasStreamOrFieldExpiry(Bytes stored) {
+        return ValueFormat.hasStreamOrFieldExpiry(stored);
     }
 
     /** Whether a stored hash with a field that expires may be somewhere within these bytes. */

@@ -7,7 +7,6 @@ import static io.dotkv.commands.Verb.reader;
 import static io.dotkv.commands.Verb.writer;
 
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.collections.CopyContext;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Element;
@@ -21,7 +20,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,9 +48,8 @@ final class TransferVerbs {
             reader(".page", -5, TransferVerbs::page),
             writer(".pop", -4, POPS, Verb.Events.NONE, TransferVerbs::pop),
             writer(".load", -5, FEEDS, TransferVerbs::eventsOfLoad, TransferVerbs::load),
-            reader(".pagetomove", 6, TransferVerbs::pageToMove).needing(Feature.COPY_CONTEXTS),
-            writer(".delmoved", 4, CHANGES, Verb.Events.DELETION, TransferVerbs::deleteMoved)
-                    .needing(Feature.COPY_CONTEXTS));
+            reader(".pagetomove", 6, TransferVerbs::pageToMove),
+            writer(".delmoved", 4, CHANGES, Verb.Events.DELETION, TransferVerbs::deleteMoved));
 
     private record Part(List<Element> elements, Bytes next) {
 
@@ -101,15 +98,6 @@ final class TransferVerbs {
 
     private TransferVerbs() {}
 
-    /** What the data of a transfer needs: a stream does, and a field with an expiry, which stands in its rank. */
-    static Feature featureOfData(Verb verb, List<Bytes> words) {
-        String kind = ALL.contains(verb) && !words.isEmpty() ? Argument.shown(words.getFirst()) : "";
-        boolean hasExpiringField = kind.equals("HASH")
-                && verb.equals(Verbs.LOAD)
-                && IntStream.iterate(4, at -> at < words.size(), at -> at + 3)
-                        .anyMatch(at -> !words.get(at).isEmpty());
-        return kind.equals("STREAM") || hasExpiringField ? Feature.REDIS_FAMILIES : Feature.NONE;
-    }
 
     static Kind kindOf(Bytes word) {
         try {

@@ -1,7 +1,6 @@
 package io.dotkv.commands;
 
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
@@ -73,9 +72,9 @@ final class ValueFormat {
         return Bytes.wrap(out.toByteArray());
     }
 
-    static Feature featureOf(Bytes stored) {
+    static boolean hasStreamOrFieldExpiry(Bytes stored) {
         int letter = stored.startsWith(MARK) && stored.length() > MARK.length() ? stored.array()[MARK.length()] : 0;
-        return letter == EXPIRING_HASH || letter == Kind.STREAM.letter() ? Feature.REDIS_FAMILIES : Feature.NONE;
+        return letter == EXPIRING_HASH || letter == Kind.STREAM.letter();
     }
 
     private static void writePart(ByteArrayOutputStream out, Bytes part) {

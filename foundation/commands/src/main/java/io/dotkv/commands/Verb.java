@@ -1,7 +1,6 @@
 package io.dotkv.commands;
 
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.collections.Kind;
 import java.util.List;
 import java.util.Objects;
@@ -49,7 +48,6 @@ public final class Verb {
     private @Nullable Latching latching;
     private @Nullable Kind removesFrom;
     private boolean inspects;
-    private Feature feature = Feature.NONE;
 
     private Verb(String name, int arity, Function<List<Bytes>, Behavior> behavior, Events events, Handler handler) {
         this.name = name;
@@ -92,15 +90,7 @@ public final class Verb {
         return removesFrom;
     }
 
-    /** Marks a verb that only nodes with a feature know. A cluster refuses it until all nodes have that feature. */
-    Verb needing(Feature needed) {
-        feature = feature.and(needed);
-        return this;
-    }
 
-    public Feature feature() {
-        return feature;
-    }
 
     /** The storage runs such a verb itself. */
     static Verb latch(String name, Latching.Action action, Latching.Target target) {

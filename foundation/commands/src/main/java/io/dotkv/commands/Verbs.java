@@ -1,6 +1,5 @@
 package io.dotkv.commands;
 
-import io.dotkv.kernel.Feature;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -64,29 +63,29 @@ public final class Verbs {
      * count. It replies with the highest count of the other members, and does not use its key.
      */
     public static final Verb REPORT_LOAD =
-            Verb.inspector(".reportload", 4, (_, _) -> Reply.NIL).needing(Feature.HOMES);
+            Verb.inspector(".reportload", 4, (_, _) -> Reply.NIL);
 
     /**
      * Has the storage refuse new commands for a moment, so that the home can move. It replies 1 when all programs there
      * have ended and their changes are durable, and otherwise 0. It does not use its key.
      */
     public static final Verb DRAIN =
-            Verb.inspector(".drain", 2, (_, _) -> Reply.NIL).needing(Feature.HOMES);
+            Verb.inspector(".drain", 2, (_, _) -> Reply.NIL);
 
     /**
      * Commits the undoable writes of its holder, all in one batch. It replies nil if they were undone, and is sent with
      * the key of the first.
      */
     public static final Verb COMMIT =
-            Verb.inspector(".commit", 5, (_, _) -> Reply.NIL).needing(Feature.HOMES);
+            Verb.inspector(".commit", 5, (_, _) -> Reply.NIL);
 
     /** Tells the storage that has committed a program that another replica has all of it. */
     public static final Verb REPLICATED =
-            Verb.inspector(".replicated", 3, (_, _) -> Reply.NIL).needing(Feature.HOMES);
+            Verb.inspector(".replicated", 3, (_, _) -> Reply.NIL);
 
     /** Replies with the writes of some committed programs that wait for a second replica. It does not use its key. */
     public static final Verb UNREPLICATED =
-            Verb.inspector(".unreplicated", 2, (_, _) -> Reply.NIL).needing(Feature.HOMES);
+            Verb.inspector(".unreplicated", 2, (_, _) -> Reply.NIL);
 
     private static final LinkedHashMap<String, Verb> BY_NAME = new LinkedHashMap<>();
 
@@ -106,10 +105,7 @@ public final class Verbs {
                         RangeVerbs.ALL,
                         ListVerbs.ALL,
                         ListSearchVerbs.ALL,
-                        ScanVerbs.ALL)
-                .flatMap(List::stream)
-                .forEach(verb -> BY_NAME.put(verb.name(), verb));
-        Stream.of(
+                        ScanVerbs.ALL,
                         FieldExpiryVerbs.ALL,
                         BitVerbs.ALL,
                         HyperLogLogVerbs.ALL,
@@ -121,7 +117,7 @@ public final class Verbs {
                         StreamPendingVerbs.ALL,
                         StreamInfoVerbs.ALL)
                 .flatMap(List::stream)
-                .forEach(verb -> BY_NAME.put(verb.name(), verb.needing(Feature.REDIS_FAMILIES)));
+                .forEach(verb -> BY_NAME.put(verb.name(), verb));
     }
 
     // The verbs of which other modules make commands.

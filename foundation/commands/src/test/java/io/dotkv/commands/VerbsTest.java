@@ -6,8 +6,6 @@ import io.dotkv.commands.testkit.CommandForms;
 import io.dotkv.commands.testkit.RandomCommands;
 import io.dotkv.commands.testkit.StreamForms;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
-import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.KeyState;
@@ -214,31 +212,13 @@ class VerbsTest {
         assertThat(editOf(key.value, "ltrim", 1, 0).clears()).isTrue();
     }
 
-    /** A node takes a verb that it does not know for a malformed call. The numbers are those of the releases. */
+    /** A node takes a verb that it does not know for a malformed call. */
     @Test
-    void noVerbClaimsAFormatWhoseReleaseLacksIt() {
-        assertThat(Stream.of(4, 5, 6)
-                        .map(format -> Verbs.all().stream()
-                                .filter(verb -> verb.feature().isIn(format))
-                                .count()))
-                .as("a new verb names the feature that it needs, with Verb.needing")
-                .containsExactly(114L, 173L, 184L);
+    void theLastReleaseKnowsEveryVerb() {
+        assertThat(Verbs.all())
+                .as("a new verb needs a Feature, without which no coordinator sends it")
+                .hasSize(184);
     }
 
-    @Test
-    void aTransferNeedsTheFeatureOfItsData() {
-        assertThat(Stream.of(".describe STREAM", ".load HASH 1 0 a  1 b time 2").map(VerbsTest::commandOf))
-                .extracting(Command::feature)
-                .containsOnly(Feature.REDIS_FAMILIES);
-        assertThat(Stream.of(".describe", "set STREAM", ".load HASH 1 0 a  1").map(VerbsTest::commandOf))
-                .extracting(Command::feature)
-                .containsOnly(Feature.NONE);
-    }
 
-    @Test
-    void aVerbKeepsItsOwnFeatureInAnOlderFamily() {
-        Verb verb = Verb.reader("later", 2, (_, _) -> Reply.NIL).needing(Feature.REGIONS);
-        assertThat(Command.of(verb.needing(Feature.RENEWALS), Key.of("k")).feature())
-                .isEqualTo(Feature.REGIONS);
-    }
 }

@@ -36,7 +36,7 @@ public record Leaf(
     public static final Comparator<Leaf> NEWEST_FIRST =
             Comparator.comparing(Leaf::time).thenComparing(Leaf::dot).reversed();
 
-    /* A node of format 2 passes a leaf on without its renewal, so the expiry decides between two that have none. */
+    /* A folder of format 2 has leaves without their renewals, so the expiry decides between two that have none. */
     private static final Comparator<Leaf> LAST_RENEWED = Comparator.comparing(
                     Leaf::renewal, Comparator.nullsFirst(Comparator.<Renewal>naturalOrder()))
             .thenComparingLong(leaf -> leaf.expiresMillis == 0 ? Long.MAX_VALUE : leaf.expiresMillis);

@@ -31,7 +31,6 @@ final class DataFolder {
     static void prepare(NodeSettings settings) throws IOException {
         check(settings);
         new DataFolder(settings).makePrivate();
-        FolderFormat.raise(settings);
     }
 
     /** Only reads. */

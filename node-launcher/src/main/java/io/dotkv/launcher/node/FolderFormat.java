@@ -43,6 +43,11 @@ final class FolderFormat {
         }
     }
 
+    /** Whether this release has used the folder of the cluster layer before. */
+    static boolean isCurrent(Path data) throws IOException {
+        return read(file(data, Service.CLUSTER)) == CURRENT;
+    }
+
     /** Records the current format for the layers of this process, before they write anything in it. */
     static void raise(NodeSettings settings) throws IOException {
         for (Service layer : LAYERS) {

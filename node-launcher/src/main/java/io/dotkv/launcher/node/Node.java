@@ -90,6 +90,8 @@ final class Node {
         }
         this.layers = new Layers(settings, ports, metrics, this::fail);
         try {
+            UpgradeCheck.run(settings, ports.channels());
+            FolderFormat.raise(settings);
             layers.build();
             this.server = new NodeServer(
                     new ServerSettings(

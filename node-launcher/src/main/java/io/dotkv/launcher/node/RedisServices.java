@@ -84,7 +84,6 @@ final class RedisServices {
         this.register = new SettingsRegister(
                 layers.members(),
                 ports.scheduler(),
-                Objects.requireNonNull(layers.replication())::lacks,
                 choice.strictDatabase(),
                 choice.caches());
         CommandTable commands = new CommandTable();

@@ -68,6 +68,7 @@ class DataFolderTest {
 
         Started(NodeSettings settings) throws IOException {
             DataFolder.prepare(settings);
+ FolderFormat.raise(settings);
             ports = new Ports(
                     1,
                     settings.wireCompression(),

@@ -13,7 +13,6 @@ import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
@@ -94,8 +93,6 @@ public final class SimulatedRedis implements AutoCloseable {
     private final Set<Integer> redelivering;
     private final List<UnconfirmedPops> unconfirmed = new ArrayList<>();
     private boolean areBusesStalled;
-    private boolean isUpgrading;
-    private boolean lacksFormats;
     private Predicate<Command> isLost = _ -> false;
     private Predicate<Command> isDelayed = _ -> false;
     private Duration delay = Duration.ZERO;
@@ -171,15 +168,7 @@ public final class SimulatedRedis implements AutoCloseable {
         settings = new KeyspaceSettings(number, settings.caches(), settings.strictOptions());
     }
 
-    /** From now on, the sessions believe that the cluster has a node of an older format. */
-    public void beginUpgrade() {
-        isUpgrading = true;
-    }
 
-    /** From now on, the sessions lack the formats of their peers, in a cluster that has finished its upgrade. */
-    public void forgetFormats() {
-        lacksFormats = true;
-    }
 
     /** From now on, a call with such a command has an unknown outcome. */
     public void loseCommands(Predicate<Command> chosen) {
@@ -322,15 +311,7 @@ public final class SimulatedRedis implements AutoCloseable {
             return settings;
         }
 
-        @Override
-        public boolean lacks(Feature feature) {
-            return (isUpgrading || lacksFormats) && !feature.isIn(Feature.UNANNOUNCED_FORMAT);
-        }
 
-        @Override
-        public boolean lacksFamiliesForSure() {
-            return isUpgrading;
-        }
     }
 
     private final class Stalling implements ClientInterceptor {

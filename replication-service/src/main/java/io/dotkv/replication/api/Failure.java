@@ -1,5 +1,6 @@
 package io.dotkv.replication.api;
 
+import io.dotkv.cluster.api.ClusterMessages;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.NodeId;
 import java.util.List;
@@ -174,5 +175,11 @@ public record Failure(Reason reason, String message, Detail detail) {
         DENIED,
         /** Something that should not happen; the node's log has the details. */
         INTERNAL
+    }
+
+    /** The refusal of every request while members run a release that this build cannot work with. */
+    public static Failure besideTooOld(List<NodeId> members) {
+        return new Failure(
+                Reason.UPGRADE_UNFINISHED, "Nothing was done, because " + ClusterMessages.tooOld(members) + ".");
     }
 }

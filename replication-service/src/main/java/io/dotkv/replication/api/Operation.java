@@ -2,7 +2,6 @@ package io.dotkv.replication.api;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.Access.Role;
 import io.dotkv.storage.api.Mutation;
@@ -50,10 +49,6 @@ public sealed interface Operation<R>
         return false;
     }
 
-    /** What all nodes must have before the {@link UpgradeGate} lets the operation pass. */
-    default Feature feature() {
-        return access().stream().anyMatch(access -> access.database() != 0) ? Feature.REDIS_FAMILIES : Feature.NONE;
-    }
 
     /** Names a write for retries; empty if nothing does. */
     default String requestId() {

@@ -5,8 +5,6 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Verbs;
-import io.dotkv.kernel.DatabaseKeys;
-import io.dotkv.kernel.Feature;
 import io.dotkv.storage.api.Requests;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -87,15 +85,7 @@ public record RunCommands(
         return commands.stream().map(RunCommands::accessOf).toList();
     }
 
-    @Override
-    public Feature feature() {
-        return commands.stream().map(RunCommands::featureOf).reduce(Feature.NONE, Feature::and);
-    }
 
-    static Feature featureOf(Command command) {
-        return command.feature()
-                .and(DatabaseKeys.databaseOf(command.key()) == 0 ? Feature.NONE : Feature.REDIS_FAMILIES);
-    }
 
     /** What a command needs. */
     public static Access accessOf(Command command) {

@@ -1,7 +1,6 @@
 package io.dotkv.replication.api;
 
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.replication.api.Access.Role;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.KeySpace;
@@ -47,7 +46,7 @@ public sealed interface StrictOperation<R> extends Operation<R> {
 
         /**
          * Reads a stamp for each key: a number that is another after each change of the key, also if the key is absent
-         * again. The verdict has none while a node of an earlier release proposes.
+         * again. 
          */
         public static Transact stampsOf(List<Bytes> keys, long deadlineNanos) {
             List<Transaction.Condition> named = keys.stream()
@@ -153,11 +152,6 @@ public sealed interface StrictOperation<R> extends Operation<R> {
         public List<Access> access() {
             return List.of(role.anywhere());
         }
-
-        @Override
-        public Feature feature() {
-            return Feature.REDIS_FAMILIES;
-        }
     }
 
     /** Replaces the catalog if it still has a version, which is 0 without libraries. Says whether it did. */
@@ -166,11 +160,6 @@ public sealed interface StrictOperation<R> extends Operation<R> {
         @Override
         public List<Access> access() {
             return List.of(Role.ADMIN.anywhere());
-        }
-
-        @Override
-        public Feature feature() {
-            return Feature.REDIS_FAMILIES;
         }
     }
 }

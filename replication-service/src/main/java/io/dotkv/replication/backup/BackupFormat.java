@@ -2,7 +2,6 @@ package io.dotkv.replication.backup;
 
 import io.dotkv.commands.MemoryValue;
 import io.dotkv.kernel.DatabaseKeys;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.ElementRows;
@@ -34,15 +33,6 @@ public final class BackupFormat {
 
     private BackupFormat() {}
 
-    /** What all nodes of a cluster need to take rows of a format. */
-    static Feature featureOf(int format) {
-        return switch (format) {
-            case LONG_VALUES -> Feature.WIDE_PAGES.and(Feature.LONG_MEMBERS);
-            case PAGED_STRINGS -> Feature.PAGED_STRINGS;
-            case REDIS_FAMILIES -> Feature.REDIS_FAMILIES;
-            default -> Feature.NONE;
-        };
-    }
 
     static int of(List<KeyedRow> rows) {
         if (rows.stream().flatMap(saved -> saved.row().leaves().stream()).anyMatch(BackupFormat::isOfLongValue)) {
@@ -77,7 +67,7 @@ public final class BackupFormat {
             return (isCatalog || saved.key().bytes().startsWith(KeySpace.KEYS.prefix()))
                     && Proposal.newest(List.of(saved.row())).stream()
                             .flatMap(newest -> newest.group().entries().values().stream())
-                            .anyMatch(entry -> isCatalog || MemoryValue.featureOf(entry.value()) != Feature.NONE);
+                            .anyMatch(entry -> isCatalog || MemoryValue.hasStreamOrFieldExpiry(entry.value()));
         } catch (MalformedException _) {
             // A restore refuses the row in any format.
             return false;

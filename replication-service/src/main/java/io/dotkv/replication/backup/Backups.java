@@ -2,6 +2,7 @@ package io.dotkv.replication.backup;
 
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.replication.api.BackupOperation;
@@ -12,7 +13,6 @@ import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.RestoreJob;
 import io.dotkv.replication.api.Result;
-import io.dotkv.replication.api.UpgradeGate;
 import io.dotkv.replication.coordinate.JoinedRow;
 import io.dotkv.replication.coordinate.PendingRead;
 import io.dotkv.replication.coordinate.RequestPorts;
@@ -141,17 +141,17 @@ public final class Backups {
         return Result.then(
                 topologyOf(next.clusterId()),
                 topology -> BackupFormat.of(next.rows()) > maxFormat(topology)
-                        ? Result.refused(UpgradeGate.refusal(
-                                "The restore of these rows", BackupFormat.featureOf(maxFormat(topology) + 1)))
+                        ? Result.refused(new Failure(
+                                Failure.Reason.UPGRADE_UNFINISHED,
+                                "The restore of these rows needs all nodes to run format "
+                                        + Feature.WIDE_PAGES.firstFormat() + "; finish the upgrade. Nothing was done."))
                         : new RestoreCall(next, port, keys).start());
     }
 
     private static int maxFormat(Topology topology) {
-        int format = BackupFormat.LONG_VALUES;
-        while (format > BackupFormat.COLLECTIONS && !topology.supports(BackupFormat.featureOf(format))) {
-            format--;
-        }
-        return format;
+        return topology.supports(Feature.WIDE_PAGES) && topology.supports(Feature.LONG_MEMBERS)
+                ? BackupFormat.LONG_VALUES
+                : BackupFormat.PAGED_STRINGS;
     }
 
     private CompletionStage<Result<Topology>> topologyOf(String clusterId) {

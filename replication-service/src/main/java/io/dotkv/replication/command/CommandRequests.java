@@ -4,11 +4,9 @@ import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Latching;
-import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.DatabaseKeys;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.collections.ElementRows;
@@ -37,7 +35,6 @@ public final class CommandRequests {
      */
     private static final Key COMMON = Key.of("\0common latch");
 
-    private static final Result<Executed> NO_NOTE = new Result.Done<>(new Executed(Reply.NIL, Executed.Effect.NONE, 0));
 
     private final RequestPorts port;
     private final LagCheck lag;
@@ -56,13 +53,12 @@ public final class CommandRequests {
 
     public CompletionStage<Result<List<Result<Executed>>>> run(RunCommands asked) {
         Topology topology = port.topology().get();
-        boolean isShared = topology != null && topology.supports(Feature.SHARED_COMMANDS);
         List<Command> commands = new ArrayList<>(asked.commands().size());
         for (Command command : asked.commands()) {
             if (!ElementRows.mayOwn(command.key())) {
                 break;
             }
-            commands.add(command.isLatchOperation() ? onItsLatch(command, isShared) : command);
+            commands.add(command.isLatchOperation() ? onItsLatch(command) : command);
         }
         if (commands.isEmpty()) {
             return Result.refused(new Failure(
@@ -70,26 +66,8 @@ public final class CommandRequests {
                     "The command was not done: its key must have at most " + ElementRows.MAX_OWNER_BYTES
                             + " bytes, and must not begin with the reserved bytes " + Key.RESERVED + "."));
         }
-        if (!isShared && commands.getFirst().isLatchOperation()) {
-            // Older nodes keep no notes, and a renewal there waits for its latch. So a program must know which latches
-            // it has.
-            if (!asked.commands().getFirst().arguments().isEmpty()) {
-                return Result.done(Collections.nCopies(commands.size(), NO_NOTE));
-            } else if (!asked.isFollowUp()) {
-                commands = commands.subList(0, 1);
-            }
-        }
-        RunCommands operation = new RunCommands(
-                commands,
-                asked.level(),
-                asked.id(),
-                asked.holder(),
-                asked.instantMillis(),
-                isShared ? asked.staged() : null,
-                asked.mayBeRetry(),
-                asked.isRetry(),
-                asked.deadlineNanos());
-        if (topology == null || !isShared) {
+        RunCommands operation = asked.with(commands, asked.id(), asked.holder());
+        if (topology == null) {
             return runner.run(new CommandSequence(operation, 1));
         }
         TopologyTargets targets = new TopologyTargets(topology, operation.level(), lag);
@@ -142,10 +120,9 @@ public final class CommandRequests {
     }
 
     /**
-     * A client's roles are checked for a key, while a replica is told the name of the latch. Nodes without shared
-     * commands renew a latch by taking it again.
+     * A client's roles are checked for a key, while a replica is told the name of the latch. 
      */
-    private static Command onItsLatch(Command command, boolean isShared) {
+    private static Command onItsLatch(Command command) {
         Latching latching = command.verb().latching();
         Verb verb = latching.onKey();
         Key key = switch (latching.target()) {
@@ -155,9 +132,7 @@ public final class CommandRequests {
                         DatabaseKeys.databaseOf(command.key()), KeySpace.groupOf(DatabaseKeys.nameOf(command.key()))));
             case COMMON -> COMMON;
         };
-        return verb.equals(Verbs.RENEW) && !isShared
-                ? Command.of(Verbs.HOLD, key)
-                : new Command(verb, key, command.arguments());
+        return new Command(verb, key, command.arguments());
     }
 
     /**

@@ -4,7 +4,6 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.replication.api.Consistency;
@@ -49,7 +48,7 @@ public final class ProgramResend {
     /** Called several times a second. */
     public void tick(Topology topology) {
         ReplicaClient own = topology.all().getFirst();
-        if (!own.isOwn() || !topology.supports(Feature.HOMES) || !isRunning.compareAndSet(false, true)) {
+        if (!own.isOwn()  || !isRunning.compareAndSet(false, true)) {
             return;
         }
         own.execute(callOf(ProgramCommands.LIST_UNREPLICATED, topology), outcome -> {

@@ -1,6 +1,5 @@
 package io.dotkv.replication.coordinate;
 
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.Operation;
@@ -32,7 +31,7 @@ public final class KeyCatchUp {
     /** @param requestId empty if no earlier attempt is looked for */
     private KeyCatchUp(Key key, String requestId, QuorumCopy copy, Topology topology, RequestPorts port) {
         this.key = key;
-        this.requestId = topology.supports(Feature.RANKED_ATTEMPTS) ? requestId : "";
+        this.requestId = requestId;
         this.copy = copy;
         this.topology = topology;
         this.port = port;

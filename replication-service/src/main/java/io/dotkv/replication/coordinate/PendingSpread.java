@@ -1,7 +1,6 @@
 package io.dotkv.replication.coordinate;
 
 import io.dotkv.kernel.Delta;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.Failure;
@@ -188,8 +187,7 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
     }
 
     private Requests.Apply callOf(Delta delta) {
-        String requestId =
-                targets.topology().supports(Feature.HOMES) ? WriteId.toSend(request.requestId()) : request.requestId();
+        String requestId = WriteId.toSend(request.requestId());
         return new Requests.Apply(targets.topology().placement(), delta, requestId, untilNanos);
     }
 

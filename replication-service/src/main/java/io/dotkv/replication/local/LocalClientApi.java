@@ -1,7 +1,6 @@
 package io.dotkv.replication.local;
 
 import io.dotkv.kernel.DatabaseKeys;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.replication.api.AdminOperation;
@@ -20,10 +19,8 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.ScrubReport;
 import io.dotkv.replication.api.StrictOperation;
-import io.dotkv.replication.api.UpgradeGate;
 import io.dotkv.replication.backup.BackupOperations;
 import io.dotkv.replication.feed.FeedOperations;
-import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.strict.GroupScan;
 import io.dotkv.replication.strict.LockOperations;
 import io.dotkv.replication.strict.StrictOperations;
@@ -61,15 +58,10 @@ public final class LocalClientApi implements ClientApi {
     @Override
     @SuppressWarnings("unchecked") // The type of an operation determines that of its result.
     public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
-        int format = layer.format();
-        Operation<?> passed = UpgradeGate.supportedPart(operation, format);
-        if (passed == null) {
-            return Result.refused(
-                    layer.supports(Feature.NONE)
-                            ? UpgradeGate.refusal(operation, format)
-                            : FailureMessages.noCluster("The request"));
-        }
-        return (CompletionStage<Result<R>>) begin(context.caller(), passed);
+        Failure waits = layer.unfinishedUpgrade();
+        return waits == null || operation instanceof Operation.Authorize || operation instanceof Operation.Session
+                ? (CompletionStage<Result<R>>) begin(context.caller(), operation)
+                : Result.refused(waits);
     }
 
     private CompletionStage<?> begin(Principal caller, Operation<?> operation) {

@@ -1,19 +1,21 @@
 package io.dotkv.replication.local;
 
 import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.ClusterMessages;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.commands.Executed;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Subscription;
 import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Evictions;
+import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.KeyContent;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.PlainValues;
@@ -62,6 +64,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The local replication layer. It coordinates requests over the storages of the cluster. It also assigns the own
@@ -72,6 +76,7 @@ import org.jspecify.annotations.Nullable;
  * own.
  */
 public final class LocalReplication implements Replication, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalReplication.class);
     private static final long LOOK_NANOS = 250_000_000;
 
     private final RequestCounters counters = new RequestCounters();
@@ -91,6 +96,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     private final Subscription watch;
     private @Nullable ClusterView newestView;
     private volatile @Nullable Topology topology;
+    private volatile @Nullable Failure unfinishedUpgrade;
 
     /**
      * A layer that begins to work at once.
@@ -169,6 +175,9 @@ public final class LocalReplication implements Replication, AutoCloseable {
     }
 
     private void viewed(ClusterView view) {
+        if (waitsForUpgrade(view)) {
+            return;
+        }
         newestView = view;
         Optional<Topology> newer = topologies.of(view);
         newer.ifPresent(current -> links.viewed(view, current));
@@ -337,22 +346,26 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return current != null && current.isRegionFilling();
     }
 
-    /** Whether a cluster has formed, and all its members have a feature. */
-    public boolean supports(Feature feature) {
-        Topology current = topology;
-        return current != null && current.supports(feature);
+
+
+    /** Why the layer has not begun to work, if members are too old for it; otherwise null. */
+    @Nullable
+    Failure unfinishedUpgrade() {
+        return unfinishedUpgrade;
     }
 
-    /** Whether a cluster has formed, and one of its members lacks a feature. */
-    public boolean lacks(Feature feature) {
-        Topology current = topology;
-        return current != null && !current.supports(feature);
-    }
-
-    /** The lowest format among the members. It is unknown until a cluster has formed. */
-    int format() {
-        Topology current = topology;
-        return current == null ? Feature.UNKNOWN_FORMAT : current.format();
+    /**
+     * Whether the layer has to wait for members that are too old. It neither assigns its storage nor calls another
+     * meanwhile, because they would misread its rows. No such member is admitted later, so a working layer never waits.
+     */
+    private boolean waitsForUpgrade(ClusterView view) {
+        List<NodeId> tooOld = topology == null ? view.tooOld() : List.of();
+        Failure now = tooOld.isEmpty() ? null : Failure.besideTooOld(tooOld);
+        if (now != null && !now.equals(unfinishedUpgrade)) {
+            LOG.warn("This node does not serve yet, because {}.", ClusterMessages.tooOld(tooOld));
+        }
+        unfinishedUpgrade = now;
+        return now != null;
     }
 
     /** The settings of the databases; those of a new cluster before one has formed. */

@@ -4,7 +4,6 @@ import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.state.RetirementChange;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.ReplicationPorts;
@@ -130,10 +129,7 @@ public final class RetirementWork {
      */
     private void afterFallbacks(RetirementDecision.Target target, LongFunction<RetirementChange> step) {
         Topology current = Objects.requireNonNull(topology);
-        if (!current.keepers().isEmpty() && !current.supports(Feature.FENCED_HINTS)) {
-            end(false);
-            return;
-        }
+        
         Agreement agreement = current.agreement();
         Runnable fence = () -> askFallbacks(
                 current,

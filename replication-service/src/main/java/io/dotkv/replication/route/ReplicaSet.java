@@ -34,8 +34,8 @@ final class ReplicaSet {
     /** The replicas that serve the requests of this node's region, see {@link Regions#serving}. */
     private record Local(List<NodeId> current, List<NodeId> next, List<ReplicaClient> ranked) {}
 
-    /** @param isRotated whether the first in the order of commands changes from partition to partition */
-    ReplicaSet(Topology topology, PartitionId partition, boolean isRotated) {
+    
+    ReplicaSet(Topology topology, PartitionId partition) {
         this.layout = topology.layout();
         this.placement = layout.placementOf(partition);
         this.readers = layout.readersOf(partition).size();
@@ -50,7 +50,8 @@ final class ReplicaSet {
         Comparator<ReplicaClient> ownFirst = Comparator.comparing(replica -> !replica.isOwn());
         Arrays.sort(replicas, 0, readers, ownFirst);
         Arrays.sort(replicas, readers, replicas.length, ownFirst);
-        int turn = isRotated ? partition.number() : 0;
+        // The first replica in the order of commands changes from partition to partition.
+        int turn = partition.number();
         this.ranked = rank(topology, placement.readers(), turn);
         Regions regions = topology.agreement().state().regions();
         this.local = regions.isOn()

@@ -76,25 +76,15 @@ public final class TokenCodec {
 
     private final byte[] cluster;
     private final ThreadLocal<Mac> macs;
-    private final boolean writesTimes;
 
     public TokenCodec(String clusterId, Bytes clusterKey) {
         cluster = Arrays.copyOf(HexFormat.of().parseHex(clusterId), CLUSTER_BYTES);
         SecretKeySpec key = new SecretKeySpec(clusterKey.array(), "HmacSHA256");
         macs = ThreadLocal.withInitial(() -> newMac(key));
-        writesTimes = false;
+        
     }
 
-    private TokenCodec(TokenCodec other, boolean writesTimes) {
-        this.cluster = other.cluster;
-        this.macs = other.macs;
-        this.writesTimes = writesTimes;
-    }
 
-    /** The same codec, whose contexts tell a time or do not. It reads both sorts. */
-    TokenCodec writingTimes(boolean writes) {
-        return writes == writesTimes ? this : new TokenCodec(this, writes);
-    }
 
     /** A token that is not taken, with the reason. */
     public static final class RefusedException extends Exception {
@@ -112,7 +102,7 @@ public final class TokenCodec {
 
     /** The context of a key with these leaves, of which the client is shown those that the context covers. */
     public ContextToken context(PartitionId partition, DotSet context, List<Leaf> leaves) {
-        DotSet shown = writesTimes && PlainLeaves.haveTypeBeside(leaves)
+        DotSet shown = PlainLeaves.haveTypeBeside(leaves)
                 ? Row.dotsOf(leaves).intersect(context)
                 : null;
         return context(partition, context, Leaf.newestTime(leaves), shown);
@@ -124,14 +114,14 @@ public final class TokenCodec {
     }
 
     private ContextToken context(PartitionId partition, DotSet context, HybridTime newest, @Nullable DotSet shown) {
-        ByteWriter writer = begin(writesTimes ? TIMED_CONTEXT : CONTEXT, 56);
+        ByteWriter writer = begin(TIMED_CONTEXT, 56);
         writeHead(writer, partition, newest);
         Encoding.writeDotSet(writer, context);
         String listed = finishContext(writer, shown);
         if (listed.length() <= MAX_LISTED_CHARACTERS) {
             return new ContextToken(listed);
         }
-        ByteWriter ranged = begin(writesTimes ? TIMED_RANGED_CONTEXT : RANGED_CONTEXT, 256);
+        ByteWriter ranged = begin(TIMED_RANGED_CONTEXT, 256);
         writeHead(ranged, partition, newest);
         BootRanges.write(ranged, context);
         return new ContextToken(finishContext(ranged, shown));
@@ -151,9 +141,7 @@ public final class TokenCodec {
 
     private void writeHead(ByteWriter writer, PartitionId partition, HybridTime newest) {
         writer.writeVarint(partition.number());
-        if (writesTimes) {
-            writer.writeVarint(newest.packed());
-        }
+        writer.writeVarint(newest.packed());
     }
 
     /**

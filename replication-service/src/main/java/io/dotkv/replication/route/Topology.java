@@ -69,7 +69,7 @@ public final class Topology {
         this.hasRegions = agreement.state().regions().isOn();
         this.agreement = agreement;
         this.partitioning = new Partitioning(agreement.layout().partitions());
-        this.tokens = tokens.writingTimes(Feature.RANKED_ATTEMPTS.isIn(format));
+        this.tokens = tokens;
         this.all = ownFirst(agreement.nodes(), replicas);
         this.byNode = new LinkedHashMap<>(replicas);
         this.sets = new ReplicaSet[partitioning.partitions()];
@@ -78,18 +78,14 @@ public final class Topology {
                         .filter(RegisteredMember::isFallback)
                         .map(member -> new Fallback(replica, member.fallback())))
                 .toList();
-        this.homeOrder = Feature.HOMES.isIn(format)
-                ? agreement.homeOrder(region).stream().map(replicas::get).toList()
-                : List.of();
+        this.homeOrder = agreement.homeOrder(region).stream().map(replicas::get).toList();
     }
 
     private ReplicaSet setOf(PartitionId partition) {
         ReplicaSet set = sets[partition.number()];
         if (set == null) {
-            boolean isRotated = supports(Feature.SHARED_COMMANDS)
-                    || layout().placementOf(partition).readers().length
-                            < agreement.state().members().size();
-            set = new ReplicaSet(this, partition, isRotated);
+            
+            set = new ReplicaSet(this, partition);
             sets[partition.number()] = set;
         }
         return set;

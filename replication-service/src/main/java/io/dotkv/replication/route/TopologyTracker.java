@@ -86,12 +86,10 @@ public final class TopologyTracker {
         return lowest;
     }
 
-    /** Only the storage shows the format of a node that announces none. It can also be older than the cluster layer. */
+    /** The storage of a split node can be older than its cluster layer, which announces the format. */
     private static int formatOf(Member member, Storage storage) {
         int shown = storage.format();
-        return shown == Feature.UNKNOWN_FORMAT
-                ? member.format()
-                : Math.min(shown, Math.max(member.format(), Feature.UNANNOUNCED_FORMAT));
+        return shown == Feature.UNKNOWN_FORMAT ? member.format() : Math.min(shown, member.format());
     }
 
     private static String zoneOf(Agreement agreement, NodeId node) {

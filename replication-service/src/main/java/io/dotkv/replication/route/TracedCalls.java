@@ -53,7 +53,6 @@ public final class TracedCalls {
             case PaxosCall.Accept _ -> "accept";
             case PaxosCall.Drain _ -> "drain";
             case PaxosCall.Remove _ -> "remove";
-            case PaxosCall.Probe _ -> "probe";
             case PaxosCall.Await _ -> "await";
         };
     }

@@ -1,6 +1,5 @@
 package io.dotkv.replication.strict;
 
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
@@ -63,7 +62,7 @@ final class ReceiptArchiver {
         Transaction.Forget forget = new Transaction.Forget(afterVersion, chosen.version());
         List<Receipt> receipts =
                 chosen.receipts().stream().filter(forget::covers).toList();
-        if (receipts.size() < LEAST_RECEIPTS || !(chosen.hasPages() || keys.supports(Feature.RECEIPT_PAGES))) {
+        if (receipts.size() < LEAST_RECEIPTS ) {
             return Result.done(false);
         }
         Topology topology = Objects.requireNonNull(keys.port().topology().get());

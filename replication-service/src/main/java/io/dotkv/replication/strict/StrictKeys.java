@@ -1,6 +1,5 @@
 package io.dotkv.replication.strict;
 
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
@@ -64,9 +63,8 @@ public final class StrictKeys {
         long nowNanos = port.clock().monotonicNanos();
         long leftNanos =
                 Math.min(deadlineNanos - nowNanos, TimeUnit.MILLISECONDS.toNanos(TransactionId.KEEP_MILLIS) / 3);
-        TransactionId storable = id.user() == 0 || supports(Feature.USERS_IN_RECEIPTS) ? id : id.ofUser("");
         CompletionStage<Result<Chosen>> result =
-                call(new StrictCall(row, transaction, storable, false, nowNanos + leftNanos));
+                call(new StrictCall(row, transaction, id, false, nowNanos + leftNanos));
         if (!transaction.isRead()) {
             var _ = result.thenAccept(ended -> archiver.written(row, ended));
         }
@@ -83,10 +81,6 @@ public final class StrictKeys {
         return topology != null && topology.hasRegions();
     }
 
-    boolean supports(Feature feature) {
-        Topology topology = port.topology().get();
-        return topology != null && topology.supports(feature);
-    }
 
     private CompletionStage<Result<Chosen>> call(StrictCall call) {
         Function<String, Failure> refusal = port.admit(call.transaction().sizeBytes(), call.deadlineNanos());

@@ -34,16 +34,15 @@ class TokenCodecTest {
     private final TokenCodec codec = new TokenCodec(CLUSTER, key(1));
 
     @Test
-    void aContextTellsItsTimeOnceAllNodesCanReadIt() throws Exception {
+    void aContextTellsItsTime() throws Exception {
         DotSet dots = DotSet.upTo(new Actor(1, 1), 9);
         HybridTime time = HybridTime.ofMillis(1_800_000_000_000L);
-        for (boolean tells : List.of(false, true)) {
-            ContextToken token = codec.writingTimes(tells).context(PARTITION, dots, time);
-            TokenCodec.Decoded decoded =
-                    codec.decode(new Mutation.Replace<>(Optional.empty(), Optional.of(token)), PARTITION);
-            assertThat(decoded.mutation().context()).contains(dots);
-            assertThat(decoded.readTime()).isEqualTo(tells ? Optional.of(time) : Optional.empty());
-        }
+        ContextToken token = codec.context(PARTITION, dots, time);
+        TokenCodec.Decoded decoded =
+                codec.decode(new Mutation.Replace<>(Optional.empty(), Optional.of(token)), PARTITION);
+
+        assertThat(decoded.mutation().context()).contains(dots);
+        assertThat(decoded.readTime()).contains(time);
     }
 
     @Test

@@ -41,32 +41,26 @@ class TopologyTrackerTest {
 
     @Test
     void aMemberThatWasNeverReachedHasTheFormatThatItAnnounced() {
-        assertThat(format(0, 0)).isZero();
-        assertThat(format(5, 0)).isEqualTo(5);
+        assertThat(format(6, 0)).isEqualTo(6);
     }
 
-    @Test
-    void aMemberThatAnnouncesNothingIsKnownByItsStorage() {
-        assertThat(format(0, 2)).isEqualTo(2);
-        assertThat(format(0, 4)).isEqualTo(4);
-    }
 
     @Test
     void aSplitNodeHasTheFormatOfItsOlderProcess() {
-        assertThat(format(5, 4)).isEqualTo(4);
-        assertThat(format(0, 5)).isEqualTo(4);
-        assertThat(format(5, 5)).isEqualTo(5);
+        assertThat(format(7, 6)).isEqualTo(6);
+ assertThat(format(6, 7)).isEqualTo(6);
+ assertThat(format(7, 7)).isEqualTo(7);
     }
 
     @Test
     void aTopologyKeepsItsAnswerAndIsReplacedWhenAStorageShowsAnotherFormat() {
-        shown = 4;
+        shown = 6;
         Topology mixed = tracker.of(formed).orElseThrow();
         assertThat(tracker.hasOtherFormat(formed)).isFalse();
-        shown = 5;
+        shown = 7;
         assertThat(tracker.hasOtherFormat(formed)).isTrue();
-        assertThat(tracker.of(formed).orElseThrow().supports(Feature.SHARED_COMMANDS))
+        assertThat(tracker.of(formed).orElseThrow().supports(Feature.WIDE_PAGES))
                 .isTrue();
-        assertThat(mixed.supports(Feature.SHARED_COMMANDS)).isFalse();
+        assertThat(mixed.supports(Feature.WIDE_PAGES)).isFalse();
     }
 }

@@ -12,9 +12,8 @@ import java.util.List;
  * What became of a pipeline. Only its last request may change anything.
  *
  * @param words the numbers, strings and nils of all replies; of a failure, its text
- * @param mayStayTwice whether a second attempt may have run that no replica settles, as during an upgrade
  */
-public record PipelineAnswer(Ending ending, List<String> words, boolean mayStayTwice) {
+public record PipelineAnswer(Ending ending, List<String> words) {
 
     public static final String NIL = "nil";
     public static final PipelineAnswer NONE = new PipelineAnswer(Ending.UNKNOWN, List.of("no answer"));
@@ -26,13 +25,7 @@ public record PipelineAnswer(Ending ending, List<String> words, boolean mayStayT
         UNKNOWN
     }
 
-    public PipelineAnswer(Ending ending, List<String> words) {
-        this(ending, words, false);
-    }
 
-    public PipelineAnswer perhapsTwice() {
-        return new PipelineAnswer(ending, words, ending != Ending.NOT_APPLIED);
-    }
 
     public static PipelineAnswer of(List<Reply> replies) {
         List<String> words = new ArrayList<>();

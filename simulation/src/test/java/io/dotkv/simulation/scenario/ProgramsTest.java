@@ -8,7 +8,6 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.Clock;
@@ -29,9 +28,7 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.local.LocalClientApi;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
-import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.store.EngineKeys;
 import java.util.ArrayList;
@@ -53,7 +50,6 @@ class ProgramsTest {
     private static final List<String> KEYS = List.of("a", "b", "c", "d", "e", "f", "g", "h", "i", "j");
 
     private final Map<NodeId, Engine> engines = new TreeMap<>();
-    private int format = Feature.CURRENT_FORMAT;
     private final SimulatedCluster c =
             SimulatedCluster.of(SimulatedCluster.Setup.of(4).with(new FaultHooks() {
                 @Override
@@ -62,15 +58,6 @@ class ProgramsTest {
                     return simulated;
                 }
 
-                @Override
-                public Storage client(NodeId caller, NodeId node, Storage storage) {
-                    return new TamperedStorage(storage) {
-                        @Override
-                        public int format() {
-                            return format;
-                        }
-                    };
-                }
             }));
     private final List<Client> clients = c.nodes().stream().map(Client::new).toList();
     private final Client first = clients.getFirst();
@@ -180,25 +167,6 @@ class ProgramsTest {
         }
     }
 
-    @Test
-    void besideNodesWithoutSharedCommandsAWaitingScriptRenewsTheLatchesThatItHas() {
-        format = Feature.UNANNOUNCED_FORMAT;
-        c.pass(5 * SECOND);
-        CompletableFuture<Reply> slow = new CompletableFuture<>();
-        var _ = first.script(
-                List.of("b"), keyspace -> each(keyspace, "incr", List.of("b")).thenCompose(_ -> slow));
-        c.pass(50 * MILLI);
-        assertThat(copiesOf("b")).as("nothing is staged").isPositive();
-        CompletionStage<Reply> waiting =
-                clients.get(1).script(List.of("a", "b"), keyspace -> each(keyspace, "incr", List.of("a")));
-        c.pass(SECOND);
-        CompletionStage<List<Reply>> later = clients.getLast().pipeline("incr", List.of("a"));
-        c.pass(3 * SECOND);
-        slow.complete(Reply.OK);
-
-        assertThat(c.await(waiting)).isEqualTo(Reply.of(1));
-        assertThat(c.await(later)).containsExactly(Reply.of(2));
-    }
 
     @Test
     void aScriptWhoseNodeDiesAtAnyMomentLeavesAMovedElementInOneOfItsKeys() {

@@ -22,7 +22,6 @@ import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.ForwardingStorage;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
@@ -40,7 +39,6 @@ class RenewalScenariosTest {
     private static final Key KEY = Key.of("k");
     private static final Mutation<ContextToken> DELETE = new Mutation.Replace<>(Optional.empty(), Optional.empty());
 
-    private boolean n3IsOfFormat2;
     private boolean n3CannotPull;
     private int writes;
 
@@ -61,29 +59,12 @@ class RenewalScenariosTest {
                                 Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
                             return n3CannotPull
                                     ? CompletableFuture.completedFuture(Outcome.unknown("lost"))
-                                    : real.pull(n3IsOfFormat2 ? ofFormat2(request) : request, taker);
+                                    : real.pull(request, taker);
                         }
                     };
         }
     }
 
-    private static Requests.Pull ofFormat2(Requests.Pull pull) {
-        List<PartitionClock> clocks = pull.clocks().stream()
-                .map(c -> new PartitionClock(
-                        c.partition(),
-                        c.clock(),
-                        c.replica(),
-                        c.voting(),
-                        c.promises(),
-                        c.unnamed(),
-                        c.placement(),
-                        c.resume(),
-                        c.fence(),
-                        false,
-                        c.votesLocally()))
-                .toList();
-        return new Requests.Pull(pull.placement(), pull.node(), clocks, pull.wallMillis());
-    }
 
     private long in(int seconds) {
         return n1.machine().clock().wallMillis() + 1000L * seconds;
@@ -247,23 +228,4 @@ class RenewalScenariosTest {
         assertThat(dots(n1)).containsExactly(written);
     }
 
-    @Test
-    void besideAReplicaOfFormat2RenewalsCopyAndAfterItsUpgradeTheCopiesGo() {
-        n3IsOfFormat2 = true;
-        c.pass(20 * SECOND);
-        Dot written = put(in(3600));
-        for (int round = 0; round < 10; round++) {
-            List.of(send(n1, renewal(in(3600)), Consistency.ONE), send(n2, renewal(in(3600)), Consistency.ONE))
-                    .forEach(this::applied);
-            c.pass(100 * MILLI);
-        }
-        assertThat(dots(n3)).hasSize(2).doesNotContain(written);
-        assertThat(n3.row("k").leaves()).extracting(Leaf::renewal).containsOnlyNulls();
-
-        List<Dot> copies = dots(n3);
-        n3IsOfFormat2 = false;
-        c.pass(20 * SECOND);
-        renewThroughAll();
-        assertThat(dots(n3)).hasSize(1).isSubsetOf(copies);
-    }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
@@ -53,7 +52,6 @@ class RequestIdsOfStrictKeysTest {
     /** The sum that each id got. */
     private final List<Long> sums = new ArrayList<>();
 
-    private boolean hasOldMember;
     private String hasUnreadablePages = "";
     private int failedReads;
     private long calls;
@@ -63,7 +61,7 @@ class RequestIdsOfStrictKeysTest {
             SimulatedCluster.of(Setup.of(3).withLateNodes(1).withDataLoss().with(new FaultHooks() {
                 @Override
                 public Storage client(NodeId caller, NodeId node, Storage storage) {
-                    return counting(node.name().equals("n3") ? perhapsOld(storage) : storage);
+                    return counting(storage);
                 }
 
                 @Override
@@ -110,23 +108,7 @@ class RequestIdsOfStrictKeysTest {
         };
     }
 
-    private Storage perhapsOld(Storage storage) {
-        return new TamperedStorage(storage) {
-            @Override
-            public int format() {
-                return hasOldMember ? Feature.OLDEST_FORMAT : Feature.CURRENT_FORMAT;
-            }
-        };
-    }
 
-    private void replaceN3(boolean isOld) {
-        hasOldMember = isOld;
-        c.node("n3").kill();
-        c.pass(2 * SECOND);
-        c.node("n3").start();
-        c.awaitReady();
-        c.pass(5 * SECOND);
-    }
 
     private static CompletionStage<Result<Chosen>> add(ScriptedNode node, TransactionId id) {
         return node.replication().strict().write(ROW, ADD, id, node.deadlineNanos());
@@ -284,20 +266,6 @@ class RequestIdsOfStrictKeysTest {
                 .forEach(node -> assertThat(node.rows(Key.RESERVED)).isEmpty());
     }
 
-    @Test
-    void besideAnOldMemberRowsKeepTheirFormat() {
-        replaceN3(true);
-        TransactionId ofAnn = TransactionId.of("1").ofUser("ann");
-        sums.add(sum(add(n1, ofAnn)));
-        write(320);
-        assertThat(stored().payload().array()[0]).as("format").isEqualTo((byte) 1);
-        assertThat(n1.rows(KeySpace.RECEIPTS.prefix())).isEmpty();
-
-        replaceN3(false);
-        write(1024);
-        assertThat(stored().sizeBytes()).isLessThan(10_000);
-        assertThat(sum(add(c.node("n3"), ofAnn))).isEqualTo(1);
-    }
 
     @Test
     void aFullGroupAsksForARetryAndMakesRoom() {

@@ -102,7 +102,6 @@ class WaitForRegionsTest {
             SettingsRegister agreed = new SettingsRegister(
                     node.machine().endpoint().services().members(),
                     scheduler,
-                    _ -> false,
                     OptionalInt.empty(),
                     DeclaredCaches.NONE);
             agreed.start();

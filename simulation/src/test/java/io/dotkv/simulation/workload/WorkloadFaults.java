@@ -7,6 +7,10 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirements;
+import io.dotkv.kernel.types.Place;
+import io.dotkv.kernel.types.Step;
+import io.dotkv.kernel.types.TypeChange;
+import io.dotkv.kernel.types.Update;
 import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.ForwardingStorage;
@@ -165,8 +169,8 @@ public final class WorkloadFaults {
         return inCalls(storage -> new ForwardingStorage(storage) {
             @Override
             public void mutate(Requests.Mutate request, MutationListener listener) {
-                Mutation<DotSet> mutation = request.mutation() instanceof Mutation.Typed<DotSet> typed
-                        ? new Mutation.Typed<>(typed.update().renewingByCopy())
+                Mutation<DotSet> mutation = request.mutation() instanceof Mutation.Typed<DotSet>(Update update) && update.isRenewal()
+ ? new Mutation.Typed<>(new Update(List.of(new Step(Place.PLAIN, new TypeChange.Renew(false))), update.expiresMillis()))
                         : request.mutation();
                 real.mutate(
                         new Requests.Mutate(

@@ -22,7 +22,6 @@ import java.util.Optional;
  * @param placement the placement number that it knows durably: it refuses requests made under an older one
  * @param resume where an interrupted full answer can continue
  * @param fence of a replica without a vote: the epoch of its boot. A donor first refuses all ballots from before
- * @param joinsRenewals false for a replica of format 2, which keeps the first expiry that it gets for a dot
  * @param votesLocally whether it takes part in the quorums of its own region. A replica that has lost data does so
  *     again before it takes part in all
  */
@@ -36,14 +35,14 @@ public record PartitionClock(
         long placement,
         Optional<ResumePoint> resume,
         long fence,
-        boolean joinsRenewals,
+        
         boolean votesLocally) {
     public PartitionClock {
         promises = List.copyOf(promises);
         votesLocally |= voting;
     }
 
-    /** The clock of a replica of this format. */
+    /** The clock of a replica that has the same vote in its region as in the cluster. */
     public PartitionClock(
             PartitionId partition,
             DotSet clock,
@@ -54,7 +53,7 @@ public record PartitionClock(
             long placement,
             Optional<ResumePoint> resume,
             long fence) {
-        this(partition, clock, replica, voting, promises, unnamed, placement, resume, fence, true, voting);
+        this(partition, clock, replica, voting, promises, unnamed, placement, resume, fence, voting);
     }
 
     /** The clock of a replica without an interrupted answer. */

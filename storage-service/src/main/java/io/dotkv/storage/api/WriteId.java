@@ -53,7 +53,7 @@ public record WriteId(long firstHalf, long secondHalf) {
 
     /**
      * The request id for an element row or a control row of a write. Only attempts that write the same paths share it.
-     * Nodes of format 5 name a change of the elements in a key's own row in this way too. Empty for an empty id.
+     *  Empty for an empty id.
      */
     public static String ofShape(String requestId, Delta delta) {
         return ofShape(requestId, delta, delta.events());

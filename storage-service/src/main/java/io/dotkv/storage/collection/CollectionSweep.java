@@ -5,7 +5,6 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
@@ -197,7 +196,7 @@ public final class CollectionSweep {
         for (var each = ports.indexes().takeContinued();
                 each != null;
                 each = ports.indexes().takeContinued()) {
-            if (ports.peers().support(Feature.RESETS)) {
+            
                 Row row = ports.row(each.getKey());
                 List<Leaf> leaves = new ArrayList<>(row.leaves());
                 long next = ports.history().next(own, each.getKey()).counter();
@@ -207,7 +206,6 @@ public final class CollectionSweep {
                 }
                 leaves.sort(Comparator.comparing(Leaf::dot));
                 ports.history().rewrite(own, each.getKey(), row, leaves, millis, false);
-            }
         }
     }
 

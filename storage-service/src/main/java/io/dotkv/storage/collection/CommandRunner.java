@@ -13,7 +13,6 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.ExpiryRole;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -38,7 +37,6 @@ import io.dotkv.storage.replica.write.RowSummary;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -59,7 +57,6 @@ public final class CommandRunner {
 
     private final CollectionPorts ports;
     private final int maxValueBytes;
-    private final BooleanSupplier hasFeatureOfPages;
     private final Latches latches = new Latches();
     private final Claims claims = new Claims();
     private final CollectionSweep sweep;
@@ -90,7 +87,6 @@ public final class CommandRunner {
         this.ports = ports;
         this.maxValueBytes = maxValueBytes;
         this.sweep = new CollectionSweep(ports, latches);
-        this.hasFeatureOfPages = () -> ports.peers().support(Feature.PAGED_STRINGS);
     }
 
     /** Sets who is told of each element row that is read or staged. The listener must not use this replica. */
@@ -220,8 +216,7 @@ public final class CommandRunner {
                 () -> rowOf(key, attempt),
                 kind -> large(key, kind, attempt),
                 ports.rows().clock(),
-                attempt.nowMillis,
-                hasFeatureOfPages);
+                attempt.nowMillis);
     }
 
     private Row rowOf(Key key, Attempt attempt) {
@@ -364,7 +359,7 @@ public final class CommandRunner {
                     value,
                     edit.expiry().orElse(0),
                     null,
-                    ports.peers().support(Feature.RESETS) ? ExpiryRole.SETS : ExpiryRole.OWN);
+                    ExpiryRole.SETS);
             return rows.plainPuts()
                     .coordinate(key, leaf, old, WriteId.of(requestId, key), ownAttempt())
                     .delta();
@@ -393,18 +388,15 @@ public final class CommandRunner {
             Delta delta = write.inlineDelta(requestId);
             if (!edit.elements().isEmpty()
                     && delta.leaves().stream().anyMatch(leaf -> delta.events().contains(leaf.dot()))) {
-                nameAsOlderNodes(delta);
+                requireNoAttemptOfFormat5(delta);
             }
             return write.stageInline(delta, requestId);
         }
 
-        /** Nodes of format 5 give such a write another name. The first attempt of a retry may have run at one. */
-        private void nameAsOlderNodes(Delta delta) {
-            boolean isMixed = !ports.peers().support(Feature.RANKED_ATTEMPTS);
-            if (isMixed || attempt.mode.mayBeRetry()) {
-                String shaped = WriteId.ofShape(requestId, delta);
-                requireUnknown(shaped, key, attempt);
-                requestId = isMixed ? shaped : requestId;
+        /** A folder of format 5 has such a write under another name, and may have the first attempt of a retry. */
+        private void requireNoAttemptOfFormat5(Delta delta) {
+            if (attempt.mode.mayBeRetry()) {
+                requireUnknown(WriteId.ofShape(requestId, delta), key, attempt);
             }
         }
 
@@ -416,7 +408,7 @@ public final class CommandRunner {
             return new OwnAttempt(
                     attempt.mode.hasAsked() && !isPush ? Ranking.ASKED : Ranking.BY_REPLACED,
                     0,
-                    ports.rows().writes().areTriesKept() && !mayDiffer);
+                     !mayDiffer);
         }
     }
 }

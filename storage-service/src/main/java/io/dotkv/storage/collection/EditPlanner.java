@@ -56,7 +56,7 @@ final class EditPlanner {
         this.write = write;
         this.peers = peers;
         this.expiresMillis = edit.expiry().orElse(edit.clears() ? 0 : state.expiresMillis());
-        this.keeping = peers.support(Feature.RESETS) && !hasValueBeyondExpiry() ? ExpiryRole.KEEPS : ExpiryRole.OWN;
+        this.keeping = hasValueBeyondExpiry() ? ExpiryRole.OWN : ExpiryRole.KEEPS;
     }
 
     /** Whether a value that no command has written makes {@code TTL} show another expiry than a command has set. */
@@ -115,7 +115,7 @@ final class EditPlanner {
             return;
         }
         Bytes string = edit.string();
-        BigDecimal decimal = edit.decimalAmount() != null && hasDecimalShares() ? edit.decimalAmount() : null;
+        BigDecimal decimal = edit.decimalAmount();
         boolean isPut = string != null && edit.amount().isEmpty() && decimal == null;
         if (edit.clears()) {
             write.clearAll();
@@ -158,9 +158,7 @@ final class EditPlanner {
         Set<Bytes> inline = changedAmong(leaves, kind);
         boolean wasLarge = !edit.clears() && state.collection(kind).isLarge();
         boolean spills = ElementPlace.spills(wasLarge, sizeIfInline(leaves, inline), INLINE_LIMIT) || needsRows(kind);
-        if (spills && !wasLarge) {
-            require(kind == Kind.STREAM ? Feature.REDIS_FAMILIES : Feature.LARGE_COLLECTIONS);
-        }
+        
         if (spills
                 && kind == Kind.SORTED_SET
                 && Iterables.any(edit.elements().sequencedValues(), EditPlanner::isLongMember)) {
@@ -204,7 +202,7 @@ final class EditPlanner {
     /** Writes one element, and returns where. */
     private ElementPlace planWrite(Kind kind, Edit.Change change, boolean spills, boolean isInline) {
         Element element = Objects.requireNonNull(change.after());
-        boolean adds = change instanceof Edit.Add || (change instanceof Edit.AddDecimal && hasDecimalShares());
+        boolean adds = change instanceof Edit.Add || change instanceof Edit.AddDecimal;
         ElementPlace place = ElementPlace.of(spills, isInline, !adds);
         RowEdit row = place == ElementPlace.INLINE ? write.inline() : write.element(kind, element.name());
         long millis = place == ElementPlace.INLINE ? expiresMillis : ownExpiry(kind, change);
@@ -289,15 +287,11 @@ final class EditPlanner {
                     && !(isStringReplaced && ElementLeaves.kindOf(leaf) == Kind.STRING);
         }
         if (isAnyRenewed) {
-            require(Feature.RENEWALS);
+            
             write.inline().renew(expiresMillis);
         }
     }
 
-    /** Older nodes cannot read such shares, so the result of the increment is put while the cluster has any. */
-    private boolean hasDecimalShares() {
-        return peers.support(Feature.REDIS_FAMILIES);
-    }
 
     private void require(Feature feature) {
         if (!peers.support(feature)) {

@@ -6,7 +6,6 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -139,7 +138,7 @@ final class KeyWrite {
         if (main.before.leaves().stream().anyMatch(isCopied)) {
             main.edit.remove(isCopied);
         }
-        for (Leaf share : ports.peers().support(Feature.RESETS) ? copied.shares() : List.<Leaf>of()) {
+        for (Leaf share : copied.shares()) {
             if (main.before.leaves().stream().anyMatch(later -> Cancels.continues(later, share))) {
                 main.edit.cancel(share, writer.nowMillis);
             }
@@ -388,9 +387,7 @@ final class KeyWrite {
      */
     private Delta delta(Part part, String requestId) {
         Draft draft = checkedDraft(part);
-        if (!draft.amounts().isEmpty() && !ports.peers().support(Feature.RANKED_ATTEMPTS)) {
-            draft.omitSpans();
-        }
+        
         Delta delta = draft.delta(ports.peers().everywhere(ports.rows().clock()));
         if (!requestId.isEmpty()) {
             delta = delta.withAttempt(

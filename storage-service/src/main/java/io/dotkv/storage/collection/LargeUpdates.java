@@ -3,7 +3,6 @@ package io.dotkv.storage.collection;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -42,9 +41,8 @@ public final class LargeUpdates {
     }
 
     /** Whether elements of an update can go to rows of their own when the row of the key is full. */
-    private boolean maySpill(Key key, Update update) {
-        return ports.peers().support(Feature.LARGE_COLLECTIONS)
-                && ElementRows.mayOwn(key)
+    private static boolean maySpill(Key key, Update update) {
+        return  ElementRows.mayOwn(key)
                 && update.steps().stream().anyMatch(step -> step.element() != null);
     }
 

@@ -23,7 +23,6 @@ import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +36,6 @@ public final class StoredKey implements KeyState, AutoCloseable {
     private final Function<Kind, @Nullable LargeCollection> rows;
     private final DotSet clock;
     private final long nowMillis;
-    private final BooleanSupplier hasFeatureOfPages;
-    private @Nullable Boolean takesLongStrings;
     private @Nullable Row stored;
     private @Nullable Row live;
     private @Nullable PagedString paged;
@@ -53,9 +50,7 @@ public final class StoredKey implements KeyState, AutoCloseable {
             Supplier<Row> source,
             Function<Kind, @Nullable LargeCollection> rows,
             DotSet clock,
-            long nowMillis,
-            BooleanSupplier hasFeatureOfPages) {
-        this.hasFeatureOfPages = hasFeatureOfPages;
+            long nowMillis) {
         this.clock = clock;
         this.source = source;
         this.rows = rows;
@@ -64,7 +59,7 @@ public final class StoredKey implements KeyState, AutoCloseable {
 
     /** A key whose row has no head. Any one thread. */
     public static StoredKey ofSmall(Row row, long nowMillis) {
-        return new StoredKey(() -> row, _ -> null, row.context(), nowMillis, () -> false);
+        return new StoredKey(() -> row, _ -> null, row.context(), nowMillis);
     }
 
     boolean isRead() {
@@ -203,13 +198,9 @@ public final class StoredKey implements KeyState, AutoCloseable {
         return paged() == null ? KeyState.super.stringPart(from, to) : pages().part(from, to);
     }
 
-    /** A header proves that all nodes had the feature. The answer stays the same while the command runs. */
     @Override
     public boolean takesLongStrings() {
-        if (takesLongStrings == null) {
-            takesLongStrings = paged() != null || hasFeatureOfPages.getAsBoolean();
-        }
-        return takesLongStrings;
+        return true;
     }
 
     @Override

@@ -50,8 +50,7 @@ final class StringPlanner {
 
     private boolean goesToPages(Patches patches) {
         boolean isLong = lengthAfter(patches) > (hasHistory ? maxValueBytes : Math.min(SHORT_BYTES, maxValueBytes));
-        return state.takesLongStrings()
-                && switch (patches.type()) {
+        return switch (patches.type()) {
                     case BITS, WHOLE, VALUE -> true;
                     case BYTES -> isLong || state.paged() != null;
                     case APPEND -> isLong;

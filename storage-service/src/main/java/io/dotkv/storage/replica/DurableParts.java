@@ -9,7 +9,6 @@ import io.dotkv.storage.replica.retry.WriteIds;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.store.ExpiryIndex;
-import io.dotkv.storage.replica.store.PeerFormats;
 import io.dotkv.storage.replica.store.RetiredActors;
 import io.dotkv.storage.replica.write.RowWriter;
 import io.dotkv.storage.replica.write.Staging;
@@ -39,14 +38,14 @@ final class DurableParts {
             FullAnswers answers,
             WriteIds writeIds,
             RetiredActors retired,
-            PeerFormats formats,
+            
             Replica.Life life) {
         private void onChange(Runnable listener) {
             indexes.onUse(listener);
             answers.onChange(listener);
             writeIds.onChange(listener);
             retired.onChange(listener);
-            formats.onChange(listener);
+            
             life.catchUp().onChange(listener);
             life.placement().onChange(listener);
         }
@@ -55,7 +54,7 @@ final class DurableParts {
             return !answers.isChanged()
                     && !life.catchUp().isVoteChanging()
                     && !life.placement().isChanging()
-                    && !formats.isChanged()
+                    
                     && !indexes.isChanged()
                     && !retired.isChanged();
         }
@@ -67,7 +66,7 @@ final class DurableParts {
             answers.addTo(batch);
             writeIds.addTo(batch, keys);
             retired.addTo(batch, keys);
-            formats.addTo(batch, keys);
+            
             life.catchUp().addTo(batch, keys);
             boolean hasPlacement = life.placement().addTo(batch, keys);
             return hasPromise || hasPlacement || life.catchUp().isVoteChanging();

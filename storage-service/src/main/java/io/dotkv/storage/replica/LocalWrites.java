@@ -6,7 +6,6 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -115,8 +114,8 @@ public final class LocalWrites {
         return join(ports.withResets(delta.withAttempt(facts), before, now.millis()), before, now, name);
     }
 
-    private OwnAttempt attemptOf(Mutation<?> mutation, Ranking ranking) {
-        return new OwnAttempt(ranking, mutation.digest(), rows.writes().areTriesKept());
+    private static OwnAttempt attemptOf(Mutation<?> mutation, Ranking ranking) {
+        return new OwnAttempt(ranking, mutation.digest(), true);
     }
 
     private static boolean hasTypes(Row row) {
@@ -153,19 +152,17 @@ public final class LocalWrites {
             throws DamagedRowException, ImpossibleChangeException {
         Row before = rows.row(key);
         HybridTime time = ranking.timeOf(now, Leaf.newestTime(before.leaves()));
-        Update understood = peers.support(Feature.RENEWALS) ? update : update.renewingByCopy();
+        
         Row exported = before.fill(rows.clock());
         Dot next = history.next(own, key);
         Draft draft = update.isRenewal() && mayHaveAttempts(key, before)
-                ? understood.draftKeepingCopies(key, exported, next, time, wallMillis)
-                : understood.draft(key, exported, next, time, wallMillis);
+                ? update.draftKeepingCopies(key, exported, next, time, wallMillis)
+                : update.draft(key, exported, next, time, wallMillis);
         // Concurrent writes can have made a row of a backup larger than the limits.
         if (!update.isRestore()) {
             limits.check(before.leaves(), draft.leaves());
         }
-        if (!draft.amounts().isEmpty() && !peers.support(Feature.RANKED_ATTEMPTS)) {
-            draft.omitSpans();
-        }
+        
         Delta delta = draft.delta(peers.everywhere(rows.clock()));
         // The leaves of a restore, and the copies of a renewal, keep their old times. So these can have no rank.
         AttemptFacts facts = name == null || update.isRestore() || update.isRenewal()

@@ -8,7 +8,6 @@ import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PeerLag;
 import io.dotkv.storage.collection.CollectionPorts;
-import io.dotkv.storage.replica.store.PeerFormats;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -50,16 +49,14 @@ public final class PeerProgress implements CollectionPorts.Peers {
 
     private static final int SAMPLES = 20;
 
-    private static final int NO_PEERS_KNOWN = -1;
 
     private final Deque<Sample> newestFirst = new ArrayDeque<>();
     private final Map<Integer, Peer> peers = new TreeMap<>();
-    private final PeerFormats formats;
     private Set<Integer> others = Set.of();
     private boolean knowsOthers;
 
-    /** The format that all peers have, or {@link #NO_PEERS_KNOWN}. Each write asks for it several times. */
-    private volatile int lowestFormat = NO_PEERS_KNOWN;
+    /** The lowest format among the members of the cluster. */
+    private volatile int lowestFormat = Feature.UNKNOWN_FORMAT;
 
     private Optional<HeldPartition.Regional> regional = Optional.empty();
     private long beganNanos;
@@ -99,16 +96,12 @@ public final class PeerProgress implements CollectionPorts.Peers {
         }
     }
 
-    PeerProgress(PeerFormats formats) {
-        this.formats = formats;
-    }
 
     /** These other nodes hold the partition. Nobody else is listened to. */
     public synchronized void others(Collection<Integer> nodes) {
         others = new TreeSet<>(nodes);
         knowsOthers = true;
         peers.keySet().retainAll(others);
-        updateLowestFormat();
     }
 
     /** The other nodes are in these regions, if the cluster has any. */
@@ -188,8 +181,6 @@ public final class PeerProgress implements CollectionPorts.Peers {
             peer.awaited = null;
             peer.pending = null;
         }
-        formats.reported(node, theirs.joinsRenewals(), others);
-        updateLowestFormat();
         peer.reported = theirs;
         peer.reportedNanos = nowNanos;
         hasReport = true;
@@ -214,18 +205,13 @@ public final class PeerProgress implements CollectionPorts.Peers {
 
     @Override
     public boolean support(Feature feature) {
-        int format = lowestFormat;
-        return format != NO_PEERS_KNOWN && feature.isIn(format);
+        return feature.isIn(lowestFormat);
     }
 
-    private void updateLowestFormat() {
-        lowestFormat = knowsOthers ? formats.lowestOf(others) : NO_PEERS_KNOWN;
-    }
 
-    /** This is the lowest format that the members of the cluster have announced. */
-    public synchronized void announced(int format) {
-        formats.announced(format);
-        updateLowestFormat();
+    /** Takes the lowest format that the members of the cluster have announced. */
+    public void announced(int format) {
+        lowestFormat = format;
     }
 
     /**
@@ -269,7 +255,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
 
     @Override
     public synchronized @Nullable Concurrency concurrency(DotSet clock) {
-        if (!support(Feature.RESETS)) {
+        if (!knowsOthers) {
             return null;
         }
         boolean isUsual = hasFar() || peers.size() < others.size();

@@ -23,7 +23,6 @@ import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.DueGroups;
 import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.store.PartitionStore;
-import io.dotkv.storage.replica.store.PeerFormats;
 import io.dotkv.storage.replica.store.PlacementRecord;
 import io.dotkv.storage.replica.store.RetiredActors;
 import io.dotkv.storage.replica.write.ChangeNotices;
@@ -104,8 +103,8 @@ public final class Replica {
         this.rows = new RowWriter(engine, store, log, retired, new HotRows(table));
         FullAnswers answers = rows.answers();
         HistoryWriter history = new HistoryWriter(partition, rows, settings.history());
-        PeerFormats formats = new PeerFormats(engine, store.keys());
-        PeerProgress peers = new PeerProgress(formats);
+        
+        PeerProgress peers = new PeerProgress();
         this.indexes = new ElementIndexes(rows, engine, store.keys());
         rows.staging().listen(indexes);
         this.memory = new ReplicaMemory(rows, indexes, settings.summaryBytes());
@@ -124,7 +123,7 @@ public final class Replica {
                 new ReplicaMaintenance(rows, retirement, catchUp, new ReplicaMaintenance.Sweeps(expiry, excess), peers);
         this.localWrites = new LocalWrites(collections, settings.keyLimits());
         this.parts = new DurableParts(
-                rows, expiry, new DurableParts.RareParts(indexes, answers, rows.writeIds(), retired, formats, life));
+                rows, expiry, new DurableParts.RareParts(indexes, answers, rows.writeIds(), retired, life));
         this.rollback = new Rollback(rows, indexes, engine);
         this.readers = new ReadView(engine, store, present());
     }

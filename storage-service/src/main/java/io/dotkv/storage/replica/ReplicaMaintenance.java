@@ -2,7 +2,6 @@ package io.dotkv.storage.replica;
 
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.DotSet;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Retirements;
 import io.dotkv.storage.api.Isolation;
@@ -121,7 +120,7 @@ public final class ReplicaMaintenance {
      */
     public void agreed(Retirements retirements, @Nullable Actor own) {
         agreed = new Agreed(retirements, own);
-        rows.writes().keepTries(peers.support(Feature.KEPT_ATTEMPTS));
+        
     }
 
     /** What the other replicas of the partition have. Any thread. */
@@ -177,7 +176,7 @@ public final class ReplicaMaintenance {
     /** Drops what is remembered of writes when it is old. */
     public void forgetOldWrites(long nowNanos) {
         Actor own = agreed.own();
-        rows.writes().keepLongKeysOf(own != null && peers.support(Feature.IDS_WITHOUT_KEYS) ? own.node() : 0);
+        rows.writes().keepLongKeysOf(own == null ? 0 : own.node());
         if (rows.staging().isEmpty() && rows.writes().isEmpty() && rows.writes().age(nowNanos)) {
             rows.writeIds().forget();
         }

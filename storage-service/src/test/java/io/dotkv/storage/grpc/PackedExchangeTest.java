@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.trace.Span;
 import io.dotkv.kernel.trace.TraceContext;
@@ -58,7 +59,7 @@ class PackedExchangeTest {
             }
             requests.add(new Collected<>());
             responses.add(out);
-            out.onNext(ExchangeResponse.newBuilder().setTakesPacked(takesPacked).build());
+            out.onNext(ExchangeResponse.newBuilder().setTakesPacked(takesPacked).setFormat(Feature.CURRENT_FORMAT).build());
             return requests.getLast();
         }
 

@@ -30,8 +30,6 @@ class PaxosCodecTest {
         return Stream.of(
                 new PaxosCall.Prepare(),
                 new PaxosCall.Await(0),
-                new PaxosCall.Probe(false),
-                new PaxosCall.Probe(true),
                 propose(new Transaction.Archive(List.of(receipt))),
                 propose(new Transaction.Forget(3, 8)));
     }

@@ -3,7 +3,7 @@ package io.dotkv.storage.replica;
 /** A broken rule of strings in pages, with the law that it breaks. */
 enum BitFault {
     NONE(""),
-    /** As in a cluster that lacks the feature. */
+    /** The newest string wins. */
     THE_WHOLE_STRING_IS_WRITTEN(BitModel.BITS_STAY),
     /** The newest page wins. */
     BITS_ARE_WRITTEN_AS_BYTES(BitModel.BITS_STAY);

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.ports.RandomSource;
@@ -94,13 +96,11 @@ final class BitModel {
         int offset = 8 * PagedString.PAGE_BYTES * page + 3 * random.nextInt(4) + replicas.hosts.indexOf(host);
         int bit = random.nextInt(3) == 0 ? 0 : 1;
 
-        if (fault == BitFault.THE_WHOLE_STRING_IS_WRITTEN) {
-            host.peer.replica.maintenance().peers().announced(Feature.PAGED_STRINGS.firstFormat() - 1);
-        }
-        String line = fault == BitFault.BITS_ARE_WRITTEN_AS_BYTES
+                String line = fault == BitFault.BITS_ARE_WRITTEN_AS_BYTES
                 ? "bitfield incrby u8 0 0 set u1 " + offset + " " + bit
                 : (random.nextInt(4) == 0 ? "bitfield set u1 " : "setbit ") + offset + " " + bit;
-        Command command = CommandedReplicas.commandOf(line);
+        Command parsed = CommandedReplicas.commandOf(line);
+        Command command = fault == BitFault.THE_WHOLE_STRING_IS_WRITTEN ? wholeString(host, parsed.key(), offset, bit) : parsed;
         CommandId id = new CommandId(random.nextLong(), random.nextLong());
         if (!attempt(host, command, id)) {
             return;
@@ -111,6 +111,22 @@ final class BitModel {
         if (random.nextInt(3) == 0) {
             attempt(replicas.any(replicas.othersThan(host)), command, id);
         }
+    }
+
+    /** A SET of the string as the replica has it, with one bit changed. */
+    private Command wholeString(Host host, Key key, int offset, int bit) {
+        byte[] before;
+        try {
+            before = replicas.runUnheard(host, Command.of(Verbs.GET, key), new CommandId(1, 1)).reply() instanceof Reply.Bulk(Bytes string)
+                    ? string.array()
+                    : new byte[0];
+        } catch (NotServedException lacksPages) {
+            before = expected;
+        }
+        byte[] after = Arrays.copyOf(before, Math.max(before.length, offset / 8 + 1));
+        int mask = 0x80 >>> (offset % 8);
+        after[offset / 8] = (byte) ((after[offset / 8] & ~mask) | (bit * mask));
+        return Command.of(Verbs.SET, key, Bytes.wrap(after));
     }
 
     /** A replica refuses if it knows the write, or lacks pages. */

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dotkv.commands.CommandId;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
-import io.dotkv.kernel.Leaf;
-import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.testkit.PlantedSeeds;
@@ -254,18 +252,6 @@ class BitModelTest {
         }
     }
 
-    @Test
-    void aClusterWithAnOlderNodeWritesWholeValues() {
-        CommandedReplicas replicas = new CommandedReplicas(new SeededRandom(1));
-        Host host = replicas.hosts.getFirst();
-        host.peer.replica.maintenance().peers().announced(5);
-
-        run(replicas, host, "setbit 900000 1", 1);
-
-        assertThat(host.rows().values()).flatMap(Row::leaves).map(Leaf::path).containsExactly(Bytes.EMPTY);
-        assertThat(run(replicas, host, "setbit 9000000 1", 2).reply().toString())
-                .contains("(1048576 bytes)");
-    }
 
     private static Execution run(CommandedReplicas replicas, Host host, String line, int id) {
         return replicas.runUnheard(host, CommandedReplicas.commandOf(line), new CommandId(7, id));

@@ -9,7 +9,6 @@ import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -279,19 +278,6 @@ class CommandRetriesTest {
         assertThat(b.values("k")).containsExactly("blt", "olt");
     }
 
-    @Test
-    void aRenewedAttemptThatWasWrittenBesideAnOlderReleaseStaysAfterTheUpgrade() {
-        meet(Feature.UNANNOUNCED_FORMAT);
-        run(a, 1, FIRST, "set", "v", "EX", "5");
-        run(b, 1, RETRY, "set", "v", "EX", "5");
-        run(b, 2, FIRST, "persist");
-        // An older replica removes the first attempt whatever else it has.
-        expire(a);
-
-        settle();
-
-        assertThat(a.values("k")).containsExactly("v");
-    }
 
     @Test
     void anAttemptThatIsRenewedOnlyAfterTheOtherHasExpiredStays() {
@@ -374,14 +360,11 @@ class CommandRetriesTest {
         peer.write();
     }
 
-    private void meet() {
-        meet(Feature.CURRENT_FORMAT);
-    }
 
-    private void meet(int format) {
+    private void meet() {
         for (Peer peer : List.of(a, b)) {
             Peer other = peer == a ? b : a;
-            peer.replica.maintenance().peers().announced(format);
+            
             peer.replica.maintenance().peers().others(List.of(other.node()));
             peer.replica.maintenance().agreed(Retirements.NONE, peer.actor());
             peer.replica.maintenance().peers().reported(other.node(), other.asking(), 0);

@@ -303,7 +303,7 @@ class DuplicateWritesTest {
 
     @Test
     void aRenewedTryGoesWhenTheOtherWasDeletedAlsoAfterARestart() {
-        upgrade();
+        converge();
         put(ann, "v");
         put(ben, "v");
         ben.delete("k");
@@ -315,7 +315,7 @@ class DuplicateWritesTest {
 
     @Test
     void aRenewalTakesNoTriesWithEqualTimesForCopies() {
-        upgrade();
+        converge();
         put(ann, "v");
         put(ben, "v");
         converge();
@@ -326,7 +326,7 @@ class DuplicateWritesTest {
 
     @Test
     void aRenewalTakesNoTryWhoseNameIsStillToComeForACopy() {
-        upgrade();
+        converge();
         put(ann, "v");
         put(ben, "v");
         repair(ann, ben);
@@ -335,11 +335,6 @@ class DuplicateWritesTest {
         assertThat(ann.values("k")).containsExactly("v", "v");
     }
 
-    private void upgrade() {
-        List.of(ann, ben, cyd)
-                .forEach(peer -> peer.replica.maintenance().peers().announced(Feature.CURRENT_FORMAT));
-        converge();
-    }
 
     @Test
     void aRetryThatReplacedNothingGoesWithItsFirstTryThoughThatWasThereWithoutItsName() {
@@ -437,7 +432,7 @@ class DuplicateWritesTest {
         refill(ann, "b", RIVAL);
         refill(ben, "b", RIVAL);
         refill(ben, "a", NAME);
-        upgrade();
+        converge();
         assertThat(ann.row(KEY).leaves()).hasSize(2);
     }
 
@@ -518,7 +513,7 @@ class DuplicateWritesTest {
 
     @Test
     void aRetryAfterAnotherRetryDoesNotComeBackAfterADelete() {
-        upgrade();
+        converge();
         rival(ann, "one");
         put(ann, "two");
         rival(ben, "one");
@@ -547,7 +542,7 @@ class DuplicateWritesTest {
 
     @Test
     void twoReplicasDoNotRemoveRivalsInFavourOfValuesThatTheseHaveReplaced() {
-        upgrade();
+        converge();
         List<Delta> ofAnn = List.of(rival(ann, "two"), ann.put("k", "after two"));
         List<Delta> ofBen = List.of(put(ben, "one"), ben.put("k", "after one"));
         put(ann, "one");
@@ -572,7 +567,7 @@ class DuplicateWritesTest {
 
     @Test
     void anAdditionWithSeveralTriesIsCountedOnce() {
-        upgrade();
+        converge();
         add(ann, 5);
         add(ben, 5);
         add(cyd, 5);
@@ -582,7 +577,7 @@ class DuplicateWritesTest {
 
     @Test
     void anAdditionWithSeveralTriesIsCountedOnceThoughTheirNodesWereRestarted() {
-        upgrade();
+        converge();
         add(ann, 5);
         ann.restart();
         add(ben, 5);
@@ -599,7 +594,7 @@ class DuplicateWritesTest {
 
     @Test
     void anyReplicaCancelsASurplusAdditionAlsoIfTheNodesOfBothTriesAreGone() {
-        upgrade();
+        converge();
         cyd.takes(add(ann, 5), NAME);
         add(ben, 5);
         ben.update(KEY, new Step(COUNTER, new TypeChange.Increase(100)));
@@ -612,7 +607,7 @@ class DuplicateWritesTest {
 
     @Test
     void replicasThatCancelAtTheSameMomentSubtractOnceAndThenKeepOneCancel() {
-        upgrade();
+        converge();
         add(ann, 5);
         add(ben, 5);
         List<Peer> all = List.of(ann, ben, cyd);
@@ -630,7 +625,7 @@ class DuplicateWritesTest {
 
     @Test
     void aCancelBesideADeleteMakesNoKeyAndGoes() {
-        upgrade();
+        converge();
         add(ann, 5);
         add(ben, 5);
         Peer.pullAll(List.of(ann, ben, cyd));
@@ -647,7 +642,7 @@ class DuplicateWritesTest {
 
     @Test
     void aCancelTakesNothingFromWhatIsAddedAfterAReset() {
-        upgrade();
+        converge();
         add(ann, 5);
         add(ben, 5);
         Peer.pullAll(List.of(ann, ben, cyd));
@@ -661,7 +656,7 @@ class DuplicateWritesTest {
 
     @Test
     void manySurplusAdditionsLeaveASmallCancel() {
-        upgrade();
+        converge();
         for (int request = 1; request <= 300; request++) {
             for (Peer peer : List.of(ann, ben)) {
                 peer.update(KEY, new Step(COUNTER, new TypeChange.Increase(request)), WriteId.of("r" + request, KEY));
@@ -676,18 +671,6 @@ class DuplicateWritesTest {
         assertThat(Leaf.sizeBytes(ann.row(KEY).leaves())).isLessThan(100);
     }
 
-    @Test
-    void besideAnOlderNodeSharesHaveNoSpansAndNothingIsCancelled() {
-        List<Peer> all = List.of(ann, ben, cyd);
-        all.forEach(peer -> peer.joins(all, Feature.RANKED_ATTEMPTS.firstFormat() - 1));
-        add(ann, 5);
-        ben.update(KEY, new Step(COUNTER, new TypeChange.Increase(1)));
-        add(ben, 5);
-        converge();
-        assertThat(ann.row(KEY).leaves())
-                .extracting(leaf -> leaf.payload().length())
-                .containsExactly(1, 1);
-    }
 
     /** Lets each replica do the work that its changes have left. */
     private void sweep(List<Peer> all) {
@@ -700,7 +683,7 @@ class DuplicateWritesTest {
 
     @Test
     void whatWasResetIsNotCancelled() {
-        upgrade();
+        converge();
         add(ann, 5);
         add(ben, 5);
         ben.update(KEY, new Step(COUNTER, new TypeChange.Clear()));

@@ -106,7 +106,7 @@ class ExtremeArgumentsTest {
                 Delta delta = run(key, words).delta();
                 if (delta != null) {
                     assertThat(AlgebraCodec.decode(AlgebraCodec.encode(delta))).isEqualTo(delta);
-                    // Nodes of format 4 refuse a later expiry, and may be the peers during an upgrade.
+                    // An expiry has 48 bits in a row.
                     assertThat(delta.leaves()).allMatch(leaf -> leaf.expiresMillis() >>> 48 == 0);
                 }
             }

@@ -11,9 +11,6 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PeerLag;
-import io.dotkv.storage.replica.store.EngineKeys;
-import io.dotkv.storage.replica.store.PeerFormats;
-import io.dotkv.storage.simulated.HeapEngine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +27,7 @@ class PeerProgressTest {
     }
 
     private static PeerProgress progress() {
-        return new PeerProgress(new PeerFormats(new HeapEngine(), new EngineKeys(new PartitionId(0))));
+        return new PeerProgress();
     }
 
     @Test

@@ -177,17 +177,6 @@ public final class Draft {
         return amounts;
     }
 
-    /**
-     * Makes its shares readable for nodes that know no spans. Its additions cannot be cancelled then. A share that had
-     * a span keeps it, because all nodes could read that.
-     */
-    public void omitSpans() {
-        Set<Bytes> paths = new HashSet<>();
-        amounts.forEach(amount -> paths.add(amount.path()));
-        replaced.stream().filter(leaf -> Spans.isIn(leaf.payload())).forEach(leaf -> paths.remove(leaf.path()));
-        made.replaceAll(leaf -> paths.contains(leaf.path()) ? leaf.holding(Spans.amountIn(leaf.payload())) : leaf);
-        amounts.clear();
-    }
 
     /** The mark of a removal stays: additions that it hides must not appear. */
     private long expiryOf(Bytes path, Bytes payload) {

@@ -55,7 +55,7 @@ final class Renewals {
         draft.renew(renewed, redundant);
     }
 
-    /** Each write gets a new dot, which no concurrent delete covers. Replicas of format 2 understand only this. */
+    /** Each write gets a new dot, which no concurrent delete covers. A step without {@code in_place} asks for this. */
     static void byCopy(Draft draft) throws ImpossibleChangeException {
         List<List<Leaf>> writes = renewable(draft, false);
         // The new dots must keep the order of leaves with equal times.

@@ -33,15 +33,6 @@ public record Update(List<Step> steps, long expiresMillis) {
         return new Update(List.of(new Step(Place.PLAIN, new TypeChange.Renew(true))), expiresMillis);
     }
 
-    /** The same for replicas that cannot join renewals: these write the leaves again. */
-    public Update renewingByCopy() {
-        Step copy = new Step(Place.PLAIN, new TypeChange.Renew(false));
-        return new Update(
-                steps.stream()
-                        .map(step -> step.change() instanceof TypeChange.Renew ? copy : step)
-                        .toList(),
-                expiresMillis);
-    }
 
     /** Whether it changes the expiry of what the coordinating replica has. */
     public boolean isRenewal() {

@@ -11,7 +11,6 @@ import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Keyspace;
@@ -106,8 +105,7 @@ record EndPop(List<Key> sources, End end, long count) implements Pop {
     /** A strict database is linearizable, so its pops are committed before their replies. */
     @Override
     public CompletionStage<Reply> offerFrom(Session session, Key source, Keyspace keyspace, Consumer<Claimed> made) {
-        if (session.caller().isStrict(keyspace.database())
-                || session.databases().lacks(Feature.CLAIMS)) {
+        if (session.caller().isStrict(keyspace.database())) {
             return takeFrom(session, source, keyspace);
         }
         Bytes token = Bytes.wrap(Longs.toByteArray(session.caller().random().nextLong()));

@@ -5,7 +5,6 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.blocking.EndPop.End;
 import io.dotkv.redis.database.KeyNames;
@@ -53,25 +52,17 @@ record MovePop(Key source, Key target, End from, End to) implements Pop {
                 .thenCompose(_ ->
                         keyspace.require(Command.of(Verbs.LINDEX, source, Argument.of(from == End.LEFT ? 0 : -1))))
                 .thenCompose(seen -> seen instanceof Reply.Bulk(Bytes element)
-                        ? move(element, popOf(element, session), keyspace).thenApply(_ -> seen)
+                        ? move(element, keyspace).thenApply(_ -> seen)
                         : CompletableFuture.completedFuture(Reply.NIL));
     }
 
-    /** If a fault has ended the latch, another element can be at the end. Older nodes cannot leave it there. */
-    private Command popOf(Bytes element, Session session) {
-        return session.databases().lacks(Feature.COPY_CONTEXTS)
-                ? Command.of(from.pop, source)
-                : Command.of(from == End.LEFT ? Verbs.LPOP_MOVED : Verbs.RPOP_MOVED, source, element);
-    }
 
-    /** If the pop takes another element, that one goes back. */
-    private CompletionStage<Reply> move(Bytes element, Command pop, Keyspace keyspace) {
+    /** The pop names its element, because another one can be at the end if a fault has ended the latch. */
+    private CompletionStage<Reply> move(Bytes element, Keyspace keyspace) {
+        Command pop = Command.of(from == End.LEFT ? Verbs.LPOP_MOVED : Verbs.RPOP_MOVED, source, element);
         return keyspace.require(Command.of(to.push(), target, element))
                 .thenCompose(_ -> source.equals(target) ? keyspace.barrier() : keyspace.barrierBefore(pop))
-                .thenCompose(_ -> keyspace.require(pop))
-                .thenCompose(popped -> popped instanceof Reply.Bulk(Bytes other) && !other.equals(element)
-                        ? keyspace.require(Command.of(from.push(), source, other))
-                        : CompletableFuture.completedFuture(popped));
+                .thenCompose(_ -> keyspace.require(pop));
     }
 
     /** The element is safe in the target. */

@@ -13,7 +13,6 @@ import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.monitor.Monitors;
 import io.dotkv.redis.port.ClientConnection;
@@ -104,7 +103,6 @@ public final class ConnectionCommands {
     }
 
     private static CompletionStage<Reply> monitor(Session session, Monitors monitors) {
-        session.databases().require(Feature.REDIS_FAMILIES, "MONITOR");
         return Subcommands.require(session, Access.Role.ADMIN).thenCompose(_ -> monitors.start(session));
     }
 

@@ -4,7 +4,6 @@ import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.redis.port.ClientConnection;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.tracking.Tracker;
@@ -40,7 +39,6 @@ record TrackingCommands(ClientCommand clients, Observation observation) {
         TrackingMode mode = TrackingMode.of(words.subList(1, words.size()));
         return switch (Argument.option(words.getFirst())) {
             case "on" -> {
-                session.databases().require(Feature.REDIS_FAMILIES, "CLIENT TRACKING");
                 CommandException.unless(
                         !observation.hasSplitMember(),
                         "ERR CLIENT TRACKING needs every storage to run in the process of its replication layer");

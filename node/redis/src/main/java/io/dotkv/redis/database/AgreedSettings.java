@@ -1,7 +1,6 @@
 package io.dotkv.redis.database;
 
 import io.dotkv.cluster.api.state.KeyspaceSettings;
-import io.dotkv.kernel.Feature;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.storage.api.Partitioning;
 import org.jspecify.annotations.Nullable;
@@ -9,23 +8,12 @@ import org.jspecify.annotations.Nullable;
 /** What a node knows of its cluster's settings. Any thread. */
 @FunctionalInterface
 public interface AgreedSettings {
-    /** Those of an upgraded cluster in which nobody sets any. */
+    /** The settings of a cluster in which nobody sets any. */
     AgreedSettings DEFAULT = () -> KeyspaceSettings.DEFAULT;
 
     KeyspaceSettings current();
 
-    /** Whether some node of the cluster lacks a feature, or has not told its format yet. */
-    default boolean lacks(Feature feature) {
-        return false;
-    }
 
-    /**
-     * Whether some node lacks {@link Feature#REDIS_FAMILIES}. It is false if this node only lacks news of a cluster
-     * that has used that feature.
-     */
-    default boolean lacksFamiliesForSure() {
-        return lacks(Feature.REDIS_FAMILIES);
-    }
 
     /** Whether this node's option is about to move the strict database. */
     default boolean isMoving() {

@@ -9,7 +9,6 @@ import io.dotkv.commands.MemoryValue;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
@@ -17,7 +16,6 @@ import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
-import io.dotkv.replication.api.UpgradeGate;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
@@ -91,14 +89,9 @@ public final class Databases {
         return all.size();
     }
 
-    /** The numbers that can hold keys. During an upgrade those are 0 and the strict one. */
+    /** The numbers of all databases. */
     public List<Integer> numbers() {
-        return IntStream.range(0, count())
-                .filter(number -> number == 0
-                        || number == strictNumber()
-                        || !settings.agreed().lacksFamiliesForSure())
-                .boxed()
-                .toList();
+        return IntStream.range(0, count()).boxed().toList();
     }
 
     /** The number of the strict database; negative if there is none. */
@@ -106,21 +99,7 @@ public final class Databases {
         return settings.agreed().current().strictDatabase();
     }
 
-    /** Whether some node of the cluster lacks a feature, so that the {@link UpgradeGate} refuses it. */
-    public boolean lacks(Feature feature) {
-        return settings.agreed().lacks(feature);
-    }
 
-    /**
-     * Throws an error reply while some node of the cluster lacks a feature.
-     *
-     * @param subject what is refused, such as {@code MONITOR}
-     */
-    public void require(Feature feature, String subject) {
-        if (lacks(feature)) {
-            Errors.orThrow(new Result.NotApplied<>(UpgradeGate.refusal(subject, feature)));
-        }
-    }
 
     /**
      * Throws an error reply unless a caller can use a database now. Running commands in the database checks that too.
@@ -148,14 +127,12 @@ public final class Databases {
     /**
      * Reads the number of a database.
      *
-     * @throws CommandException if there is none with that number, or it cannot be used during an upgrade
+     * @throws CommandException if there is none with that number
      */
     public int numberIn(Bytes word) {
         long number = Argument.integer(word);
         CommandException.unless(number >= 0 && number < count(), "ERR DB index is out of range");
-        if (number > 1) {
-            require(Feature.REDIS_FAMILIES, "Database " + number);
-        }
+        
         return (int) number;
     }
 

@@ -5,7 +5,6 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
@@ -260,8 +259,7 @@ final class LatchedRun {
 
         @Override
         public boolean mayPlanRemoval(Key key) {
-            return !sender.databases().lacks(Feature.REDIS_FAMILIES)
-                    && caller.has(Access.Role.READ_WRITE, sender.database(), key.bytes());
+            return  caller.has(Access.Role.READ_WRITE, sender.database(), key.bytes());
         }
 
         @Override

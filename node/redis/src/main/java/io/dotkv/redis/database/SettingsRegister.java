@@ -10,19 +10,16 @@ import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.cluster.api.state.SettingsChange;
 import io.dotkv.cluster.api.state.SettingsRecord;
 import io.dotkv.kernel.DatabaseKeys;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.api.Evictions;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
-import io.dotkv.replication.api.UpgradeGate;
 import io.dotkv.storage.api.Partitioning;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +42,6 @@ public final class SettingsRegister implements AgreedSettings {
 
     private final Cluster cluster;
     private final Scheduler scheduler;
-    private final Predicate<Feature> lacks;
     private final OptionalInt option;
     private final DeclaredCaches declared;
     private volatile SettingsRecord newest = SettingsRecord.NONE;
@@ -58,12 +54,12 @@ public final class SettingsRegister implements AgreedSettings {
     public SettingsRegister(
             Cluster cluster,
             Scheduler scheduler,
-            Predicate<Feature> lacks,
+            
             OptionalInt option,
             DeclaredCaches declared) {
         this.cluster = cluster;
         this.scheduler = scheduler;
-        this.lacks = lacks;
+        
         this.option = option;
         this.declared = declared;
     }
@@ -138,7 +134,7 @@ public final class SettingsRegister implements AgreedSettings {
     }
 
     /**
-     * Even unchanged settings get a first revision. From then on, the members admit no node of format 4.
+     * Even unchanged settings get a first revision.
      * A node with caches always asks the register, because it may have missed a change of them while it was down.
      */
     private void tellOption() {
@@ -169,16 +165,7 @@ public final class SettingsRegister implements AgreedSettings {
         return newest.value();
     }
 
-    @Override
-    public boolean lacks(Feature feature) {
-        return lacks.test(feature);
-    }
 
-    @Override
-    public boolean lacksFamiliesForSure() {
-        ClusterView known = view;
-        return lacks(Feature.REDIS_FAMILIES) && newest.revision() == 0 && known != null && hasOwnBoot(known);
-    }
 
     @Override
     public boolean isMoving() {
@@ -188,10 +175,10 @@ public final class SettingsRegister implements AgreedSettings {
     }
 
     /**
-     * Whether the node may report that it serves. An upgrade goes on only if it does, so a move cannot wait for that.
+     * Whether the node may report that it serves.
      */
     public boolean isReady() {
-        return isKnown() && (!isMoving() || lacks(Feature.REDIS_FAMILIES));
+        return isKnown() && !isMoving();
     }
 
     /**
@@ -199,7 +186,7 @@ public final class SettingsRegister implements AgreedSettings {
      */
     private boolean isKnown() {
         ClusterView known = view;
-        return known != null && (newest.revision() > 0 || lacks(Feature.REDIS_FAMILIES) || hasOwnBoot(known));
+        return known != null && (newest.revision() > 0 || hasOwnBoot(known));
     }
 
     private static boolean hasOwnBoot(ClusterView known) {
@@ -216,9 +203,7 @@ public final class SettingsRegister implements AgreedSettings {
         } else if (!isMoving() || (database != current().strictDatabase() && database != option.orElse(0))) {
             return null;
         }
-        return lacks(Feature.REDIS_FAMILIES)
-                ? UpgradeGate.refusal("This node's option --redis-strict-database", Feature.REDIS_FAMILIES)
-                : NOT_AGREED;
+        return NOT_AGREED;
     }
 
     /** Applies a function to the newest settings, and gives the agreed ones. The function may run several times. */
@@ -231,8 +216,8 @@ public final class SettingsRegister implements AgreedSettings {
         if (known == null
                 || known.agreement().orElseThrow().numberOf(known.self()).isEmpty()) {
             return Result.refused(NO_CLUSTER);
-        } else if (lacks(Feature.REDIS_FAMILIES) || !Feature.REDIS_FAMILIES.isIn(known.format())) {
-            return Result.refused(UpgradeGate.refusal("A setting of the databases", Feature.REDIS_FAMILIES));
+        } else if (!known.tooOld().isEmpty()) {
+            return Result.refused(Failure.besideTooOld(known.tooOld()));
         }
         SettingsRecord before = newest;
         KeyspaceSettings after = change.apply(before.value());

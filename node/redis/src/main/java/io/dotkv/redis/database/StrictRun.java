@@ -11,7 +11,6 @@ import io.dotkv.redis.program.ProgramRun;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.StrictOperation;
-import io.dotkv.replication.api.UpgradeGate;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.Receipt;
@@ -190,8 +189,6 @@ final class StrictRun implements Keyspace {
     private Executed execute(Command command) {
         if (failure != null) {
             return Errors.executed(command, failure);
-        } else if (databases.lacks(command.feature())) {
-            return Errors.executed(command, new Result.NotApplied<>(UpgradeGate.refusal(command)));
         }
         Reply stamp =
                 command.verb().equals(Verbs.VERSION) ? stamps.get(command.key().bytes()) : null;

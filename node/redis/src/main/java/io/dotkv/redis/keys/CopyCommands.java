@@ -1,6 +1,5 @@
 package io.dotkv.redis.keys;
 
-import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
@@ -10,7 +9,6 @@ import io.dotkv.commands.KeyEvent;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
@@ -113,7 +111,7 @@ final class CopyCommands {
             }
             return requireOneKind(source, keyspace)
                     .thenCompose(_ ->
-                            copyToMove(session, source, keyspace, both.getLast().key(), keyspace))
+                            copyToMove(source, keyspace, both.getLast().key(), keyspace))
                     .thenCompose(delete -> keyspace.barrier().thenCompose(_ -> keyspace.require(delete)))
                     .thenApply(_ -> Reply.of(1));
         });
@@ -189,41 +187,25 @@ final class CopyCommands {
                 .thenCompose(both -> both.getFirst().kind() == null
                                 || (!options.replaces && both.getLast().kind() != null)
                         ? ReplyParts.done(0)
-                        : copyAll(
-                                        session,
-                                        both.getFirst(),
+                        : copyAll(both.getFirst(),
                                         keyspace,
                                         both.getLast().key(),
                                         keyspace)
                                 .thenApply(_ -> Reply.of(1)));
     }
 
-    /**
-     * A node of format 4 copies the fields of a hash without their expiries. Beside such a node this one does the same,
-     * because a part with an expiry would be refused after earlier parts have replaced the target.
-     */
-    static CompletionStage<Reply> copyAll(
-            Session session, Described source, Keyspace from, Key target, Keyspace keyspace) {
+    static CompletionStage<Reply> copyAll(Described source, Keyspace from, Key target, Keyspace keyspace) {
         Destination destination =
                 new Destination(keyspace, target, Objects.requireNonNull(source.kind()), source.expiresMillis());
-        boolean dropsExpiries = source.kind() == Kind.HASH
-                && session.databases().settings().agreed().lacksFamiliesForSure();
-        return source.read(
-                        from,
-                        page -> destination.write(
-                                dropsExpiries ? Lists.transform(page, field -> field.expiring(0)) : page))
-                .thenCompose(_ -> destination.finish(List.of()));
+        return source.read(from, destination::write).thenCompose(_ -> destination.finish(List.of()));
     }
 
     /**
      * Copies a key, and gives the command that deletes the source. A fault can end the latch of the source, so that
-     * command spares what was written after the copy. Older nodes can only delete the whole key.
+     * command spares what was written after the copy. 
      */
     static CompletionStage<Command> copyToMove(
-            Session session, Described source, Keyspace from, Key target, Keyspace keyspace) {
-        if (session.databases().lacks(Feature.COPY_CONTEXTS)) {
-            return copyAll(session, source, from, target, keyspace).thenApply(_ -> Command.of(Verbs.DEL, source.key()));
-        }
+            Described source, Keyspace from, Key target, Keyspace keyspace) {
         Destination destination =
                 new Destination(keyspace, target, Objects.requireNonNull(source.kind()), source.expiresMillis());
         return source.readToMove(from, destination::write)

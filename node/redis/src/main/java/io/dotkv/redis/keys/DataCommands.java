@@ -3,7 +3,6 @@ package io.dotkv.redis.keys;
 import io.dotkv.bus.PeerBookmarks;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
-import io.dotkv.kernel.Feature;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.blocking.PopCommands;
 import io.dotkv.redis.blocking.UnconfirmedPops;
@@ -77,7 +76,7 @@ public final class DataCommands {
         long deadlineNanos = databases.deadlineNanos();
         return Requester.repeat(() -> session.database() != 0
                                 && databases.settings().agreed().isMoving()
-                                && !databases.lacks(Feature.REDIS_FAMILIES)
+                                
                                 && databases.clock().monotonicNanos() - deadlineNanos < 0
                         ? CompletableFuture.supplyAsync(
                                 () -> true, task -> session.scheduler().schedule(task, LOOK_NANOS))

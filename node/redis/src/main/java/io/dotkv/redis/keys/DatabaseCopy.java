@@ -94,9 +94,9 @@ final class DatabaseCopy {
                     return checked.thenCompose(_ -> {
                                 hasWritten = true;
                                 return mode == Mode.MOVE
-                                        ? CopyCommands.copyToMove(session, original, from, target.key, to)
+                                        ? CopyCommands.copyToMove(original, from, target.key, to)
                                                 .thenAccept(command -> delete = command)
-                                        : CopyCommands.copyAll(session, original, from, target.key, to)
+                                        : CopyCommands.copyAll(original, from, target.key, to)
                                                 .thenAccept(_ -> {});
                             })
                             .thenCompose(_ -> to.settle())

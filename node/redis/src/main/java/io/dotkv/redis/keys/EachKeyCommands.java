@@ -10,7 +10,6 @@ import io.dotkv.commands.StringOptions;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyNames;
@@ -119,7 +118,7 @@ final class EachKeyCommands {
             Session session, List<Bytes> keysAndValues, List<Bytes> options, Keyspace keyspace) {
         int maxValueBytes = session.databases().settings().maxValueBytes();
         boolean hasPages = !session.caller().isStrict(keyspace.database())
-                && !session.databases().lacks(Feature.PAGED_STRINGS);
+                ;
         List<Command> sets = sets(keysAndValues, options, hasPages ? Slot.maxSetBytes(maxValueBytes) : maxValueBytes);
         return session.caller()
                 .require(

@@ -168,7 +168,7 @@ final class HeldLatches {
         }
         untaken = untaken.subList(results.size(), untaken.size());
         untakenGroups = Math.min(untakenGroups, untaken.size());
-        // A replica of format 4 may reply OK.
+        
         takenAtMillis = results.getLast().reply() instanceof Reply.Int(long millis) ? millis : 0;
     }
 
@@ -225,7 +225,7 @@ final class HeldLatches {
         return List.copyOf(keys);
     }
 
-    /** A renewal that is under way ends first, because on a node of format 4 it would take the latches again. */
+    /** A renewal that is under way ends first, so that at most one call maintains the latches. */
     List<ProgramEffect> release(String why) {
         whyReleased = Objects.requireNonNullElse(whyReleased, why);
         limitNanos = NEVER;

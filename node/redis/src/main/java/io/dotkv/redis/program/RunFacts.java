@@ -7,7 +7,7 @@ public interface RunFacts {
 
     boolean mayWrite(Key key);
 
-    /** Whether the user may both read and write the key, and all nodes can plan a removal. */
+    /** Whether the user may both read and write the key. */
     boolean mayPlanRemoval(Key key);
 
     long wallMillis();

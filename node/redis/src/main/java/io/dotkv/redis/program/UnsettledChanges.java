@@ -70,7 +70,7 @@ final class UnsettledChanges {
     void executed(Command command, Executed executed, @Nullable String origin) {
         if (executed.effect() != Executed.Effect.NONE) {
             written.add(command.key());
-            // While the cluster is being upgraded, nothing is staged, and each change has its copies already.
+            // A change that was not staged has its copies already.
             copies = executed.copies() == 0 ? copies : Math.min(copies, executed.copies());
             holdBack(command, executed, origin);
         }

@@ -109,7 +109,7 @@ public record KeyWakeups(Bus bus, Scheduler scheduler) implements WakeUps {
         }
     }
 
-    /** Nodes of format 4 know the number 1 by its own space, so it keeps that space whichever database is strict. */
+    /** On the wire, database 1 has a space of its own, whichever database is strict. */
     private static Topic topicOf(int database, Key key) {
         return database == 1
                 ? new Topic(Space.STRICT_KEY, key.bytes())

@@ -5,7 +5,6 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.rdb.DumpedLibraries;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.rdb.PayloadBudget;
@@ -64,7 +63,6 @@ final class FunctionCommands {
     }
 
     private CompletionStage<Reply> call(Session session, Request request, Keyspace keyspace) {
-        session.databases().require(Feature.REDIS_FAMILIES, "The command 'fcall'");
         return runner.admit(session).thenCompose(_ -> store.current(session)).thenCompose(copy -> {
             ScriptRunner.Callee callee =
                     copy.callees().get(nameIn(request.words().get(1)));
@@ -80,7 +78,6 @@ final class FunctionCommands {
     }
 
     private CompletionStage<Reply> function(Session session, Request request) {
-        session.databases().require(Feature.REDIS_FAMILIES, "The command 'function'");
         Bytes subcommand = request.words().get(1);
         String action = Argument.option(subcommand);
         List<Bytes> rest = request.words().subList(2, request.words().size());

@@ -82,14 +82,4 @@ class DatabasesTest {
         assertThat(waiter.hasReply()).isFalse();
     }
 
-    @Test
-    void flushAllSkipsNoDatabaseAtANodeThatLacksTheFormatsOfItsPeers() {
-        SessionClient client = redis.client(0, 2);
-        client.expect("SET k v > OK");
-        redis.forgetFormats();
-
-        redis.client().expect("FLUSHALL > OK");
-
-        client.expect("GET k > null");
-    }
 }

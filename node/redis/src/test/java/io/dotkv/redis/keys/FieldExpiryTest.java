@@ -4,7 +4,6 @@ import io.dotkv.redis.SessionClient;
 import io.dotkv.redis.SimulatedRedis;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -14,20 +13,6 @@ class FieldExpiryTest {
     @AutoClose
     private final SimulatedRedis redis = new SimulatedRedis();
 
-    /** An update through gRPC can give a field its expiry in any format. */
-    @Test
-    void duringAnUpgradeAHashIsCopiedWithoutTheExpiriesOfItsFields() {
-        SessionClient client = redis.client();
-        client.expect("HSETEX old EX 100 FIELDS 1 a 1 > 1");
-
-        redis.beginUpgrade();
-
-        client.expect("""
-                COPY old strict DB 1 > 1
-                RENAME old new > OK
-                HTTL new FIELDS 1 a > [-1]
-                """);
-    }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})

@@ -10,7 +10,6 @@ import io.dotkv.cluster.api.NotAgreedException;
 import io.dotkv.cluster.api.state.AccessChange;
 import io.dotkv.cluster.api.state.AccessRecord;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.proto.security.v1.Policy;
 import io.dotkv.tls.DeniedException;
@@ -31,7 +30,7 @@ public final class PolicyRegister {
     private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
     private volatile @Nullable PolicyView newest;
-    private volatile int format;
+    private volatile boolean isUpgraded;
     private volatile Runnable onChange = () -> {};
 
     private record PolicyView(Cluster cluster, Agreement agreement, AccessPolicy policy) {}
@@ -44,7 +43,7 @@ public final class PolicyRegister {
     /** Begins to follow. */
     public void follow(Cluster cluster) {
         var _ = cluster.watch(view -> {
-            format = view.format();
+            isUpgraded = view.agreement().isPresent() && view.tooOld().isEmpty();
             view.agreement().ifPresent(agreement -> take(cluster, agreement));
         });
     }
@@ -77,7 +76,7 @@ public final class PolicyRegister {
 
     /** Whether all members know the databases of a grant. An older one would apply the grant to database 0. */
     public boolean areDatabasesKnown() {
-        return Feature.REDIS_FAMILIES.isIn(format);
+        return isUpgraded;
     }
 
     public boolean isMember(NodeId node) {

@@ -77,7 +77,7 @@ public record HistoryRecord(KeyChange change, DotSet past) {
         return new Delta(key(partition, dot.actor(), dot.counter()), List.of(leaf), DotSet.of(dot), List.of(dot));
     }
 
-    /** A record is never joined, and its payload can move to a replica of format 2. */
+    /** A record is never joined, so it needs no renewals. */
     private static Row withoutRenewals(Row row) {
         return new Row(
                 row.leaves().stream()

@@ -61,10 +61,6 @@ public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step st
      */
     public record Remove(long version, DotSet drained) implements Step {}
 
-    /**
-     * A node of format 4 asks whether the member can read groups with pages and users. It is always accepted.
-     */
-    public record Probe(boolean isOfOwnLayer) implements Step {}
 
     /** About how much memory it holds. */
     public long sizeBytes() {
@@ -75,7 +71,7 @@ public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step st
                                 .mapToLong(promise -> promise.row().weightBytes())
                                 .sum();
             case Accept accept -> 512 + accept.row.weightBytes();
-            case Prepare _, Await _, Drain _, Remove _, Probe _ -> 512;
+            case Prepare _, Await _, Drain _, Remove _-> 512;
         };
     }
 }

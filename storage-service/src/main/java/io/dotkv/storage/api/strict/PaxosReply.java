@@ -37,7 +37,7 @@ public sealed interface PaxosReply {
      *
      * @param ageMillis how long ago the proposal in the row was made
      * @param stamps for a read, one for the key of each condition. It is another after each change of the key, and
-     *     under another ballot. A proposer of an earlier release gives none
+     *     under another ballot
      */
     record Proposed(PartitionBallot ballot, Row row, long ageMillis, List<Long> stamps) implements PaxosReply {}
 

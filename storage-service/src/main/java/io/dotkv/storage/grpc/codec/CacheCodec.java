@@ -62,14 +62,13 @@ public final class CacheCodec {
 
     public static GetFullnessResponse encode(StorageFullness fullness) {
         GetFullnessResponse.Builder response = GetFullnessResponse.newBuilder().setPercent(fullness.percent());
-        if (fullness.caches() != null) {
+        
             response.setReportsCaches(true);
             fullness.caches()
                     .forEach((partition, sizes) -> response.addCachesBuilder()
                             .setPartition(partition.number())
                             .addAllSizes(sizes.stream().map(CacheCodec::encode).toList()));
-        }
-        return response.build();
+ return response.build();
     }
 
     public static StorageFullness decode(GetFullnessResponse response) throws MalformedException {
@@ -79,7 +78,7 @@ public final class CacheCodec {
                 caches.put(partition, decode(each.getSizesList()));
             }
         }
-        return new StorageFullness(response.getPercent(), response.getReportsCaches() ? caches : null);
+        return new StorageFullness(response.getPercent(), caches);
     }
 
     private static io.dotkv.proto.storage.v1.CacheSize encode(CacheSize size) {

@@ -37,7 +37,6 @@ public final class PaxosCodec {
             case PaxosCall.Prepare _ -> message.setPrepare(true);
             case PaxosCall.Await step -> message.setPrepare(true).setAwaitVersion(step.version());
             case PaxosCall.Drain _ -> message.setDrain(true);
-            case PaxosCall.Probe step -> message.setProbe(step.isOfOwnLayer());
             case PaxosCall.Propose step -> message.setPropose(encode(step));
             case PaxosCall.Accept step ->
                 message.setAccept(AlgebraCodec.encode(step.row())).setDeletedVersion(step.deletedVersion());
@@ -56,11 +55,10 @@ public final class PaxosCodec {
             case PREPARE ->
                 message.hasAwaitVersion() ? new PaxosCall.Await(message.getAwaitVersion()) : new PaxosCall.Prepare();
             case DRAIN -> new PaxosCall.Drain();
-            case PROBE -> new PaxosCall.Probe(message.getProbe());
             case PROPOSE -> decode(message.getPropose());
             case ACCEPT -> new PaxosCall.Accept(AlgebraCodec.decode(message.getAccept()), message.getDeletedVersion());
             case REMOVE -> new PaxosCall.Remove(message.getDeletedVersion(), AlgebraCodec.decode(message.getRemove()));
-            case STEP_NOT_SET -> throw new MalformedException("the call names no step");
+            case PROBE, STEP_NOT_SET -> throw new MalformedException("the call names no step");
         };
         return new PaxosCall(
                 StorageRequestCodec.placement(message.getPlacement()),

@@ -1,7 +1,7 @@
 package io.dotkv.storage.grpc.codec;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
@@ -104,7 +104,7 @@ public final class PullCodec {
                 .setVotesLocally(clock.votesLocally() && !clock.voting())
                 .setPlacement(clock.placement())
                 .setFence(clock.fence())
-                .setJoinsRenewals(clock.joinsRenewals())
+                .setJoinsRenewals(true)
                 .addAllPromises(clock.promises().stream().map(PullCodec::encode).toList());
         if (!clock.unnamed().isEmpty()) {
             message.setUnnamed(AlgebraCodec.encode(clock.unnamed()));
@@ -142,7 +142,7 @@ public final class PullCodec {
                 StorageRequestCodec.placement(clock.getPlacement()),
                 clock.hasResume() ? Optional.of(decode(clock.getResume())) : Optional.empty(),
                 clock.getFence(),
-                clock.getJoinsRenewals(),
+                
                 clock.getVotesLocally());
     }
 

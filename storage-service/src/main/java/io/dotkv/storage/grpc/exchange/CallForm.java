@@ -1,6 +1,5 @@
 package io.dotkv.storage.grpc.exchange;
 
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.Call;
@@ -40,7 +39,7 @@ record CallForm<Q, T>(
             Reply.AnswerCase.ROW,
             (reply, _) -> AlgebraCodec.decode(reply.getRow()),
             _ -> true,
-            new Packing<>((id, read, now, _) -> PackedCodec.encode(id, read, now), PackedCodec::decodeRow, null));
+            new Packing<>(PackedCodec::encode, PackedCodec::decodeRow, null));
 
     static final CallForm<Requests.Apply, Confirmation> APPLY = new CallForm<>(
             (call, apply, now) -> call.setApply(StorageRequestCodec.encode(apply, now)),
@@ -71,13 +70,8 @@ record CallForm<Q, T>(
             paxos -> !(paxos.step() instanceof PaxosCall.Propose),
             null);
 
-    /** A peer of an earlier format would refuse the facts of an attempt in a packed call. */
-    private static @Nullable PackedRecord pack(long id, Requests.Apply apply, long nowNanos, int format) {
-        Requests.Apply understood = Feature.RANKED_ATTEMPTS.isIn(format)
-                ? apply
-                : new Requests.Apply(
-                        apply.placement(), apply.delta().withAttempt(null), apply.requestId(), apply.deadlineNanos());
-        return apply.delta().parts().isEmpty() ? PackedCodec.encode(id, understood, nowNanos) : null;
+    private static @Nullable PackedRecord pack(long id, Requests.Apply apply, long nowNanos) {
+        return apply.delta().parts().isEmpty() ? PackedCodec.encode(id, apply, nowNanos) : null;
     }
 
     /** A packed call is answered either by a row or by a confirmation. */
@@ -93,7 +87,7 @@ record CallForm<Q, T>(
     interface Packer<Q> {
         /** Null if this request has no packed form. */
         @Nullable
-        PackedRecord pack(long id, Q request, long nowNanos, int format);
+        PackedRecord pack(long id, Q request, long nowNanos);
     }
 
     interface Decoder<M, Q, T> {

@@ -121,7 +121,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
                     settings.inFlight().calls() + " calls are already waiting for the storage at " + peer);
             return;
         }
-        call.prepare(nowNanos, packs, format);
+        call.prepare(nowNanos, packs);
         int bytes = call.size();
         if (bytes > settings.batches().maxItemBytes()) {
             abandon(
@@ -300,7 +300,11 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
         }
         if (!established) {
             packs = response.getTakesPacked();
-            format = Math.max(response.getFormat(), packs ? Feature.UNANNOUNCED_FORMAT : Feature.OLDEST_FORMAT);
+            format = response.getFormat();
+            if (packs && format < Feature.OLDEST_FORMAT) {
+                abort("the storage at " + peer + " runs a release before " + Feature.OLDEST_RELEASE);
+                return;
+            }
             established = true;
             silence.askForProbe();
             drain.wake();

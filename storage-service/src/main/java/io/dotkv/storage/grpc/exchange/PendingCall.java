@@ -96,11 +96,10 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
      * Encodes the call, once it has its id.
      *
      * @param mayPack whether its stream takes packed calls. Those have no room for a trace
-     * @param format that of the peer
      */
-    final void prepare(long nowNanos, boolean mayPack, int format) {
+    final void prepare(long nowNanos, boolean mayPack) {
         preparedNanos = nowNanos;
-        packed = mayPack && trace.traceparent().isEmpty() ? pack(nowNanos, format) : null;
+        packed = mayPack && trace.traceparent().isEmpty() ? pack(nowNanos) : null;
         if (packed != null) {
             size = packed.sizeBytes();
             return;
@@ -192,7 +191,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
 
     /** Its packed form; null when it has none. */
     @Nullable
-    PackedRecord pack(long nowNanos, int format) {
+    PackedRecord pack(long nowNanos) {
         return null;
     }
 

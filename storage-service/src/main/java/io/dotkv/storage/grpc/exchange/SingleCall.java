@@ -54,8 +54,8 @@ public final class SingleCall<Q, T> extends PendingCall {
 
     @Override
     @Nullable
-    PackedRecord pack(long nowNanos, int format) {
-        return form.packing() == null ? null : form.packing().packer().pack(id(), request, nowNanos, format);
+    PackedRecord pack(long nowNanos) {
+        return form.packing() == null ? null : form.packing().packer().pack(id(), request, nowNanos);
     }
 
     @Override

@@ -57,7 +57,6 @@ public final class WriteIdTable {
     /** The own node, if the long keys of other nodes' writes are omitted; else 0. */
     private int omittingNode;
 
-    private volatile boolean areTriesKept;
 
     /** The name that was looked for in vain last: it is looked for again when its write is taken. */
     private @Nullable WriteId absent;
@@ -95,14 +94,7 @@ public final class WriteIdTable {
         omittingNode = ownNode;
     }
 
-    /** Sets whether all replicas keep an expired attempt of a write beside a live one. Any thread. */
-    public void keepTries(boolean areKept) {
-        areTriesKept = areKept;
-    }
 
-    public boolean areTriesKept() {
-        return areTriesKept;
-    }
 
     /** Whether a write of this key is known to have got the events of several tries. */
     public boolean hasDuplicate(Key key) {

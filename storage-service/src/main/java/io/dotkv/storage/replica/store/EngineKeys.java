@@ -59,7 +59,7 @@ public final class EngineKeys extends RebuildKeys {
     private static final byte PLACEMENT = 13;
     private static final byte RESUME = 14;
     private static final byte DUE = 15;
-    private static final byte RENEWING = 16;
+    // A folder of an earlier release can have a small record of kind 16, which nothing reads.
     private static final byte ELEMENT_INDEX = 17;
     private static final byte ELEMENT_ORDER = 18;
     private static final byte ELEMENT_DIGESTS = 19;
@@ -180,9 +180,6 @@ public final class EngineKeys extends RebuildKeys {
         return place(PLACEMENT, 0).array();
     }
 
-    byte[] renewing() {
-        return place(RENEWING, 0).array();
-    }
 
     public byte[] elementIndex(Key control) {
         return place(ELEMENT_INDEX, control.bytes().array());

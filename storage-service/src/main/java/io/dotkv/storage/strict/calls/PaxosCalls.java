@@ -70,9 +70,7 @@ public final class PaxosCalls {
     }
 
     public CompletionStage<Outcome<PaxosReply>> call(StorageState state, PaxosCall call) {
-        if (call.step() instanceof PaxosCall.Probe) {
-            return probe();
-        }
+        
         Actor own = state.actor();
         // The boot gives the floor for the promises of earlier processes.
         if (own == null) {
@@ -106,7 +104,7 @@ public final class PaxosCalls {
             case PaxosCall.Prepare _ -> prepare(found, call);
             case PaxosCall.Await step -> await(found, call, step);
             case PaxosCall.Accept step -> accept(found, own, call, step);
-            case PaxosCall.Probe _ -> probe();
+            
             case PaxosCall.Propose step -> propose(found, own, call, step);
             case PaxosCall.Remove step ->
                 submit(found, own, call, () -> Outcome.done(proposer.remove(own, clock, call, step)));
@@ -120,9 +118,6 @@ public final class PaxosCalls {
         };
     }
 
-    private static CompletionStage<Outcome<PaxosReply>> probe() {
-        return CompletableFuture.completedFuture(Outcome.done(new PaxosReply.Accepted(PartitionBallot.NONE)));
-    }
 
     private CompletionStage<Outcome<PaxosReply>> prepare(StorageState.Found found, PaxosCall call) {
         BallotPromise promise = found.replica().proposer().promise();

@@ -6,7 +6,6 @@ import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Refusal.Cause;
 import io.dotkv.storage.api.Refusal.Reason;
 import io.dotkv.storage.api.engine.Room;
-import io.dotkv.storage.api.strict.Group;
 import org.junit.jupiter.api.Test;
 
 class RefusalCausesTest {
@@ -19,21 +18,6 @@ class RefusalCausesTest {
         }
     }
 
-    @Test
-    void theCauseOfAnOlderPeerIsDerivedFromItsReasonAndWords() {
-        assertThat(received(Reason.OVERLOADED, "node n1: " + Room.FULL + ": delete keys", 0))
-                .isEqualTo(Cause.STORAGE_FULL);
-        assertThat(received(Reason.CHANGE_IMPOSSIBLE, Group.TOO_MANY_IDS, 0)).isEqualTo(Cause.TOO_MANY_REQUEST_IDS);
-        assertThat(received(
-                        Reason.CONDITION_FAILED,
-                        "node n1: an earlier attempt was applied, and its reply is not known here",
-                        0))
-                .isEqualTo(Cause.ALREADY_APPLIED);
-        assertThat(received(Reason.CONDITION_FAILED, "its condition does not hold", 0))
-                .isEqualTo(Cause.NONE);
-        assertThat(received(Reason.DAMAGED, "the row of the key '" + Room.FULL + "'", 0))
-                .isEqualTo(Cause.NONE);
-    }
 
     @Test
     void aCauseThatOnlyANewerPeerHasIsNone() {

@@ -15,7 +15,6 @@ import io.dotkv.commands.MemoryValue;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.transfer.Compatibility;
 import io.dotkv.transfer.RecordCodec;
@@ -77,7 +76,7 @@ final class StrictTarget implements ImportTarget {
                 : StrictOptions.DEFAULT.withTtl(
                         Duration.ofMillis(Math.max(1, value.endMillis() - System.currentTimeMillis())));
         var encoded = Objects.requireNonNull(value.encode());
-        if (MemoryValue.featureOf(encoded) != Feature.NONE) {
+        if (MemoryValue.hasStreamOrFieldExpiry(encoded)) {
             requireUpgrade(key, name);
         }
         var _ = strict.put(name, Bytes.copyOf(encoded.array()), options);

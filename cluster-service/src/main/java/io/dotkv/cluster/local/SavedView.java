@@ -1,0 +1,51 @@
+package io.dotkv.cluster.local;
+
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.ClusterStore;
+import io.dotkv.cluster.api.ClusterStore.Document;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.kernel.Feature;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.encoding.MalformedException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads what a stopped member last knew of its cluster, without a change of its disk. */
+public final class SavedView {
+    private SavedView() {}
+
+    /**
+     * The view, without a record of the member itself. Empty if the disk is of no member, or cannot be read: the start
+     * of the cluster layer then says what is wrong.
+     */
+    public static Optional<ClusterView> read(ClusterStore store) {
+        try {
+            ClusterRecovery.Survivor saved = new ClusterRecovery(store).survivor();
+            DurableState state = DurableState.decode(store.load(Document.MEMBERS).orElseThrow(IOException::new).content())
+                    .with(SavedFormats.read(store));
+            return Optional.of(
+                    new ClusterView(saved.node(), 0, Optional.of(Agreement.of(saved.state())), state.members()));
+        } catch (IOException | MalformedException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * The members that are too old for this build, if any member still runs an earlier release. Otherwise the operator
+     * has stopped all nodes to upgrade them together, and no member keeps this one from starting.
+     *
+     * @param running the formats of the members that have answered
+     */
+    public static List<NodeId> blocking(ClusterView saved, Map<NodeId, Integer> running) {
+        if (running.values().stream().allMatch(format -> format >= Feature.CURRENT_FORMAT)) {
+            return List.of();
+        }
+        List<Member> members = saved.members().stream()
+                .map(member -> member.withFormat(running.getOrDefault(member.node(), member.format())))
+                .toList();
+        return new ClusterView(saved.self(), saved.expect(), saved.agreement(), members).tooOld();
+    }
+}
