@@ -19,13 +19,13 @@ import io.dotkv.launcher.node.EmbeddedNode;
 import io.dotkv.net.CertificateFolder;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.session.ClientProgram;
-import io.dotkv.redis.travel.FromHome;
-import io.dotkv.redis.travel.ProgramLines;
-import io.dotkv.redis.travel.ProgramOutcome;
-import io.dotkv.redis.travel.ProgramOutcome.NotBegun;
-import io.dotkv.redis.travel.ToHome;
-import io.dotkv.redis.travel.TravellingProgram;
-import io.dotkv.redis.travel.grpc.GrpcProgramLines;
+import io.dotkv.redis.forward.FromHome;
+import io.dotkv.redis.forward.ProgramStreams;
+import io.dotkv.redis.forward.ProgramOutcome;
+import io.dotkv.redis.forward.ProgramOutcome.NotBegun;
+import io.dotkv.redis.forward.ToHome;
+import io.dotkv.redis.forward.ForwardedProgram;
+import io.dotkv.redis.forward.grpc.GrpcProgramStreams;
 import io.dotkv.replication.api.Consistency;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -405,20 +405,20 @@ final class RedisAccessTest {
     /** Sends a transaction that sets a key, with the certificate and in the name of a sender. */
     private ProgramOutcome travel(String sender, Voucher user, String key) throws Exception {
         Request set = new Request(Stream.of("set", key, "v").map(Bytes::utf8).toList());
-        TravellingProgram program = new TravellingProgram(
+        ForwardedProgram program = new ForwardedProgram(
                 new ClientProgram(0, List.of(set), true, new TreeMap<>()),
-                new TravellingProgram.Terms(Consistency.DEFAULT.toString(), 5_000_000_000L, 1 << 20, 1, ""),
-                new TravellingProgram.Client(user, "192.0.2.7:1", 1, -1),
+                new ForwardedProgram.Terms(Consistency.DEFAULT.toString(), 5_000_000_000L, 1 << 20, 1, ""),
+                new ForwardedProgram.Client(user, "192.0.2.7:1", 1, -1),
                 List.of());
         CompletableFuture<ProgramOutcome> outcome = new CompletableFuture<>();
         try (Channels channels = new Channels(ChannelSecurity.of(CertificateFolder.read(folder.resolve(sender)), ""))) {
-            GrpcProgramLines lines =
-                    new GrpcProgramLines(new NodeId(sender), (_, to) -> channels.to(Endpoint.parse(to)));
+            GrpcProgramStreams lines =
+                    new GrpcProgramStreams(new NodeId(sender), (_, to) -> channels.to(Endpoint.parse(to)));
             NodeId home = new NodeId("n1");
             Addresses addresses = new Addresses(
                     Optional.empty(), Optional.empty(), Optional.empty(), Optional.of("127.0.0.1:" + node.port()));
             lines.follow(List.of(new Member(home, 1, Health.ALIVE, addresses, "n1", 0, "", "", 0)), FarMembers.NONE);
-            Objects.requireNonNull(lines.open(home, new ProgramLines.Inlet<>() {
+            Objects.requireNonNull(lines.open(home, new ProgramStreams.Receiver<>() {
                         @Override
                         public void received(FromHome message) {
                             outcome.complete(((FromHome.Ended) message).outcome());

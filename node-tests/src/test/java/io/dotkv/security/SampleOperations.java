@@ -11,6 +11,7 @@ import io.dotkv.replication.api.AnswerSpace;
 import io.dotkv.replication.api.BackupOperation;
 import io.dotkv.replication.api.BatchOperation;
 import io.dotkv.replication.api.CommitCommands;
+import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.CountCopies;
@@ -60,7 +61,7 @@ final class SampleOperations {
                                 new FeedOperation.ListGroups(new ListRequest(Bytes.EMPTY, "", 1, 0)),
                                 new AdminOperation.GetRegionLag(),
                                 new CountCopies(new TreeMap<>(), 1, 0),
-                                new CommitCommands(new StagedWrites(), Consistency.ONE, 1, 0, 0),
+                                new CommitCommands(new StagedWrites(CommitMode.TRANSACTION), Consistency.ONE, 1, 0, 0),
                                 new Operation.Session()))
                 .flatMap(List::stream)
                 .toList();

@@ -10,6 +10,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.replication.CountingNodes.Cost;
 import io.dotkv.replication.api.CommitCommands;
+import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Principal;
@@ -99,7 +100,7 @@ class RequestCostTest {
 
     @Test
     void theWritesOfAScriptWaitForNoSyncAndItsCommitForTwo() {
-        StagedWrites staged = new StagedWrites();
+        StagedWrites staged = new StagedWrites(CommitMode.TRANSACTION);
 
         assertThat(syncsInARow(IntStream.range(0, 10)
                         .mapToObj(number -> sets(number, 1, 7, staged))
@@ -112,7 +113,7 @@ class RequestCostTest {
 
     @Test
     void theHomeRunsAllCommands() {
-        StagedWrites staged = new StagedWrites();
+        StagedWrites staged = new StagedWrites(CommitMode.TRANSACTION);
         run(List.of(sets(0, KEYS, 7, staged)));
 
         assertThat(staged.all())
@@ -131,7 +132,7 @@ class RequestCostTest {
             var _ = nodes.time().runUntil(result::isDone, SECOND);
             Object value = result.join().orElseThrow();
             if (step instanceof RunCommands run) {
-                assertThat((List<?>) value).hasSameSizeAs(run.commands()).allMatch(Result.Done.class::isInstance);
+                assertThat((List<?>) value).hasSameSizeAs(run.requests()).allMatch(Result.Done.class::isInstance);
             }
         }
         return (nodes.time().monotonicNanos() - beganNanos) / CountingNodes.SYNC_NANOS;

@@ -1,5 +1,7 @@
 package io.dotkv.commands;
 
+import java.util.stream.Stream;
+
 /**
  * What one command may return or change at once: {@value #MAX_ITEMS} items and {@value #MAX_BYTES} bytes. A command
  * beyond that is refused without a change, and the Redis port then runs it {@linkplain io.dotkv.commands.steps in
@@ -17,12 +19,9 @@ public final class Allowance {
     public static final int MAX_IDS = 16_000;
 
     // A node of format 6 has other texts. Its refusals must lead to no steps, since it runs the rest of a pipeline.
-    public static final String REPLY_TOO_LARGE =
-            "ERR the reply would have more than 250000 items or 16 MiB: ask for fewer elements";
-    public static final String CHANGE_TOO_LARGE =
-            "ERR the command would change too much at once: give it at most 16000 elements and 16 MiB";
-    static final String SEARCH_TOO_LONG =
-            "ERR the command would search more than 1000000 elements: keep the list shorter, or use a sorted set";
+    public static final Reply.Failed REPLY_TOO_LARGE = new Reply.Failed("ERR the reply would have more than 250000 items or 16 MiB: ask for fewer elements", Reply.Cause.TOO_LONG);
+    public static final Reply.Failed CHANGE_TOO_LARGE = new Reply.Failed("ERR the command would change too much at once: give it at most 16000 elements and 16 MiB", Reply.Cause.TOO_LONG);
+    static final Reply.Failed SEARCH_TOO_LONG = new Reply.Failed("ERR the command would search more than 1000000 elements: keep the list shorter, or use a sorted set", Reply.Cause.TOO_LONG);
 
     /** The reply of a command that was not run, because an earlier one on its key has exceeded its allowance. */
     public static final Reply POSTPONED =
@@ -31,12 +30,12 @@ public final class Allowance {
     /** A full page of a scan and the name of a field, which must fit beside the largest value. */
     private static final int BESIDE_LARGEST_BYTES = 2 << 20;
 
-    private final String error;
+    private final Reply.Failed error;
     private long items;
     private long bytes;
     private long largestBytes;
 
-    private Allowance(String error) {
+    private Allowance(Reply.Failed error) {
         this.error = error;
     }
 
@@ -48,10 +47,9 @@ public final class Allowance {
         return new Allowance(CHANGE_TOO_LARGE);
     }
 
-    /** Whether a reply refuses a command as too long to run at once. */
-    public static boolean isExceededBy(Reply reply) {
-        return reply instanceof Reply.Failed(String text)
-                && (text.equals(CHANGE_TOO_LARGE) || text.equals(REPLY_TOO_LARGE) || text.equals(SEARCH_TOO_LONG));
+    /** Whether a text is that of one of these refusals. */
+    static boolean isRefusal(String text) {
+        return Stream.of(CHANGE_TOO_LARGE, REPLY_TOO_LARGE, SEARCH_TOO_LONG).anyMatch(each -> each.text().equals(text));
     }
 
     /** Refuses at once what is known to be too many. */

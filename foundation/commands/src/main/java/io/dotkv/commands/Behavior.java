@@ -28,9 +28,7 @@ enum Behavior {
     /** Adds to a float. That can write the sum as a value, so a second attempt cannot always be cancelled. */
     ADDS_DECIMAL(Effect.READ_WRITE, Retry.SAME_REPLICA, Waiters.LEFT, OldValue.READ),
     /** Writes a union of the old value. Taking back a second attempt would take the additions of others with it. */
-    UNITES(Effect.WRITE, Retry.SAME_REPLICA, Waiters.LEFT, OldValue.READ),
-    /** Takes or releases a latch, and does nothing else. */
-    LATCHES(Effect.READ, Retry.ANY_REPLICA, Waiters.LEFT, OldValue.IGNORED);
+    UNITES(Effect.WRITE, Retry.SAME_REPLICA, Waiters.LEFT, OldValue.READ);
 
     /** Where a command may run again after its answer was lost. */
     enum Retry {

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A verb with its key and the words after it.
  */
-public record Command(Verb verb, Key key, List<Bytes> arguments) {
+public record Command(Verb verb, Key key, List<Bytes> arguments) implements KeyRequest {
 
     public static Command of(String verb, Key key, Bytes... arguments) {
         return new Command(Verbs.named(verb), key, List.of(arguments));
@@ -40,7 +40,7 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) {
     }
 
     /**
-     * The same for a command of a script. A counter goes down when a second attempt is cancelled, and then repeats a
+     * Whether a command of a script may run again at another replica. A counter goes down when a second attempt is cancelled, and then repeats a
      * number. The scripts of job queues name their jobs by such numbers, so one job would overwrite another.
      */
     public boolean isRepeatableInScript() {
@@ -57,9 +57,14 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) {
         return verb.behavior(arguments).oldValue == Behavior.OldValue.READ;
     }
 
-    /** Whether the command only takes or releases a latch. */
-    public boolean isLatchOperation() {
-        return verb.behavior(arguments) == Behavior.LATCHES;
+    @Override
+    public boolean writes() {
+        return verb.writes();
+    }
+
+    @Override
+    public int argumentCount() {
+        return arguments.size();
     }
 
 
@@ -68,7 +73,7 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) {
         return verb.events().of(arguments, executed);
     }
 
-    /** About how much memory it holds. */
+    @Override
     public long sizeBytes() {
         long bytes = 128L + key.bytes().length();
         for (int index = 0; index < arguments.size(); index++) {

@@ -9,9 +9,16 @@ public final class CommandException extends RuntimeException {
     /** A verb does not know the name of its key, so the Redis port adds the rest of this error. */
     public static final String NO_GROUP = "NOGROUP";
 
+    private final transient Reply.Failed reply;
+
     /** @param text begins with a code, such as {@code ERR} */
     public CommandException(String text) {
-        super(text, null, false, false);
+        this(new Reply.Failed(text));
+    }
+
+    public CommandException(Reply.Failed reply) {
+        super(reply.text(), null, false, false);
+        this.reply = reply;
     }
 
     public static CommandException syntax() {
@@ -29,7 +36,14 @@ public final class CommandException extends RuntimeException {
         }
     }
 
-    public Reply reply() {
-        return new Reply.Failed(String.valueOf(getMessage()));
+    /** Ends the command with this error and its cause, unless all is well. */
+    public static void unless(boolean isWell, Reply.Failed error) {
+        if (!isWell) {
+            throw new CommandException(error);
+        }
+    }
+
+    public Reply.Failed reply() {
+        return reply;
     }
 }

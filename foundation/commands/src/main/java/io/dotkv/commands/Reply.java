@@ -18,8 +18,66 @@ public sealed interface Reply {
     /** A line of text. */
     record Status(String text) implements Reply {}
 
-    /** @param text begins with a code, such as {@code ERR} or {@code WRONGTYPE} */
-    record Failed(String text) implements Reply {}
+    /**
+     * An error.
+     *
+     * @param text begins with a code, such as {@code ERR} or {@code WRONGTYPE}
+     * @param cause what the node acts on. A script can make up any text, so the text is only for the client
+     */
+    record Failed(String text, Cause cause) implements Reply {
+        private static final String NOT_APPLIED_CODE = "TRYAGAIN";
+        private static final String UNKNOWN_CODE = "UNKNOWN";
+
+        /** An error that the command itself has caused. */
+        public Failed(String text) {
+            this(text, Cause.COMMAND);
+        }
+
+        public static Failed notApplied(String sentence) {
+            return new Failed(NOT_APPLIED_CODE + " " + sentence, Cause.NOT_APPLIED);
+        }
+
+        public static Failed unknown(String sentence) {
+            return new Failed(UNKNOWN_CODE + " " + sentence, Cause.UNKNOWN);
+        }
+
+        /** Restores an error that has passed a border which only texts cross: a connection, or a Lua script. */
+        public static Failed decode(String text) {
+            if (text.startsWith(NOT_APPLIED_CODE)) {
+                return new Failed(text, Cause.NOT_APPLIED);
+            } else if (text.startsWith(UNKNOWN_CODE)) {
+                return new Failed(text, Cause.UNKNOWN);
+            }
+            return new Failed(text, Allowance.isRefusal(text) ? Cause.TOO_LONG : Cause.COMMAND);
+        }
+
+        /** The text without its code. */
+        public String sentence() {
+            return text.substring(text.indexOf(' ') + 1);
+        }
+    }
+
+    /** Why a command has failed. */
+    enum Cause {
+        /** The command or script is wrong, or does not fit the value of its key. */
+        COMMAND,
+        /** The command is beyond its {@link Allowance}, and has changed nothing. */
+        TOO_LONG,
+        /** A fault has kept the command from changing anything, and it can be sent again. */
+        NOT_APPLIED,
+        /** After a fault, the write may have taken effect, or may take effect later. */
+        UNKNOWN
+    }
+
+    /** Whether this is an error with that cause. */
+    default boolean hasCause(Cause cause) {
+        return this instanceof Failed failed && failed.cause == cause;
+    }
+
+    /** Whether this is an error that a fault of the cluster has caused. */
+    default boolean isFault() {
+        return hasCause(Cause.NOT_APPLIED) || hasCause(Cause.UNKNOWN);
+    }
 
     record Int(long value) implements Reply {}
 

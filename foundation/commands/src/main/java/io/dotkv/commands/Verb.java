@@ -3,7 +3,6 @@ package io.dotkv.commands;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Kind;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +44,6 @@ public final class Verb {
     private final Function<List<Bytes>, Behavior> behavior;
     private final Events events;
     private final Handler handler;
-    private @Nullable Latching latching;
     private @Nullable Kind removesFrom;
     private boolean inspects;
 
@@ -92,17 +90,7 @@ public final class Verb {
 
 
 
-    /** The storage runs such a verb itself. */
-    static Verb latch(String name, Latching.Action action, Latching.Target target) {
-        Verb verb = new Verb(name, -2, _ -> Behavior.LATCHES, Events.NONE, (_, _) -> Reply.OK);
-        verb.latching = new Latching(action, target);
-        return verb;
-    }
 
-    /** Of a {@linkplain Command#isLatchOperation latch operation}. */
-    public Latching latching() {
-        return Objects.requireNonNull(latching);
-    }
 
     /** In lower case. A name that begins with a dot is for DotKV's own use, and Redis clients cannot send it. */
     public String name() {
@@ -118,9 +106,9 @@ public final class Verb {
         return writes;
     }
 
-    /** Whether a cache counts it as a use of its key. */
+    /** Whether a cache counts a command with this verb as a use of its key. */
     public boolean isUse() {
-        return !inspects && latching == null;
+        return !inspects;
     }
 
     Behavior behavior(List<Bytes> arguments) {
@@ -139,7 +127,7 @@ public final class Verb {
         return name.charAt(0) == '.';
     }
 
-    /** Whether it takes so many words after the key. */
+    /** Whether the verb takes so many words after the key. */
     public boolean takes(int arguments) {
         return arity < 0 ? arguments + 2 >= -arity : arguments + 2 == arity;
     }

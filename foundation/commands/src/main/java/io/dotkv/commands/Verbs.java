@@ -9,47 +9,16 @@ import org.jspecify.annotations.Nullable;
 /** The table of all verbs. */
 public final class Verbs {
 
-    /** Takes or renews the latch of its key, for a transaction, and replies with the replica's wall time. */
-    public static final Verb HOLD = Verb.latch(".hold", Latching.Action.HOLD, Latching.Target.KEY);
 
-    /** The same with the latch of the key's {@code {tag}}, or of the key if it has none. */
-    public static final Verb HOLD_TAG = Verb.latch(".holdtag", Latching.Action.HOLD, Latching.Target.TAG);
 
-    /** Gives up the latch of its key. */
-    public static final Verb RELEASE = Verb.latch(".release", Latching.Action.RELEASE, Latching.Target.KEY);
 
-    /** Gives up the latch that {@link #HOLD_TAG} took. */
-    public static final Verb RELEASE_TAG = Verb.latch(".releasetag", Latching.Action.RELEASE, Latching.Target.TAG);
 
-    /** Takes the one latch that scripts share to avoid deadlocks. Its key serves only the check of roles. */
-    public static final Verb HOLD_COMMON = Verb.latch(".holdcommon", Latching.Action.HOLD, Latching.Target.COMMON);
 
-    /** Gives up the latch that {@link #HOLD_COMMON} took. */
-    public static final Verb RELEASE_COMMON =
-            Verb.latch(".releasecommon", Latching.Action.RELEASE, Latching.Target.COMMON);
 
-    /**
-     * Takes the latch of its key if that is free, and replies with the storage's number of shards. Otherwise replies
-     * nil.
-     */
-    public static final Verb TRY_HOLD = Verb.latch(".tryhold", Latching.Action.TRY_HOLD, Latching.Target.KEY);
 
-    /**
-     * Renews the latch of its key, and leaves its argument there as a note. If another transaction holds the latch, it
-     * replies with that transaction's note instead. It never waits.
-     */
-    public static final Verb RENEW = Verb.latch(".renew", Latching.Action.RENEW, Latching.Target.KEY);
 
-    /** The same for the latch that {@link #HOLD_TAG} took. */
-    public static final Verb RENEW_TAG = Verb.latch(".renewtag", Latching.Action.RENEW, Latching.Target.TAG);
 
-    public static final int MAX_NOTE_BYTES = 128;
 
-    /**
-     * Waits until a staged change of its key is durable, and replies with the storage's number of shards. Replies nil
-     * if the replica has restarted since it staged the change.
-     */
-    public static final Verb CONFIRM = Verb.reader(".confirm", 3, (_, _) -> Reply.NIL);
 
     /**
      * Replies with {@link io.dotkv.kernel.collections.KeyState#version}. The database adds a stamp, which tells of
@@ -58,42 +27,16 @@ public final class Verbs {
     public static final Verb VERSION =
             Verb.inspector(".version", 2, (_, slot) -> Reply.of(slot.state().version()));
 
-    /**
-     * Tells the home how many commands a member has received lately. The arguments are the member's number and the
-     * count. It replies with the highest count of the other members, and does not use its key.
-     */
-    public static final Verb REPORT_LOAD =
-            Verb.inspector(".reportload", 4, (_, _) -> Reply.NIL);
 
-    /**
-     * Has the storage refuse new commands for a moment, so that the home can move. It replies 1 when all programs there
-     * have ended and their changes are durable, and otherwise 0. It does not use its key.
-     */
-    public static final Verb DRAIN =
-            Verb.inspector(".drain", 2, (_, _) -> Reply.NIL);
 
-    /**
-     * Commits the undoable writes of its holder, all in one batch. It replies nil if they were undone, and is sent with
-     * the key of the first.
-     */
-    public static final Verb COMMIT =
-            Verb.inspector(".commit", 5, (_, _) -> Reply.NIL);
 
-    /** Tells the storage that has committed a program that another replica has all of it. */
-    public static final Verb REPLICATED =
-            Verb.inspector(".replicated", 3, (_, _) -> Reply.NIL);
 
-    /** Replies with the writes of some committed programs that wait for a second replica. It does not use its key. */
-    public static final Verb UNREPLICATED =
-            Verb.inspector(".unreplicated", 2, (_, _) -> Reply.NIL);
 
     private static final LinkedHashMap<String, Verb> BY_NAME = new LinkedHashMap<>();
 
     static {
         Stream.of(
-                        List.of(HOLD, HOLD_TAG, HOLD_COMMON, TRY_HOLD, RENEW, RENEW_TAG),
-                        List.of(RELEASE, RELEASE_TAG, RELEASE_COMMON, CONFIRM, VERSION, REPORT_LOAD, DRAIN),
-                        List.of(COMMIT, REPLICATED, UNREPLICATED),
+                        List.of(VERSION),
                         TransferVerbs.ALL,
                         KeyVerbs.ALL,
                         StringVerbs.ALL,
@@ -188,7 +131,7 @@ public final class Verbs {
         return BY_NAME.get(name);
     }
 
-    /** The same for a name that the code knows. */
+    /** The verb with a name that the code knows to exist. */
     public static Verb named(String name) {
         return Objects.requireNonNull(find(name), name);
     }

@@ -83,7 +83,7 @@ class LargeCollectionVerbsTest {
                         TestedKey.command("lrem", List.of(0, "y")),
                         TestedKey.command("linsert", List.of("after", "y", "z"))))
                 .map(search -> search.run(key.slot(endless)))
-                .containsOnly(new Reply.Failed(Allowance.SEARCH_TOO_LONG));
+                .containsOnly(Allowance.SEARCH_TOO_LONG);
     }
 
     @Test

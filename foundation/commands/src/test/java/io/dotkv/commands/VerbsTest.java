@@ -202,11 +202,11 @@ class VerbsTest {
         assertThat(key.text("zadd", 1, "a", 2, most.concat(Bytes.utf8("x"))))
                 .startsWith("-ERR member or field exceeds");
         assertThat(key.text("rpush", Collections.nCopies(17, most).toArray()))
-                .isEqualTo("-" + Allowance.CHANGE_TOO_LARGE);
+                .isEqualTo("-" + Allowance.CHANGE_TOO_LARGE.text());
         assertThat(key.text("exists")).isEqualTo("0");
         IntStream.range(0, 17).forEach(_ -> key.run("rpush", most));
         assertThat(List.of(key.text("lrange", 0, -1), key.text("lpop", 17)))
-                .allMatch(text -> text.equals("-" + Allowance.REPLY_TOO_LARGE));
+                .allMatch(text -> text.equals("-" + Allowance.REPLY_TOO_LARGE.text()));
         assertThat(key.text("llen")).isEqualTo("17");
         assertThat(key.text(".plan", "ltrim", 1, 0)).isEqualTo("nil");
         assertThat(editOf(key.value, "ltrim", 1, 0).clears()).isTrue();
@@ -217,7 +217,7 @@ class VerbsTest {
     void theLastReleaseKnowsEveryVerb() {
         assertThat(Verbs.all())
                 .as("a new verb needs a Feature, without which no coordinator sends it")
-                .hasSize(184);
+                .hasSize(169);
     }
 
 

@@ -22,7 +22,7 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kubernetes.PodSupervisor;
 import io.dotkv.node.NodeAssembly;
-import io.dotkv.redis.travel.grpc.ProgramGrpcService;
+import io.dotkv.redis.forward.grpc.ProgramGrpcService;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.feed.ConsumerGroup;

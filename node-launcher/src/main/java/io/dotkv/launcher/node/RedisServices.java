@@ -30,11 +30,11 @@ import io.dotkv.redis.script.SessionLibraryLoader;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.ConfigParameter;
 import io.dotkv.redis.session.Sessions;
-import io.dotkv.redis.travel.ProgramHost;
-import io.dotkv.redis.travel.ProgramTravel;
-import io.dotkv.redis.travel.TravelPorts;
-import io.dotkv.redis.travel.TravellingScripts;
-import io.dotkv.redis.travel.grpc.GrpcProgramLines;
+import io.dotkv.redis.forward.ProgramHost;
+import io.dotkv.redis.forward.ProgramForwarder;
+import io.dotkv.redis.forward.ForwardingPorts;
+import io.dotkv.redis.forward.ForwardedScripts;
+import io.dotkv.redis.forward.grpc.GrpcProgramStreams;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.local.LocalClientApi;
@@ -133,8 +133,8 @@ final class RedisServices {
                                 .map(own -> new NodeFacts.Certificate(own.serial(), own.expiresAt()))),
                 new NodeFacts.Peers(() -> home.current(choice.level()), home::responds, layers::clusterId),
                 Objects.requireNonNull(layers.replication()).admin()::regionLags);
-        TravelPorts travel = travelPorts(layers, ports, lua.travelling());
-        sessions.route(new ProgramTravel(travel, databases));
+        ForwardingPorts travel = travelPorts(layers, ports, lua.travelling());
+        sessions.route(new ProgramForwarder(travel, databases));
         this.host = new ProgramHost(
                 sessions, travel, () -> listening != null && facts.isServing().getAsBoolean());
         layers.programService().serve(host);
@@ -154,10 +154,10 @@ final class RedisServices {
         });
     }
 
-    private TravelPorts travelPorts(Layers layers, Ports ports, TravellingScripts lua) {
-        GrpcProgramLines lines = new GrpcProgramLines(settings.name(), layers.channels()::replication);
+    private ForwardingPorts travelPorts(Layers layers, Ports ports, ForwardedScripts lua) {
+        GrpcProgramStreams lines = new GrpcProgramStreams(settings.name(), layers.channels()::replication);
         var _ = layers.members().watch(view -> lines.follow(view.members(), FarMembers.of(view, false)));
-        return new TravelPorts(
+        return new ForwardingPorts(
                 settings.name(),
                 Objects.requireNonNull(layers.replication()).home(),
                 lines,

@@ -30,11 +30,11 @@ import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.Sessions;
-import io.dotkv.redis.travel.ProgramHost;
-import io.dotkv.redis.travel.ProgramTravel;
-import io.dotkv.redis.travel.TravelPorts;
-import io.dotkv.redis.travel.grpc.GrpcProgramLines;
-import io.dotkv.redis.travel.grpc.ProgramGrpcService;
+import io.dotkv.redis.forward.ProgramHost;
+import io.dotkv.redis.forward.ProgramForwarder;
+import io.dotkv.redis.forward.ForwardingPorts;
+import io.dotkv.redis.forward.grpc.GrpcProgramStreams;
+import io.dotkv.redis.forward.grpc.ProgramGrpcService;
 import io.dotkv.replication.CountingNodes;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Consistency;
@@ -87,7 +87,7 @@ public final class SimulatedRedis implements AutoCloseable {
     private final List<Sessions> nodes = new ArrayList<>();
     private final List<Bus> buses;
     private final Map<String, ProgramGrpcService> programServices = new HashMap<>();
-    private final List<FaultyLines> programLines = new ArrayList<>();
+    private final List<FaultyStreams> programLines = new ArrayList<>();
     private final List<ProgramHost> hosts = new ArrayList<>();
     private final int[] operations = new int[NAMES.size()];
     private final Set<Integer> redelivering;
@@ -138,7 +138,7 @@ public final class SimulatedRedis implements AutoCloseable {
     }
 
     /** On which the programs of a node travel. */
-    public FaultyLines lines(int node) {
+    public FaultyStreams lines(int node) {
         return programLines.get(node);
     }
 
@@ -241,11 +241,11 @@ public final class SimulatedRedis implements AutoCloseable {
 
     private void letProgramsTravel(int node, Sessions sessions, Bus bus) {
         NodeId self = new NodeId(NAMES.get(node));
-        GrpcProgramLines streams = new GrpcProgramLines(self, (_, to) -> Objects.requireNonNull(wires.get(to)));
+        GrpcProgramStreams streams = new GrpcProgramStreams(self, (_, to) -> Objects.requireNonNull(wires.get(to)));
         streams.follow(NAMES.stream().map(SimulatedRedis::member).toList(), FarMembers.NONE);
-        FaultyLines lines = new FaultyLines(streams, replicas.layer(node).home());
-        TravelPorts ports = new TravelPorts(self, lines, lines, time, bus);
-        sessions.route(new ProgramTravel(ports, sessions.databases()));
+        FaultyStreams lines = new FaultyStreams(streams, replicas.layer(node).home());
+        ForwardingPorts ports = new ForwardingPorts(self, lines, lines, time, bus);
+        sessions.route(new ProgramForwarder(ports, sessions.databases()));
         programLines.add(lines);
         hosts.add(new ProgramHost(sessions, ports, () -> true));
         Objects.requireNonNull(programServices.get(self.name())).serve(hosts.getLast());
@@ -257,7 +257,7 @@ public final class SimulatedRedis implements AutoCloseable {
             public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
                 operations[node]++;
                 if (operation instanceof RunCommands run
-                        && run.commands().stream().anyMatch(isDelayed)) {
+                        && hasCommand(run, isDelayed)) {
                     isDelayed = _ -> false;
                     return CompletableFuture.supplyAsync(() -> operation, task -> time.schedule(task, delay.toNanos()))
                             .thenCompose(late -> execute(context, late));
@@ -265,13 +265,13 @@ public final class SimulatedRedis implements AutoCloseable {
                 Command first = intruder;
                 if (first != null
                         && operation instanceof RunCommands run
-                        && run.commands().stream().anyMatch(isIntruded)) {
+                        && hasCommand(run, isIntruded)) {
                     intruder = null;
                     return api.execute(context, run.with(List.of(first), new CommandId(1, 1), run.holder()))
                             .thenCompose(_ -> execute(context, operation));
                 }
                 return operation instanceof RunCommands run
-                                && run.commands().stream().anyMatch(isLost)
+                                && hasCommand(run, isLost)
                         ? CompletableFuture.completedFuture(
                                 new Result.Unknown<>(new Failure(Failure.Reason.DEADLINE, "No answer came.")))
                         : api.execute(context, operation);
@@ -302,6 +302,10 @@ public final class SimulatedRedis implements AutoCloseable {
                         .directExecutor()
                         .build());
         return bus;
+    }
+
+    private static boolean hasCommand(RunCommands run, Predicate<Command> test) {
+        return run.requests().stream().anyMatch(request -> request instanceof Command command && test.test(command));
     }
 
     private final class Agreed implements AgreedSettings {

@@ -3,14 +3,17 @@ package io.dotkv.replication.api;
 import io.dotkv.commands.Claim;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
+import io.dotkv.commands.ConfirmRequest;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Verbs;
 import io.dotkv.storage.api.Requests;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs commands on ordinary keys, in order. Each runs atomically at the preferred replica of its key, and its change is
+ * Runs commands and latch requests on ordinary keys, in order. Each runs atomically at the preferred replica of its key, and its change is
  * then sent to the others.
  *
  * <p>The value has the results of the first commands, at least one. The rest have not begun: that happens after a
@@ -18,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id of the first command; the others have the ids {@linkplain CommandId#plus after it}
  * @param holder 0, or a random number that names a transaction. Each key that a transaction touches is latched: the
- *     commands of others wait until it {@linkplain io.dotkv.commands.Verbs#RELEASE releases} the key, or has not
+ *     commands of others wait until it {@linkplain LatchRequest releases} the key, or has not
  *     touched it for {@value #LATCH_MILLIS} ms. Latches are in the memory of the preferred replica, so a fault ends
  *     them
  * @param instantMillis the wall time at which the commands take place, so that no key expires between those of a
@@ -26,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * @param staged null if the results wait until the changes have reached the level. Otherwise a result may come as soon
  *     as its command has run. The change is then added here, and counts only after {@link CommitCommands}
  * @param mayBeRetry whether the client chose the id, and may have sent it before
- * @param isRetry whether the client has said that it has sent it before
+ * @param isRetry whether the client has said that it has sent the id before
  */
 public record RunCommands(
-        List<Command> commands,
+        List<? extends KeyRequest> requests,
         Consistency level,
         CommandId id,
         long holder,
@@ -47,7 +50,7 @@ public record RunCommands(
 
     /** Commands that are not marked as a retry. */
     public RunCommands(
-            List<Command> commands,
+            List<? extends KeyRequest> requests,
             Consistency level,
             CommandId id,
             long holder,
@@ -55,46 +58,51 @@ public record RunCommands(
             @Nullable StagedWrites staged,
             boolean mayBeRetry,
             long deadlineNanos) {
-        this(commands, level, id, holder, instantMillis, staged, mayBeRetry, false, deadlineNanos);
+        this(requests, level, id, holder, instantMillis, staged, mayBeRetry, false, deadlineNanos);
     }
 
     /** Commands that take place when they run. */
     public RunCommands(
-            List<Command> commands,
+            List<? extends KeyRequest> requests,
             Consistency level,
             CommandId id,
             long holder,
             boolean mayBeRetry,
             long deadlineNanos) {
-        this(commands, level, id, holder, 0, null, mayBeRetry, deadlineNanos);
+        this(requests, level, id, holder, 0, null, mayBeRetry, deadlineNanos);
     }
 
-    /** Other commands on the same terms. */
-    public RunCommands with(List<Command> others, CommandId firstId, long otherHolder) {
+    /** Other requests on the terms of this operation. */
+    public RunCommands with(List<? extends KeyRequest> others, CommandId firstId, long otherHolder) {
         return new RunCommands(
                 others, level, firstId, otherHolder, instantMillis, staged, mayBeRetry, isRetry, deadlineNanos);
     }
 
-    /** The same, which the client has marked as a retry, or has not. */
+    /** This operation, which the client has marked as a retry, or has not. */
     public RunCommands retry(boolean marked) {
-        return new RunCommands(commands, level, id, holder, instantMillis, staged, mayBeRetry, marked, deadlineNanos);
+        return new RunCommands(requests, level, id, holder, instantMillis, staged, mayBeRetry, marked, deadlineNanos);
     }
 
     @Override
     public List<Access> access() {
-        return commands.stream().map(RunCommands::accessOf).toList();
+        return requests.stream().map(RunCommands::accessOf).toList();
     }
 
 
 
-    /** What a command needs. */
-    public static Access accessOf(Command command) {
-        Access.Role role = switch (command.effect()) {
-            case READ -> command.isLatchOperation() ? Access.Role.READ_OR_WRITE : Access.Role.READ;
-            case WRITE -> Access.Role.WRITE;
-            case READ_WRITE -> Access.Role.READ_WRITE;
+    /** The role that a request needs for its key. */
+    public static Access accessOf(KeyRequest request) {
+        Access.Role role = switch (request) {
+            case LatchRequest _ -> Access.Role.READ_OR_WRITE;
+            case ConfirmRequest _ -> Access.Role.READ;
+            case Command command ->
+                switch (command.effect()) {
+                    case READ -> Access.Role.READ;
+                    case WRITE -> Access.Role.WRITE;
+                    case READ_WRITE -> Access.Role.READ_WRITE;
+                };
         };
-        return role.onStored(command.key().bytes());
+        return role.onStored(request.key().bytes());
     }
 
     @Override
@@ -104,10 +112,10 @@ public record RunCommands(
 
     @Override
     public boolean isFollowUp() {
-        return (holder != 0 || Claim.isEndedBy(commands.getFirst()))
-                && commands.stream()
-                        .allMatch(command -> command.isLatchOperation()
-                                ? !command.verb().latching().takes()
-                                : command.verb().equals(Verbs.REMOVE) || Claim.isEndedBy(command));
+        return (holder != 0 || (requests.getFirst() instanceof Command first && Claim.isEndedBy(first)))
+                && requests.stream()
+                        .allMatch(request -> request instanceof Command command
+                                ? command.verb().equals(Verbs.REMOVE) || Claim.isEndedBy(command)
+                                : LatchRequest.keepsOrReleases(request));
     }
 }

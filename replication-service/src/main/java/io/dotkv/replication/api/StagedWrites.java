@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The changes of one transaction that replicas have made in memory, and that wait for {@link CommitCommands}.
  *
- * <p>Where commands have a home, they can be {@linkplain #whole whole}: one replica makes all of them, and they take
+ * <p>Where commands have a home, they can be {@linkplain CommitMode#ATOMIC atomic}: one replica makes all of them, and they take
  * effect together or not at all. That replica undoes them if their holder releases its keys without a commit, or is
  * gone.
  *
@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 public final class StagedWrites {
 
     /** The most writes that are committed as a whole. */
-    public static final int MAX_WHOLE_WRITES = 10_000;
+    public static final int MAX_ATOMIC_WRITES = 10_000;
 
     /** The most memory that such writes take, with their commands and the rows that they replace. */
-    public static final long MAX_WHOLE_BYTES = 16 << 20;
+    public static final long MAX_ATOMIC_BYTES = 16 << 20;
 
     private static final long FULL_BYTES = 1 << 20;
 
@@ -42,38 +42,26 @@ public final class StagedWrites {
 
     private final List<Write> writes = new ArrayList<>();
     private final Map<Key, NodeId> origins = new HashMap<>();
-    private final boolean isOfScript;
-    private final boolean isWhole;
+    private final CommitMode mode;
     private long bytes;
     private @Nullable NodeId givenUpAt;
     private boolean isOrdered = true;
 
-    /** Those of a transaction whose commands do not depend on each other's replies. */
-    public StagedWrites() {
-        this(false);
+
+
+    /** After a command has failed, the caller must not commit atomic writes. */
+    public StagedWrites(CommitMode mode) {
+        this.mode = mode;
     }
 
-    public StagedWrites(boolean isOfScript) {
-        this(isOfScript, false);
-    }
 
-    private StagedWrites(boolean isOfScript, boolean isWhole) {
-        this.isOfScript = isOfScript;
-        this.isWhole = isWhole;
-    }
-
-    /** After a command that has failed, the caller must not commit these. */
-    public static StagedWrites whole() {
-        return new StagedWrites(false, true);
-    }
-
-    public boolean isWhole() {
-        return isWhole;
+    public boolean isAtomic() {
+ return mode == CommitMode.ATOMIC;
     }
 
     /** The node that has all of them, if they are whole and there are any; otherwise null. */
     public synchronized @Nullable NodeId onlyOrigin() {
-        return isWhole && !writes.isEmpty() ? writes.getFirst().origin : null;
+        return isAtomic() && !writes.isEmpty() ? writes.getFirst().origin : null;
     }
 
     /** The replica that has them cannot run the next command, and another one could run the whole transaction. */
@@ -88,7 +76,7 @@ public final class StagedWrites {
 
     /** Whether a command of this transaction may run again at another replica. */
     public boolean mayRepeat(Command command) {
-        return isWhole || (isOfScript ? command.isRepeatableInScript() : command.isRepeatable());
+        return isAtomic() || (mode == CommitMode.SCRIPT ? command.isRepeatableInScript() : command.isRepeatable());
     }
 
     /** @param isAtOnlyShard whether the cluster is one node, and that has one shard */
@@ -114,13 +102,13 @@ public final class StagedWrites {
      * in order.
      */
     public synchronized boolean isOrdered() {
-        return isWhole || isOrdered;
+        return isAtomic() || isOrdered;
     }
 
     /** Whether they are to be committed before the transaction goes on, which bounds their memory. */
     public synchronized boolean isFull() {
-        return isWhole
-                ? writes.size() >= MAX_WHOLE_WRITES || bytes >= MAX_WHOLE_BYTES
+        return isAtomic()
+                ? writes.size() >= MAX_ATOMIC_WRITES || bytes >= MAX_ATOMIC_BYTES
                 : writes.size() >= RunCommands.MAX_COMMANDS || bytes >= FULL_BYTES;
     }
 }

@@ -4,6 +4,8 @@ import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
@@ -20,6 +22,9 @@ import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Requests.Execute.Mode;
+import io.dotkv.storage.api.Requests.Execute.Option;
+import io.dotkv.storage.api.Requests.Execute.Retries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -43,7 +48,7 @@ final class CommandCoordination {
     /** No further command is begun after so many bytes of replies, and no more than that are sent in one call. */
     static final long CALL_BYTES = 1 << 20;
 
-    /** Nor is one begun after this part of the time, so that each has nearly all of it. */
+    /** No further command is begun after this part of the time, so that each command has nearly all of the time. */
     private static final int BEGINNING_PARTS = 10;
 
     private static final String NO_ANSWER = "no answer";
@@ -53,10 +58,10 @@ final class CommandCoordination {
                     "The command has an unknown outcome: one replica has run it, and too few others had confirmed that at its deadline."));
 
     private final CommandSequence sequence;
-    private final List<Command> commands;
+    private final List<? extends KeyRequest> commands;
     private final CommandRoute route = new CommandRoute();
 
-    /** Of the commands that have run or failed. The result is {@link #UNCONFIRMED} while the delta is being sent. */
+    /** The results of the commands that have run or failed. A result is {@link #UNCONFIRMED} while the delta is being sent. */
     private final List<Result<Executed>> results;
 
     /** The keys of commands that were too long. Those run again in steps, which later commands must not overtake. */
@@ -77,17 +82,18 @@ final class CommandCoordination {
     CommandCoordination(CommandSequence sequence, CommandTargets targets, long nowNanos) {
         long leftNanos = sequence.operation().deadlineNanos() - nowNanos;
         this.sequence = sequence;
-        this.commands = sequence.operation().commands();
+        this.commands = sequence.operation().requests();
         this.results = new ArrayList<>(commands.size());
         this.targets = targets;
         this.heldUntilNanos = nowNanos + Math.min(HeldRequest.LONGEST_NANOS, leftNanos / 2);
         this.beginsUntilNanos = nowNanos + leftNanos / BEGINNING_PARTS;
     }
 
-    static String subjectOf(Command command) {
-        String name = command.verb().isInternal() ? "" : " " + command.verb().name();
-        String what = command.isLatchOperation() ? "The latching of" : "The command" + name + " on";
-        return what + " key " + KeyText.of(command.key());
+    /** Names a request at the beginning of an error message. */
+    static String subjectOf(KeyRequest request) {
+        String name = request instanceof Command command && !command.verb().isInternal() ? " " + command.verb().name() : "";
+        String what = request instanceof LatchRequest ? "The latching of" : "The command" + name + " on";
+        return what + " key " + KeyText.of(request.key());
     }
 
     /** The operation has come in, or a pause is over. */
@@ -101,7 +107,7 @@ final class CommandCoordination {
         if (beginsNoMore) {
             return List.of();
         }
-        Command next = commands.get(results.size());
+        KeyRequest next = commands.get(results.size());
         if (earlier instanceof EarlierAttempt.At(NodeId knowing)) {
             return List.of(
                     targets.preferred(
@@ -143,12 +149,15 @@ final class CommandCoordination {
         }
         CommandRoute.Next then = switch (outcome) {
             case Outcome.Done<List<Execution>>(List<Execution> executions) -> {
-                for (int at = 0; at < executions.size(); at++) {
-                    results.add(take(call.from() + at, call.node(), executions.get(at), effects));
+                CommandPath.Delivery delivery = CommandPath.deliveryOf(sequence, call, targets);
+ for (int at = 0; at < executions.size(); at++) {
+ results.add(take(call.from() + at, call.node(), executions.get(at), delivery, effects));
                 }
                 route.ran(executions.size());
-                packSpreads(effects);
-                yield CommandRoute.Next.AT_ONCE;
+                if (delivery == CommandPath.Delivery.PACKED) {
+ packSpreads(effects);
+ }
+ yield CommandRoute.Next.AT_ONCE;
             }
             case Outcome.Refused<List<Execution>>(Refusal refusal) -> refused(call.node(), refusal);
             case Outcome.Unknown<List<Execution>> _ -> lost(call);
@@ -160,19 +169,19 @@ final class CommandCoordination {
     List<CommandEffect> spread(CommandEffect.Spread ended, Result<Integer> copies) {
         spreading--;
         results.set(ended.index(), copies.map(count -> executed(ended.execution(), count)));
-        return answerIfWhole(new ArrayList<>(0));
+        return answerIfComplete(new ArrayList<>(0));
     }
 
-    /** The same for deltas that were sent together. */
+    /** Deltas that were sent together have reached their level at so many replicas, or have failed to. */
     List<CommandEffect> spread(CommandEffect.SpreadAll ended, Result<Integer> copies) {
         List<CommandEffect> effects = new ArrayList<>(1);
         ended.changes().forEach(change -> effects.addAll(spread(change, copies)));
         return effects;
     }
 
-    /** @param effects those of the executions of one call, which either all spread or all stage */
-    private void packSpreads(List<CommandEffect> effects) {
-        if (effects.size() > 1 && effects.getFirst() instanceof CommandEffect.Spread && targets.hasHome()) {
+    /** Turns the effects that spread the changes of one call into one effect, if there are several. */
+    private static void packSpreads(List<CommandEffect> effects) {
+        if (effects.size() > 1) {
             List<CommandEffect.Spread> changes =
                     effects.stream().map(CommandEffect.Spread.class::cast).toList();
             effects.clear();
@@ -186,7 +195,7 @@ final class CommandCoordination {
             fail(failure.apply(subjectOfNext()), 0);
             beginsNoMore = true;
         }
-        return answerIfWhole(new ArrayList<>(1));
+        return answerIfComplete(new ArrayList<>(1));
     }
 
     /** The deadline has passed. */
@@ -226,7 +235,7 @@ final class CommandCoordination {
             }
         }
         beginsNoMore = true;
-        return answerIfWhole(effects);
+        return answerIfComplete(effects);
     }
 
     private boolean hasDoneEnough(long nowNanos) {
@@ -241,7 +250,7 @@ final class CommandCoordination {
 
     /** Returns null if there is nothing to wait for, and the next step follows at once. */
     private @Nullable CommandEffect beginNext(long nowNanos) {
-        Command command = commands.get(results.size());
+        KeyRequest command = commands.get(results.size());
         if (followsLong(command)) {
             postponeNext();
             return null;
@@ -280,8 +289,8 @@ final class CommandCoordination {
         return null;
     }
 
-    private boolean followsLong(Command command) {
-        return !keysOfLong.isEmpty() && !command.isLatchOperation() && keysOfLong.contains(command.key());
+    private boolean followsLong(KeyRequest command) {
+        return !keysOfLong.isEmpty() && !(command instanceof LatchRequest) && keysOfLong.contains(command.key());
     }
 
     /** A command that may have run in a call without an answer must not be run again under another id. */
@@ -296,11 +305,11 @@ final class CommandCoordination {
         }
     }
 
-    private @Nullable NodeId replicaOf(PartitionId partition, Command command) {
+    private @Nullable NodeId replicaOf(PartitionId partition, KeyRequest command) {
         NodeId origin = originOf(command);
         Predicate<NodeId> mayRun =
                 node -> (origin == null || origin.equals(node)) && route.mayRunAt(node, () -> mayRepeat(command));
-        NodeId fit = origin == null && sequence.isWhole()
+        NodeId fit = origin == null && sequence.isAtomic()
                 ? targets.preferred(partition, mayRun.and(targets::takesPrograms))
                 : null;
         return fit != null ? fit : targets.preferred(partition, mayRun);
@@ -314,15 +323,16 @@ final class CommandCoordination {
                 && targets.preferred(partition, node -> !node.equals(origin) && targets.takesPrograms(node)) != null;
     }
 
-    private boolean mayRepeat(Command command) {
+    /** Whether a request may run again at another replica after its answer was lost. */
+    private boolean mayRepeat(KeyRequest request) {
         StagedWrites staged = sequence.operation().staged();
-        return staged == null ? command.isRepeatable() : staged.mayRepeat(command);
+        return !(request instanceof Command command) || (staged == null ? command.isRepeatable() : staged.mayRepeat(command));
     }
 
     /** A transaction stays with the replica that has its staged changes of a key, so that it reads its own writes. */
-    private @Nullable NodeId originOf(Command command) {
+    private @Nullable NodeId originOf(KeyRequest command) {
         StagedWrites staged = sequence.operation().staged();
-        return staged == null ? null : staged.isWhole() ? staged.onlyOrigin() : staged.originOf(command.key());
+        return staged == null ? null : staged.isAtomic() ? staged.onlyOrigin() : staged.originOf(command.key());
     }
 
     private boolean hasWritten(Key key) {
@@ -330,24 +340,24 @@ final class CommandCoordination {
         return staged != null && staged.originOf(key) != null;
     }
 
-    private boolean needsCatchUp(PartitionId partition, NodeId node, Command command) {
-        return !command.isLatchOperation()
+    private boolean needsCatchUp(PartitionId partition, NodeId node, KeyRequest command) {
+        return !(command instanceof LatchRequest)
                 && (targets.mayLag(partition, node) || isRetryAt(node, command))
                 && !hasWritten(command.key());
     }
 
     /** Whether a writing command is known to have been sent before, and perhaps to another replica than this one. */
-    private boolean isRetryAt(NodeId node, Command command) {
+    private boolean isRetryAt(NodeId node, KeyRequest command) {
         return (sequence.operation().isRetry() || route.mayHaveRunBeside(node))
-                && command.verb().writes()
+                && command.writes()
                 && !targets.isSingleNode()
-                && !sequence.isWhole();
+                && !sequence.isAtomic();
     }
 
     /** Empty if the next command can have no earlier attempt. */
-    private String idToAskFor(Command command) {
+    private String idToAskFor(KeyRequest command) {
         boolean mayHaveRun = sequence.operation().mayBeRetry() || route.doubtful() > 0;
-        return mayHaveRun && command.verb().writes() && !sequence.isWhole()
+        return mayHaveRun && command.writes() && !sequence.isAtomic()
                 ? sequence.operation().id().plus(results.size()).toString()
                 : "";
     }
@@ -356,37 +366,44 @@ final class CommandCoordination {
     private int runLength(NodeId node) {
         int from = results.size();
         long bytes = commands.get(from).sizeBytes();
-        int steps = commands.get(from).arguments().size();
+        int steps = commands.get(from).argumentCount();
         int end = from + 1;
         for (; end < commands.size() && bytes < CALL_BYTES && steps < Requests.Execute.STEPS; end++) {
-            Command command = commands.get(end);
+            KeyRequest command = commands.get(end);
             if (followsLong(command) || (!targets.isSingleNode() && !goesAtOnceTo(node, command))) {
                 break;
             }
             bytes += command.sizeBytes();
-            steps += command.arguments().size();
+            steps += command.argumentCount();
         }
         return end - from;
     }
 
-    private boolean goesAtOnceTo(NodeId node, Command command) {
+    private boolean goesAtOnceTo(NodeId node, KeyRequest command) {
         PartitionId partition = targets.partitionOf(command.key());
         return node.equals(replicaOf(partition, command))
                 && targets.tooFew(partition, command) == null
                 && !needsCatchUp(partition, node, command);
     }
 
+    /** @param hasAsked whether the call is one retry, of which a quorum knows no earlier attempt */
     private CommandEffect execute(NodeId node, int count, boolean hasAsked) {
         sent = count;
-        return new CommandEffect.Execute(
-                node,
-                results.size(),
-                count,
-                sequence.operation().mayBeRetry() || route.doubtful() > 0 || !targets.runsWithoutNames(node),
-                route.doubtful() > 0,
-                route.acceptsLag(),
-                hasAsked,
-                route.knowsExpiry(node));
+        Mode mode = new Mode(retriesAt(node), sequence.durability())
+                .withIf(route.acceptsLag(), Option.ACCEPTS_LAG)
+                .withIf(targets.isLocal(), Option.LOCAL)
+                .withIf(hasAsked, Option.HAS_ASKED)
+                .withIf(!route.knowsExpiry(node) && !targets.isSingleNode(), Option.MAY_LACK_EXPIRY);
+        return new CommandEffect.Execute(node, results.size(), count, mode);
+    }
+
+    private Retries retriesAt(NodeId node) {
+        if (sequence.operation().mayBeRetry() || route.doubtful() > 0) {
+            return Retries.THIS_ONE;
+        } else if (!targets.isOwn(node)) {
+            return Retries.ANYWHERE;
+        }
+        return targets.isSingleNode() || targets.runsWithoutWriteIds(node) ? Retries.NONE : Retries.ELSEWHERE;
     }
 
     private CommandEffect pause() {
@@ -397,7 +414,8 @@ final class CommandCoordination {
 
     private CommandRoute.Next lost(CommandEffect.Execute call) {
         CommandRoute.Next then = route.lost(call.node(), commands.subList(call.from(), call.from() + call.count()));
-        if (call.isNamed() || route.doubtful() == 0 || beginsNoMore) {
+        boolean mayRetry = call.mode().retries() != Retries.NONE || !targets.runsWithoutWriteIds(call.node());
+ if (mayRetry || route.doubtful() == 0 || beginsNoMore) {
             return then;
         }
         fail(new Failure(Failure.Reason.REFUSED_BY_REPLICAS, subjectOfNext() + " was not done (" + trouble + ")."), 0);
@@ -414,10 +432,10 @@ final class CommandCoordination {
         return then;
     }
 
-    private Result<Executed> take(int index, NodeId node, Execution answered, List<CommandEffect> effects) {
+    private Result<Executed> take(int index, NodeId node, Execution answered, CommandPath.Delivery delivery, List<CommandEffect> effects) {
         Execution execution = answered;
         replyBytes += Reply.weightBytes(answered.reply());
-        if (Allowance.isExceededBy(answered.reply())) {
+        if (answered.reply().hasCause(Reply.Cause.TOO_LONG)) {
             keysOfLong.add(commands.get(index).key());
         }
         if (!sequence.confirmed().isEmpty()) {
@@ -428,16 +446,20 @@ final class CommandCoordination {
         }
         if (execution.delta() == null) {
             return new Result.Done<>(executed(execution, 0));
-        } else if (sequence.isDeferred()) {
-            CommandId id = sequence.operation().id().plus(index);
-            effects.add(new CommandEffect.Stage(new StagedWrites.Write(commands.get(index), id, node, execution)));
-            return new Result.Done<>(executed(execution, 0));
-        } else if (targets.isSingleNode()) {
-            return new Result.Done<>(executed(execution, 1));
         }
-        spreading++;
-        effects.add(new CommandEffect.Spread(index, node, execution));
-        return UNCONFIRMED;
+        return switch (delivery) {
+            case AT_COMMIT -> {
+                CommandId id = sequence.operation().id().plus(index);
+                effects.add(new CommandEffect.Stage(new StagedWrites.Write((Command) commands.get(index), id, node, execution)));
+                yield new Result.Done<>(executed(execution, 0));
+            }
+            case NONE -> new Result.Done<>(executed(execution, 1));
+            case EARLY, PACKED, EACH -> {
+                spreading++;
+                effects.add(new CommandEffect.Spread(index, node, execution));
+                yield UNCONFIRMED;
+            }
+        };
     }
 
     private static Executed executed(Execution execution, int copies) {
@@ -450,7 +472,7 @@ final class CommandCoordination {
         for (int left = Math.max(1, open); left > 0; left--) {
             int index = results.size();
             results.add(
-                    open > 0 && commands.get(index).verb().writes()
+                    open > 0 && commands.get(index).writes()
                             ? unknown(index, trouble)
                             : new Result.NotApplied<>(failure));
         }
@@ -469,7 +491,7 @@ final class CommandCoordination {
         return subjectOf(sequence.original(results.size()));
     }
 
-    private List<CommandEffect> answerIfWhole(List<CommandEffect> effects) {
+    private List<CommandEffect> answerIfComplete(List<CommandEffect> effects) {
         if (beginsNoMore && spreading == 0 && !isAnswered) {
             isAnswered = true;
             effects.add(new CommandEffect.Answer(List.copyOf(results)));

@@ -7,27 +7,14 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.coordinate.RunningCoordination;
 import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.Requests;
 import java.util.List;
 
 /** An effect of a {@link CommandCoordination}. Commands are named by their index in its operation. */
 sealed interface CommandEffect {
 
-    /**
-     * Have a replica run consecutive commands.
-     *
-     * @param isNamed whether their changes are stored with their ids, which a retry needs
-     * @param hasAsked whether it is one retry, of which a quorum knows no earlier attempt
-     * @param knowsExpiry whether it is one command that follows a {@link CatchUpExpiry}
-     */
-    record Execute(
-            NodeId node,
-            int from,
-            int count,
-            boolean isNamed,
-            boolean mayHaveRun,
-            boolean acceptsLag,
-            boolean hasAsked,
-            boolean knowsExpiry)
+    /** Have a replica run so many consecutive requests. */
+    record Execute(NodeId node, int from, int count, Requests.Execute.Mode mode)
             implements CommandEffect, RunningCoordination.Call {}
 
     /**

@@ -1,14 +1,11 @@
 package io.dotkv.replication.command;
 
 import com.google.common.collect.Lists;
-import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
-import io.dotkv.commands.Latching;
-import io.dotkv.commands.Verb;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Failure;
@@ -24,13 +21,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.IntStream;
 
-/** Begins the operations on commands, and chooses which of their commands run side by side. Any thread. */
+/** Begins the operations on commands, each on the path that {@link CommandPath} chooses. Any thread. */
 public final class CommandRequests {
 
     /**
-     * The key of the latch that {@link Verbs#HOLD_COMMON} takes. A client's key of this name would only share the
+     * The key of the latch for {@link LatchRequest.Target#COMMON}. A client's key of this name would only share the
      * latch.
      */
     private static final Key COMMON = Key.of("\0common latch");
@@ -52,37 +48,40 @@ public final class CommandRequests {
     }
 
     public CompletionStage<Result<List<Result<Executed>>>> run(RunCommands asked) {
-        Topology topology = port.topology().get();
-        List<Command> commands = new ArrayList<>(asked.commands().size());
-        for (Command command : asked.commands()) {
-            if (!ElementRows.mayOwn(command.key())) {
+        List<KeyRequest> requests = new ArrayList<>(asked.requests().size());
+        for (KeyRequest request : asked.requests()) {
+            if (!ElementRows.mayOwn(request.key())) {
                 break;
             }
-            commands.add(command.isLatchOperation() ? onItsLatch(command) : command);
+            requests.add(request instanceof LatchRequest latch ? resolved(latch) : request);
         }
-        if (commands.isEmpty()) {
+        if (requests.isEmpty()) {
             return Result.refused(new Failure(
                     Failure.Reason.INVALID_REQUEST,
                     "The command was not done: its key must have at most " + ElementRows.MAX_OWNER_BYTES
                             + " bytes, and must not begin with the reserved bytes " + Key.RESERVED + "."));
         }
-        RunCommands operation = asked.with(commands, asked.id(), asked.holder());
+        RunCommands operation = asked.with(requests, asked.id(), asked.holder());
+        Topology topology = port.topology().get();
         if (topology == null) {
+            // The admission says that there is no cluster yet.
             return runner.run(new CommandSequence(operation, 1));
         }
         TopologyTargets targets = new TopologyTargets(topology, operation.level(), lag);
-        if (operation.holder() != 0
-                && !port.admission().isClosed()
-                && !strays.areHeldBy(operation.holder())
-                && DirectStep.isPossible(operation, targets)) {
-            return DirectStep.start(operation, targets, port.timers(), runner);
-        } else if (commands.size() == 1) {
-            return runner.run(new CommandSequence(operation, 1));
-        }
-        return commands.getFirst().isLatchOperation() ? onLatches(operation, targets) : onKeys(operation, targets);
+        boolean maySkipAdmission =
+                operation.holder() != 0 && !port.admission().isClosed() && !strays.areHeldBy(operation.holder());
+        return switch (CommandPath.of(operation, targets, maySkipAdmission)) {
+            case CommandPath.Direct _ -> DirectStep.start(operation, targets, port.timers(), runner);
+            case CommandPath.Sequence(int required) -> runner.run(new CommandSequence(operation, required));
+            case CommandPath.Split(var shards) -> new SplitPipeline(operation, shards, runner, port.clock()).start();
+            case CommandPath.LatchesInOrder _ -> acquireInOrder(operation, targets);
+            case CommandPath.LatchesSideBySide _ ->
+                runner.runUnordered(operation, Lists.transform(requests, each -> targets.firstOf(each.key())))
+                        .thenApply(Result.Done::new);
+        };
     }
 
-    /** The same under another admission. */
+    /** An entry for commands that pass another admission, such as evictions. */
     public CommandRequests through(RequestPorts other) {
         return new CommandRequests(other, lag);
     }
@@ -91,12 +90,12 @@ public final class CommandRequests {
     public CompletionStage<List<Result<Executed>>> runInAnyOrder(RunCommands operation) {
         TopologyTargets targets =
                 new TopologyTargets(Objects.requireNonNull(port.topology().get()), operation.level(), lag);
-        List<Command> commands = operation.commands();
+        List<? extends KeyRequest> commands = operation.requests();
         CommandSplit split = new CommandSplit(commands.stream()
                 .map(each -> targets.shardOf(targets.partitionOf(each.key()), targets.firstOf(each.key())))
                 .toList());
         return runner.runShares(split, number -> {
-                    List<Command> share = split.share(number, commands);
+                    List<KeyRequest> share = split.share(number, commands);
                     return new CommandSequence(
                             operation.with(share, operation.id().plus(number * commands.size()), 0), share.size());
                 })
@@ -104,8 +103,8 @@ public final class CommandRequests {
     }
 
     public CompletionStage<Result<Integer>> commit(CommitCommands commit) {
-        if (commit.staged().isWhole()) {
-            return WholeCommit.start(commit, port, lag);
+        if (commit.staged().isAtomic()) {
+            return AtomicCommit.start(commit, port, lag);
         }
         TopologyTargets targets =
                 new TopologyTargets(Objects.requireNonNull(port.topology().get()), commit.level(), lag);
@@ -119,41 +118,27 @@ public final class CommandRequests {
                                         targets.partitionOf(write.command().key()), write.origin())));
     }
 
-    /**
-     * A client's roles are checked for a key, while a replica is told the name of the latch. 
-     */
-    private static Command onItsLatch(Command command) {
-        Latching latching = command.verb().latching();
-        Verb verb = latching.onKey();
-        Key key = switch (latching.target()) {
-            case KEY -> command.key();
+    /** The roles of a client are checked for a key, while a replica is told the name of the latch. */
+    private static LatchRequest resolved(LatchRequest request) {
+        Key key = switch (request.target()) {
+            case KEY -> request.key();
             case TAG ->
                 new Key(DatabaseKeys.stored(
-                        DatabaseKeys.databaseOf(command.key()), KeySpace.groupOf(DatabaseKeys.nameOf(command.key()))));
+                        DatabaseKeys.databaseOf(request.key()), KeySpace.groupOf(DatabaseKeys.nameOf(request.key()))));
             case COMMON -> COMMON;
         };
-        return new Command(verb, key, command.arguments());
+        return new LatchRequest(request.action(), LatchRequest.Target.KEY, key, request.note());
     }
 
     /**
      * Latches are taken replica by replica, in an order that all nodes share. So transactions that ask for them in a
      * common order do not wait for each other in a cycle.
      */
-    private CompletionStage<Result<List<Result<Executed>>>> onLatches(RunCommands operation, TopologyTargets targets) {
-        List<Command> commands = operation.commands();
-        if (targets.isSingleNode() || targets.hasHome()) {
-            return runner.run(new CommandSequence(operation, commands.size()));
-        }
-        List<NodeId> firsts = List.copyOf(Lists.transform(commands, command -> targets.firstOf(command.key())));
-        if (!commands.getFirst().verb().equals(Verbs.HOLD)) {
-            return runner.runUnordered(operation, firsts).thenApply(Result.Done::new);
-        }
-        List<Command> sorted = IntStream.range(0, commands.size())
-                .boxed()
-                .sorted(Comparator.comparing(firsts::get))
-                .map(commands::get)
+    private CompletionStage<Result<List<Result<Executed>>>> acquireInOrder(RunCommands operation, TopologyTargets targets) {
+        List<? extends KeyRequest> sorted = operation.requests().stream()
+                .sorted(Comparator.comparing(request -> targets.firstOf(request.key())))
                 .toList();
-        // The latches are taken as a whole: each gets the first failure, or else the reply of the last.
+        // The latches are taken together: each request gets the first failure, or else the reply of the last.
         return runner.run(
                         new CommandSequence(operation.with(sorted, operation.id(), operation.holder()), sorted.size()))
                 .thenApply(result -> result.map(held -> Collections.nCopies(
@@ -164,16 +149,4 @@ public final class CommandRequests {
                                 .orElse(held.getLast()))));
     }
 
-    /**
-     * A home runs the commands together. Elsewhere the latches of a split cost a round trip, which two commands do not
-     * win back.
-     */
-    private CompletionStage<Result<List<Result<Executed>>>> onKeys(RunCommands operation, TopologyTargets targets) {
-        List<TopologyTargets.Shard> shards = targets.hasHome() || targets.isSingleShard() || operation.mayBeRetry()
-                ? List.of()
-                : CommandSplit.placesOfFirst(operation.commands(), targets::shardOf);
-        return shards.size() > 2 && !shards.stream().allMatch(shards.getFirst()::equals)
-                ? new SplitPipeline(operation, shards, runner, port.clock()).start()
-                : runner.run(new CommandSequence(operation, 1));
-    }
 }

@@ -1,6 +1,6 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.commands.Command;
+import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.storage.api.Refusal;
 import java.util.ArrayList;
@@ -77,8 +77,8 @@ final class CommandRoute {
     }
 
     /** A call with these commands has got no answer. */
-    Next lost(NodeId node, List<Command> sent) {
-        if (sent.stream().anyMatch(command -> command.verb().writes())) {
+    Next lost(NodeId node, List<? extends KeyRequest> sent) {
+        if (sent.stream().anyMatch(command -> command.writes())) {
             doubted = doubtful == 0 || node.equals(doubted) ? node : null;
             doubtful = Math.max(doubtful, sent.size());
         }

@@ -1,8 +1,9 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.commands.Command;
+import io.dotkv.commands.KeyRequest;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
+import io.dotkv.storage.api.Requests;
 import java.util.List;
 
 /**
@@ -18,19 +19,27 @@ record CommandSequence(RunCommands operation, int required, List<StagedWrites.Wr
         this(operation, required, List.of());
     }
 
+    /** When the replica makes the changes of the commands durable. */
+    Requests.Execute.Durability durability() {
+        if (!isDeferred()) {
+            return Requests.Execute.Durability.AT_ONCE;
+        }
+        return isAtomic() ? Requests.Execute.Durability.UNDOABLE : Requests.Execute.Durability.DEFERRED;
+    }
+
     /** Whether replicas answer before the changes are durable. */
     boolean isDeferred() {
         return operation.staged() != null && confirmed.isEmpty();
     }
 
     /** Whether the changes are staged at one replica, which can undo them. */
-    boolean isWhole() {
+    boolean isAtomic() {
         StagedWrites staged = operation.staged();
-        return staged != null && staged.isWhole();
+        return staged != null && staged.isAtomic();
     }
 
     /**
-     * Whether it keeps or finishes what a program has begun. A refusal would cost the program its latches or its
+     * Whether the sequence keeps or finishes what a program has begun. A refusal would cost the program its latches or its
      * changes.
      */
     boolean isFollowUp() {
@@ -38,9 +47,9 @@ record CommandSequence(RunCommands operation, int required, List<StagedWrites.Wr
     }
 
     /** The command as its client knows it. */
-    Command original(int index) {
+    KeyRequest original(int index) {
         return confirmed.isEmpty()
-                ? operation.commands().get(index)
+                ? operation.requests().get(index)
                 : confirmed.get(index).command();
     }
 }

@@ -1,6 +1,7 @@
 package io.dotkv.replication.command;
 
 import io.dotkv.commands.Command;
+import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.Verb;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
@@ -39,28 +40,28 @@ final class CommandSplit {
      *
      * @param placeOf gives null for a command that has to wait for something
      */
-    static <P> List<P> placesOfFirst(List<Command> commands, Function<Command, @Nullable P> placeOf) {
+    static <P> List<P> placesOfFirst(List<? extends KeyRequest> commands, Function<KeyRequest, @Nullable P> placeOf) {
         List<P> places = new ArrayList<>(commands.size());
         int replies = 0;
         int steps = 0;
-        for (Command command : commands) {
+        for (KeyRequest command : commands) {
             P place = placeOf.apply(command);
             if (place == null
                     || steps >= Requests.Execute.STEPS
-                    || (replies >= MAX_KEPT_REPLIES && command.verb().writes())) {
+                    || (replies >= MAX_KEPT_REPLIES && command.writes())) {
                 break;
             }
             places.add(place);
-            replies += command.effect() == Verb.Effect.WRITE ? 0 : 1;
-            steps += command.arguments().size();
+            replies += command instanceof Command each && each.effect() == Verb.Effect.WRITE ? 0 : 1;
+            steps += command.argumentCount();
         }
         return places;
     }
 
     /** How many of the first commands need a result once they all have been sent: those up to the last write. */
-    static int required(List<Command> commands) {
+    static int required(List<? extends KeyRequest> commands) {
         int required = commands.size();
-        while (required > 1 && !commands.get(required - 1).verb().writes()) {
+        while (required > 1 && !commands.get(required - 1).writes()) {
             required--;
         }
         return required;
@@ -71,7 +72,7 @@ final class CommandSplit {
     }
 
     /** The items of one share, in their order. The list can be changed. */
-    <T> List<T> share(int number, List<T> items) {
+    <T> List<T> share(int number, List<? extends T> items) {
         List<T> share = new ArrayList<>(2 * shares.get(number).size());
         shares.get(number).forEach(index -> share.add(items.get(index)));
         return share;

@@ -1,6 +1,6 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.commands.Command;
+import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
@@ -22,7 +22,7 @@ interface CommandTargets {
 
     /** Null if enough replicas can be reached for the level of the command, and otherwise the failure. */
     @Nullable
-    Failure tooFew(PartitionId partition, Command command);
+    Failure tooFew(PartitionId partition, KeyRequest command);
 
     /** Whether a command for which there are too few waits a moment for more. */
     boolean awaitsReplicas();
@@ -30,10 +30,16 @@ interface CommandTargets {
     /** Whether a replica may lack acknowledged writes. */
     boolean mayLag(PartitionId partition, NodeId node);
 
-    /** Whether commands at this replica get no name. Nobody may retry them. */
-    boolean runsWithoutNames(NodeId node);
+    /** Whether commands at this replica are stored without write ids. Nobody may retry such a command. */
+    boolean runsWithoutWriteIds(NodeId node);
 
-    /** Whether a replica is not silent, and has not just failed to run a program to its end. */
+    /** Whether a replica is the storage of this node. */
+ boolean isOwn(NodeId node);
+
+ /** Whether the commands need only see the writes of their own region. */
+ boolean isLocal();
+
+ /** Whether a replica is not silent, and has not just failed to run a program to its end. */
     boolean takesPrograms(NodeId node);
 
     /** Whether all partitions have the same replicas, which can take the changes of several keys in one call. */

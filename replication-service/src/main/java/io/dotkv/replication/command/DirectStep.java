@@ -2,8 +2,6 @@ package io.dotkv.replication.command;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
-import io.dotkv.kernel.NodeId;
-import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
@@ -14,6 +12,9 @@ import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Requests.Execute.Durability;
+import io.dotkv.storage.api.Requests.Execute.Mode;
+import io.dotkv.storage.api.Requests.Execute.Option;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -41,53 +42,23 @@ final class DirectStep extends Timers.Alarm {
         this.otherwise = otherwise;
     }
 
-    /** Whether these commands stage whole writes or keep latches, and the own storage can run them at once. */
-    static boolean isPossible(RunCommands operation, TopologyTargets targets) {
-        List<ReplicaClient> order = targets.topology().homeOrder(operation.level());
-        if (order.isEmpty()
-                || !order.getFirst().isOwn()
-                || !order.getFirst().storage().isInProcess()) {
-            return false;
-        }
-        NodeId own = order.getFirst().node();
-        StagedWrites staged = operation.staged();
-        if (staged == null) {
-            return operation.commands().getFirst().isLatchOperation() && operation.isFollowUp();
-        }
-        NodeId origin = staged.onlyOrigin();
-        if (!staged.isWhole() || !(origin == null ? targets.takesPrograms(own) : origin.equals(own))) {
-            return false;
-        }
-        for (Command command : operation.commands()) {
-            PartitionId partition = targets.partitionOf(command.key());
-            if (targets.tooFew(partition, command) != null || targets.mayLag(partition, own)) {
-                return false;
-            }
-        }
-        return true;
-    }
 
     static CompletionStage<Result<List<Result<Executed>>>> start(
             RunCommands operation, TopologyTargets targets, Timers timers, SequenceRunner otherwise) {
         Topology topology = targets.topology();
-        boolean isStaged = operation.staged() != null;
+        
         DirectStep step =
                 new DirectStep(operation, topology.homeOrder(operation.level()).getFirst(), timers, otherwise);
         step.own.execute(
                 new Requests.Execute(
                         topology.placement(),
-                        operation.commands(),
+                        operation.requests(),
                         operation.id(),
                         operation.holder(),
                         operation.instantMillis(),
-                        new Requests.Execute.Mode(
-                                Requests.Execute.Retries.NONE,
-                                false,
-                                isStaged,
-                                topology.isLocal(operation.level()),
-                                false,
-                                !targets.isSingleNode(),
-                                isStaged),
+                        new Mode(Requests.Execute.Retries.NONE, operation.staged() == null ? Durability.AT_ONCE : Durability.UNDOABLE)
+.withIf(targets.isLocal(), Option.LOCAL)
+.withIf(!targets.isSingleNode(), Option.MAY_LACK_EXPIRY),
                         operation.deadlineNanos()),
                 step::answered);
         step.watchDeadline();
@@ -101,7 +72,7 @@ final class DirectStep extends Timers.Alarm {
         }
     }
 
-    /** Returns false if it has ended before. */
+    /** Returns false if the step has ended before. */
     private synchronized boolean end() {
         boolean isFirst = !hasEnded;
         hasEnded = true;
@@ -134,7 +105,7 @@ final class DirectStep extends Timers.Alarm {
                 Objects.requireNonNull(operation.staged())
                         .add(
                                 new StagedWrites.Write(
-                                        operation.commands().get(at),
+                                        (Command) operation.requests().get(at),
                                         operation.id().plus(at),
                                         own.node(),
                                         execution),
@@ -158,7 +129,7 @@ final class DirectStep extends Timers.Alarm {
      */
     private void fail(Failure.Reason reason, String words) {
         Failure failure = new Failure(
-                reason, CommandCoordination.subjectOf(operation.commands().getFirst()) + words);
+                reason, CommandCoordination.subjectOf(operation.requests().getFirst()) + words);
         result.complete(new Result.Done<>(List.of(new Result.NotApplied<>(failure))));
     }
 }

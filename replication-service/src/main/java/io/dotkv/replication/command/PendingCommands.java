@@ -1,9 +1,9 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.commands.Command;
+import io.dotkv.commands.ConfirmRequest;
 import io.dotkv.commands.Executed;
-import io.dotkv.commands.Verb;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Failure;
@@ -79,7 +79,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             CommandSequence sequence, RequestPorts port, LagCheck lag, StrayLatches strays) {
         RunCommands operation = sequence.operation();
         long bytes = 0;
-        for (Command command : operation.commands()) {
+        for (KeyRequest command : operation.requests()) {
             bytes += command.sizeBytes();
         }
         Function<String, Failure> refusal = port.admit(bytes, operation.deadlineNanos());
@@ -183,20 +183,13 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         ReplicaClient replica = topology.replica(call.node());
         Requests.Execute request = new Requests.Execute(
                 topology.placement(),
-                operation.commands().subList(call.from(), call.from() + call.count()),
+                operation.requests().subList(call.from(), call.from() + call.count()),
                 operation.id().plus(call.from()),
                 operation.holder(),
                 operation.instantMillis(),
-                new Requests.Execute.Mode(
-                        retriesOf(call, replica),
-                        call.acceptsLag(),
-                        sequence.isDeferred(),
-                        topology.isLocal(operation.level()),
-                        call.hasAsked(),
-                        !call.knowsExpiry() && !targets.isSingleNode(),
-                        sequence.isWhole()),
+                call.mode(),
                 operation.deadlineNanos(),
-                spreadsEarly(call) ? staged -> spreadEarly(call, staged) : null);
+                CommandPath.deliveryOf(sequence, call, targets) == CommandPath.Delivery.EARLY ? staged -> spreadEarly(call, staged) : null);
         if (operation.holder() != 0 && !targets.isSingleNode()) {
             releaseStrays(request, call.node());
         }
@@ -210,23 +203,13 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             if (sending != null) {
                 sending.originAnswered(outcome);
             }
-            noteShards(replica, request.commands().getFirst().verb(), outcome);
+            noteShards(replica, request.requests().getFirst(), outcome);
             answered(
                     answer,
                     () -> coordination.executed(call, outcome, port.clock().monotonicNanos()));
         });
     }
 
-    /**
-     * The deltas of a pipeline wait for the own disk, so that a crash leaves no later command without an earlier one.
-     */
-    private boolean spreadsEarly(CommandEffect.Execute call) {
-        return !call.isNamed()
-                && operation.commands().size() == 1
-                && operation.holder() == 0
-                && !sequence.isDeferred()
-                && !targets.isSingleNode();
-    }
 
     private void spreadEarly(CommandEffect.Execute call, Execution staged) {
         EarlySpread sending = new EarlySpread(call.node(), requestOf(call.from(), staged), targets.topology(), this);
@@ -235,7 +218,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     }
 
     private void releaseStrays(Requests.Execute request, NodeId node) {
-        strays.sent(request.holder(), request.commands(), node, targets::firstOf)
+        strays.sent(request.holder(), request.requests(), node, targets::firstOf)
                 .forEach((other, releases) -> {
                     Requests.Execute copy = new Requests.Execute(
                             request.placement(),
@@ -256,19 +239,10 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         return moreBytes == 0 || hold(moreBytes);
     }
 
-    private Requests.Execute.Retries retriesOf(CommandEffect.Execute call, ReplicaClient replica) {
-        if (operation.mayBeRetry() || call.mayHaveRun()) {
-            return Requests.Execute.Retries.THIS_ONE;
-        } else if (!call.isNamed()) {
-            return Requests.Execute.Retries.NONE;
-        } else if (!replica.isOwn()) {
-            return Requests.Execute.Retries.ANYWHERE;
-        }
-        return targets.isSingleNode() ? Requests.Execute.Retries.NONE : Requests.Execute.Retries.ELSEWHERE;
-    }
 
-    private static void noteShards(ReplicaClient replica, Verb verb, Outcome<List<Execution>> outcome) {
-        if ((verb.equals(Verbs.TRY_HOLD) || verb.equals(Verbs.CONFIRM))
+    /** Two kinds of requests are answered with the number of shards, by which later pipelines are split. */
+ private static void noteShards(ReplicaClient replica, KeyRequest first, Outcome<List<Execution>> outcome) {
+        if ((LatchRequest.is(LatchRequest.Action.TRY_ACQUIRE, first) || first instanceof ConfirmRequest)
                 && outcome instanceof Outcome.Done<List<Execution>>(List<Execution> executions)
                 && executions.getFirst().reply() instanceof io.dotkv.commands.Reply.Int(long shards)) {
             replica.shards(Math.clamp(shards, 1, PartitionId.MAX_PARTITIONS));

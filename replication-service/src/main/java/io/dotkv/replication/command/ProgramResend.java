@@ -1,19 +1,14 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.commands.Command;
-import io.dotkv.commands.CommandId;
-import io.dotkv.commands.Reply;
-import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Confirmation;
-import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
-import io.dotkv.storage.api.ProgramCommands;
+import io.dotkv.storage.api.ProgramId;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import java.util.ArrayList;
@@ -22,8 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends the programs again that the own storage has committed, and whose coordinators have not brought them to a second
@@ -35,7 +28,6 @@ import org.slf4j.LoggerFactory;
  * <p>{@link #tick} from one thread; answers come on any.
  */
 public final class ProgramResend {
-    private static final Logger LOG = LoggerFactory.getLogger(ProgramResend.class);
     private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Clock clock;
@@ -51,30 +43,23 @@ public final class ProgramResend {
         if (!own.isOwn()  || !isRunning.compareAndSet(false, true)) {
             return;
         }
-        own.execute(callOf(ProgramCommands.LIST_UNREPLICATED, topology), outcome -> {
+        own.callHome(new HomeCall.ListUnreplicated(topology.placement(), deadlineNanos()), outcome -> {
             List<CompletableFuture<Boolean>> sent = new ArrayList<>(0);
-            if (outcome instanceof Outcome.Done<List<Execution>>(List<Execution> done)
-                    && done.getFirst().reply() instanceof Reply.Items listed) {
-                listed.items().forEach(program -> sent.add(send(program, own, topology)));
+            if (outcome instanceof Outcome.Done<List<PackedWrites>>(List<PackedWrites> programs)) {
+                programs.forEach(program -> sent.add(send(program, own, topology)));
             }
             var _ = CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new))
                     .thenRun(() -> isRunning.set(false));
         });
     }
 
-    private CompletableFuture<Boolean> send(Reply program, ReplicaClient own, Topology topology) {
-        try {
-            PackedWrites writes =
-                    PackedWrites.decode(program instanceof Reply.Bulk(Bytes encoded) ? encoded : Bytes.EMPTY);
-            return mayRelease(writes, topology).whenComplete((isReleased, _) -> {
-                if (isReleased) {
-                    own.execute(callOf(ProgramCommands.replicated(writes.first().delta()), topology), _ -> {});
-                }
-            });
-        } catch (MalformedException e) {
-            LOG.error("The own storage has listed an unreadable script or transaction: {}", e.getMessage());
-            return CompletableFuture.completedFuture(false);
-        }
+    private CompletableFuture<Boolean> send(PackedWrites writes, ReplicaClient own, Topology topology) {
+        return mayRelease(writes, topology).whenComplete((isReleased, _) -> {
+            if (isReleased) {
+                ProgramId id = ProgramId.of(writes.first().delta());
+                own.callHome(new HomeCall.Replicated(topology.placement(), id, deadlineNanos()), _ -> {});
+            }
+        });
     }
 
     private CompletableFuture<Boolean> mayRelease(PackedWrites writes, Topology topology) {
@@ -82,7 +67,7 @@ public final class ProgramResend {
                 .filter(replica -> !replica.isOwn())
                 .toList();
         Requests.ApplyAll call =
-                new Requests.ApplyAll(topology.placement(), writes, clock.monotonicNanos() + CALL_NANOS);
+                new Requests.ApplyAll(topology.placement(), writes, deadlineNanos());
         CompletableFuture<Boolean> mayRelease = new CompletableFuture<>();
         CompletionStage<Boolean> isHopeless = CompletableFuture.completedFuture(others.isEmpty());
         for (ReplicaClient other : others) {
@@ -105,14 +90,7 @@ public final class ProgramResend {
                 && refusal.reason() == Refusal.Reason.RETIRED;
     }
 
-    private Requests.Execute callOf(Command command, Topology topology) {
-        return new Requests.Execute(
-                topology.placement(),
-                List.of(command),
-                new CommandId(1, 1),
-                0,
-                0,
-                new Requests.Execute.Mode(Requests.Execute.Retries.NONE, false, false),
-                clock.monotonicNanos() + CALL_NANOS);
+    private long deadlineNanos() {
+        return clock.monotonicNanos() + CALL_NANOS;
     }
 }

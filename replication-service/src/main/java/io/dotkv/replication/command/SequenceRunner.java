@@ -1,7 +1,7 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
@@ -35,7 +35,7 @@ interface SequenceRunner {
     default CompletionStage<List<Result<Executed>>> runUnordered(RunCommands operation, List<NodeId> nodes) {
         CommandSplit split = new CommandSplit(nodes);
         return runShares(split, number -> {
-                    List<Command> share = split.share(number, operation.commands());
+                    List<KeyRequest> share = split.share(number, operation.requests());
                     return new CommandSequence(operation.with(share, operation.id(), operation.holder()), share.size());
                 })
                 .thenApply(results -> split.join(results, nodes.size()));

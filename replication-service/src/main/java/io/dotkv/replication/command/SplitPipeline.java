@@ -1,11 +1,11 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
+import io.dotkv.commands.LatchRequest.Action;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verb;
-import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.Clock;
@@ -54,7 +54,7 @@ final class SplitPipeline {
 
     CompletionStage<Result<List<Result<Executed>>>> start() {
         long beganNanos = clock.monotonicNanos();
-        return onLatches(Verbs.TRY_HOLD, _ -> true).thenCompose(held -> {
+        return onLatches(Action.TRY_ACQUIRE, _ -> true).thenCompose(held -> {
             int count = 0;
             while (count < held.size()
                     && held.get(count) instanceof Result.Done<Executed>(Executed each)
@@ -62,25 +62,25 @@ final class SplitPipeline {
                 count++;
             }
             if (count > 0 && clock.monotonicNanos() - beganNanos < FRESH_NANOS) {
-                return run(operation.commands().subList(0, count));
+                return run(operation.requests().subList(0, count));
             }
             release(_ -> true);
             return runner.run(new CommandSequence(
-                    operation.with(operation.commands().subList(0, 1), operation.id(), operation.holder()), 1));
+                    operation.with(operation.requests().subList(0, 1), operation.id(), operation.holder()), 1));
         });
     }
 
-    private CompletionStage<Result<List<Result<Executed>>>> run(List<Command> latched) {
+    private CompletionStage<Result<List<Result<Executed>>>> run(List<? extends KeyRequest> latched) {
         if (latched.size() < shards.size()) {
-            Set<Key> needed = latched.stream().map(Command::key).collect(Collectors.toSet());
+            Set<Key> needed = latched.stream().map(KeyRequest::key).collect(Collectors.toSet());
             release(key -> !needed.contains(key));
         }
         CommandSplit split = new CommandSplit(shards.subList(0, latched.size()));
         int required = CommandSplit.required(latched);
         return runner.runShares(split, number -> {
-                    List<Command> share = split.share(number, latched);
+                    List<KeyRequest> share = split.share(number, latched);
                     for (int at = 0, end = ownsLatches() ? share.size() : 0; at < end; at++) {
-                        share.add(Command.of(Verbs.RELEASE, share.get(at).key()));
+                        share.add(new LatchRequest(Action.RELEASE, share.get(at).key()));
                     }
                     CommandId firstId = operation.id().plus(number * 2 * latched.size());
                     return new CommandSequence(
@@ -105,20 +105,20 @@ final class SplitPipeline {
         return count;
     }
 
-    /** A latch that this does not reach ends with its lease. */
+    /** A latch that its release does not reach ends with its lease. */
     private void release(Predicate<Key> isMeant) {
         if (ownsLatches()) {
-            var _ = onLatches(Verbs.RELEASE, isMeant);
+            var _ = onLatches(Action.RELEASE, isMeant);
         }
     }
 
-    private CompletionStage<List<Result<Executed>>> onLatches(Verb verb, Predicate<Key> isMeant) {
-        List<Command> commands = new ArrayList<>(shards.size());
+    private CompletionStage<List<Result<Executed>>> onLatches(Action action, Predicate<Key> isMeant) {
+        List<KeyRequest> commands = new ArrayList<>(shards.size());
         List<NodeId> nodes = new ArrayList<>(shards.size());
         for (int index = 0; index < shards.size(); index++) {
-            Key key = operation.commands().get(index).key();
+            Key key = operation.requests().get(index).key();
             if (isMeant.test(key)) {
-                commands.add(Command.of(verb, key));
+                commands.add(new LatchRequest(action, key));
                 nodes.add(shards.get(index).node());
             }
         }

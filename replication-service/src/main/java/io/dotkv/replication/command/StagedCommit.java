@@ -1,14 +1,14 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
+import io.dotkv.commands.ConfirmRequest;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.KeyRequest;
 import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
-import io.dotkv.storage.api.Execution;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -24,17 +24,17 @@ record StagedCommit(CommitCommands commit, SequenceRunner runner) {
     CompletionStage<Result<Integer>> start(List<StagedWrites.Write> writes, List<?> shards) {
         CommandSplit split = new CommandSplit(shards);
         return runner.runShares(split, number -> confirming(split.share(number, writes)))
-                .thenCompose(results -> settle(writes, split.join(results, writes.size())));
+                .thenCompose(results -> retryLost(writes, split.join(results, writes.size())));
     }
 
     private CommandSequence confirming(List<StagedWrites.Write> share) {
-        List<Command> commands = new ArrayList<>(share.size());
-        share.forEach(write -> commands.add(Execution.confirmationOf(write.delta())));
+        List<KeyRequest> commands = new ArrayList<>(share.size());
+        share.forEach(write -> commands.add(new ConfirmRequest(write.delta().key(), write.delta().events().getFirst())));
         return new CommandSequence(operation(commands, share.getFirst().id(), commit.staged()), share.size(), share);
     }
 
     /** @param staged null for a retry, which may go to any replica */
-    private RunCommands operation(List<Command> commands, CommandId id, @Nullable StagedWrites staged) {
+    private RunCommands operation(List<KeyRequest> commands, CommandId id, @Nullable StagedWrites staged) {
         return new RunCommands(
                 commands,
                 commit.level(),
@@ -46,7 +46,7 @@ record StagedCommit(CommitCommands commit, SequenceRunner runner) {
                 commit.deadlineNanos());
     }
 
-    private CompletionStage<Result<Integer>> settle(List<StagedWrites.Write> writes, List<Result<Executed>> confirmed) {
+    private CompletionStage<Result<Integer>> retryLost(List<StagedWrites.Write> writes, List<Result<Executed>> confirmed) {
         CompletionStage<Result<Integer>> all = Result.done(Integer.MAX_VALUE);
         for (int index = 0; index < writes.size(); index++) {
             StagedWrites.Write write = writes.get(index);

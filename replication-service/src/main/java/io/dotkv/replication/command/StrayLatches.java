@@ -1,7 +1,7 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.commands.Command;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import java.util.ArrayList;
@@ -22,24 +22,24 @@ import java.util.function.Function;
  */
 final class StrayLatches {
 
-    /** The oldest are forgotten, and end with their leases. */
+    /** The oldest latches are forgotten, and end with their leases. */
     private static final int MAX_LATCHES = 1_024;
 
     private record Held(long holder, Key key) {}
 
     private final LinkedHashMap<Held, SortedSet<NodeId>> places = new LinkedHashMap<>();
 
-    /** Whether a holder may have any. */
+    /** Whether a holder may have a stray latch. */
     synchronized boolean areHeldBy(long holder) {
         return !places.isEmpty() && places.sequencedKeySet().stream().anyMatch(held -> held.holder == holder);
     }
 
     /** Notes a call of a holder to a node. Returns the releases among its commands that other nodes need too. */
-    synchronized SortedMap<NodeId, List<Command>> sent(
-            long holder, List<Command> commands, NodeId node, Function<Key, NodeId> firstOf) {
-        SortedMap<NodeId, List<Command>> releases = new TreeMap<>();
-        for (Command command : commands) {
-            if (command.verb().equals(Verbs.RELEASE)) {
+    synchronized SortedMap<NodeId, List<KeyRequest>> sent(
+            long holder, List<? extends KeyRequest> commands, NodeId node, Function<Key, NodeId> firstOf) {
+        SortedMap<NodeId, List<KeyRequest>> releases = new TreeMap<>();
+        for (KeyRequest command : commands) {
+            if (LatchRequest.is(LatchRequest.Action.RELEASE, command)) {
                 SortedSet<NodeId> nodes = places.isEmpty() ? null : places.remove(new Held(holder, command.key()));
                 if (nodes != null) {
                     nodes.remove(node);

@@ -1,6 +1,6 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.commands.Command;
+import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
@@ -40,12 +40,12 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
     }
 
     @Override
-    public @Nullable Failure tooFew(PartitionId partition, Command command) {
-        if (topology.hasEnough(partition, level, command.verb().writes())) {
+    public @Nullable Failure tooFew(PartitionId partition, KeyRequest command) {
+        if (topology.hasEnough(partition, level, command.writes())) {
             return null;
         }
         Candidates candidates = topology.candidates(partition, topology.targetsOfWrite(partition, level), level);
-        Quorum quorum = command.verb().writes() ? candidates.writes() : candidates.reads();
+        Quorum quorum = command.writes() ? candidates.writes() : candidates.reads();
         return FailureMessages.tooFew(
                 CommandCoordination.subjectOf(command), candidates, quorum, candidates.reachable());
     }
@@ -61,7 +61,7 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
     }
 
     @Override
-    public boolean runsWithoutNames(NodeId node) {
+    public boolean runsWithoutWriteIds(NodeId node) {
         ReplicaClient own = topology.all().getFirst();
         return own.node().equals(node)
                 && own.isOwn()
@@ -70,7 +70,17 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
     }
 
     @Override
-    public boolean takesPrograms(NodeId node) {
+ public boolean isOwn(NodeId node) {
+ return topology.replica(node).isOwn();
+ }
+
+ @Override
+ public boolean isLocal() {
+ return topology.isLocal(level);
+ }
+
+ @Override
+ public boolean takesPrograms(NodeId node) {
         return !lag.avoids(node) && !topology.replica(node).isSilent();
     }
 
@@ -90,7 +100,7 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
 
     /** Where a command runs; null if it has to wait for replicas, or for its key to be updated. */
     @Nullable
-    Shard shardOf(Command command) {
+    Shard shardOf(KeyRequest command) {
         PartitionId partition = partitionOf(command.key());
         NodeId node = preferred(partition, _ -> true);
         return node == null || tooFew(partition, command) != null || mayLag(partition, node)

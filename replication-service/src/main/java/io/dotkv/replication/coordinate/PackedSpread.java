@@ -33,7 +33,7 @@ public record PackedSpread(
         long deadlineNanos,
         Supplier<String> subject,
         RunningCoordination<?> owner) {
-    private static final long MAX_PACKED_BYTES = 2 * StagedWrites.MAX_WHOLE_BYTES;
+    private static final long MAX_PACKED_BYTES = 2 * StagedWrites.MAX_ATOMIC_BYTES;
 
     /**
      * The level that the one call to each replica of the home must reach. A quorum of the own zone is not counted here,

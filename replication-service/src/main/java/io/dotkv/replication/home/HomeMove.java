@@ -3,22 +3,13 @@ package io.dotkv.replication.home;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.state.LayoutChange;
 import io.dotkv.cluster.api.state.StateChange;
-import io.dotkv.commands.Command;
-import io.dotkv.commands.CommandId;
-import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verb;
-import io.dotkv.commands.Verbs;
-import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.StorageClocks;
 import io.dotkv.replication.route.Topology;
-import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.Requests;
-import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +24,6 @@ import java.util.function.Supplier;
  */
 final class HomeMove {
 
-    private static final Key NO_KEY = Key.of("home");
     private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long RENEW_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
@@ -73,14 +63,14 @@ final class HomeMove {
         long beganNanos = ports.clock().monotonicNanos();
         long untilNanos = beganNanos + PREPARE_NANOS;
         CompletionStage<Boolean> ready =
-                ifSo(until(untilNanos, () -> drain(present)), () -> catchUp(present, untilNanos));
+                ifSo(until(untilNanos, () -> drain(present).thenApply(isDrained -> isDrained.orElse(false))), () -> catchUp(present, untilNanos));
         CompletableFuture<Boolean> moved = ifSo(ready, this::propose).toCompletableFuture();
         renewLater(present, moved, beganNanos + LONGEST_DRAIN_NANOS);
         return moved;
     }
 
-    private CompletionStage<Boolean> drain(ReplicaClient present) {
-        return ask(present, Verbs.DRAIN).thenApply(reply -> reply.orElse(0) == 1);
+    private CompletionStage<Optional<Boolean>> drain(ReplicaClient present) {
+ return ask(present, new HomeCall.Drain(topology.placement(), deadlineNanos()));
     }
 
     /** Renews the drain until the move has failed, or the old home knows the next layout and refuses the renewal. */
@@ -89,7 +79,7 @@ final class HomeMove {
                 .schedule(
                         () -> {
                             if (moved.getNow(true) && ports.clock().monotonicNanos() - untilNanos < 0) {
-                                var _ = ask(present, Verbs.DRAIN).thenAccept(reply -> {
+                                var _ = drain(present).thenAccept(reply -> {
                                     if (reply.isPresent() || !moved.isDone()) {
                                         renewLater(present, moved, untilNanos);
                                     }
@@ -116,31 +106,20 @@ final class HomeMove {
     }
 
     /** Tells the present home the load of this node. The answer is the highest load among the other members. */
-    CompletionStage<OptionalLong> report(ReplicaClient present, long load) {
-        return ask(present, Verbs.REPORT_LOAD, number(topology.layout().numberOf(own.node())), number(load));
+    CompletionStage<Optional<Long>> report(ReplicaClient present, long load) {
+        return ask(present, new HomeCall.ReportLoad(topology.placement(), topology.layout().numberOf(own.node()), load, deadlineNanos()));
     }
 
-    private static Bytes number(long value) {
-        return Bytes.utf8(Long.toString(value));
-    }
 
-    private CompletionStage<OptionalLong> ask(ReplicaClient replica, Verb verb, Bytes... arguments) {
-        CompletableFuture<OptionalLong> answer = new CompletableFuture<>();
-        replica.execute(
-                new Requests.Execute(
-                        topology.placement(),
-                        List.of(Command.of(verb, NO_KEY, arguments)),
-                        new CommandId(1, 1),
-                        0,
-                        0,
-                        new Requests.Execute.Mode(Requests.Execute.Retries.NONE, false, false),
-                        ports.clock().monotonicNanos() + CALL_NANOS),
-                outcome -> answer.complete(
-                        outcome instanceof Outcome.Done<List<Execution>>(List<Execution> executions)
-                                        && executions.getFirst().reply() instanceof Reply.Int(long value)
-                                ? OptionalLong.of(value)
-                                : OptionalLong.empty()));
+    /** Empty if the call has failed. */
+    private static <R> CompletionStage<Optional<R>> ask(ReplicaClient replica, HomeCall<R> call) {
+        CompletableFuture<Optional<R>> answer = new CompletableFuture<>();
+        replica.callHome(call, outcome -> answer.complete(outcome instanceof Outcome.Done<R>(R value) ? Optional.of(value) : Optional.empty()));
         return answer;
+    }
+
+    private long deadlineNanos() {
+        return ports.clock().monotonicNanos() + CALL_NANOS;
     }
 
     /** Asks again and again, until the answer is true or the time has passed. */

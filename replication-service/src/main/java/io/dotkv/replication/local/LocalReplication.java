@@ -286,7 +286,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     /** Runs commands on ordinary keys. */
     public CompletionStage<Result<List<Result<Executed>>>> run(RunCommands operation) {
         if (operation.holder() == 0) {
-            home.count(operation.commands().size());
+            home.count(operation.requests().size());
         }
         return commands.run(operation);
     }

@@ -8,6 +8,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
@@ -266,7 +267,11 @@ public final class ReplicaClient {
         send("execute", request, request.sizeBytes(), taker);
     }
 
-    /** Has it keep a write for a replica on another node. */
+    public <R> void callHome(HomeCall<R> call, Consumer<Outcome<R>> taker) {
+ send("execute", call, 0, taker);
+ }
+
+ /** Has the storage keep a write for a replica on another node. */
     public void keepHint(Requests.KeepHint request, Consumer<Outcome<Long>> taker) {
         send("keep hint", request, bytesOf(request.delta()), outcome -> {
             if (outcome instanceof Outcome.Refused<Long>(Refusal refusal)

@@ -1,5 +1,9 @@
 package io.dotkv.replication.command;
 
+import io.dotkv.storage.api.Requests.Execute.Retries;
+import io.dotkv.storage.api.Requests.Execute.Option;
+import io.dotkv.storage.api.Requests.Execute.Durability;
+import io.dotkv.storage.api.Requests.Execute.Mode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
@@ -18,6 +22,7 @@ import io.dotkv.kernel.MultiValueRegister;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.VersionVector;
+import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
@@ -112,7 +117,17 @@ class CommandCoordinationTest {
         }
 
         @Override
-        public boolean runsWithoutNames(NodeId node) {
+ public boolean isOwn(NodeId node) {
+ return nameless.contains(node);
+ }
+
+ @Override
+ public boolean isLocal() {
+ return false;
+ }
+
+ @Override
+ public boolean runsWithoutWriteIds(NodeId node) {
             return nameless.contains(node);
         }
 
@@ -139,7 +154,7 @@ class CommandCoordinationTest {
 
         assertThat(run.proceed(targets, 0)).containsExactly(new CatchUp(B, Key.of("a"), ID.toString()));
         assertThat(run.caughtUp(B, NotFound.BY_QUORUM))
-                .containsExactly(new Execute(B, 0, 1, true, true, false, true, false));
+                .containsExactly(new Execute(B, 0, 1, mode(Retries.THIS_ONE).with(Option.HAS_ASKED)));
     }
 
     @Test
@@ -148,7 +163,7 @@ class CommandCoordinationTest {
         run.proceed(targets, 0);
 
         assertThat(run.caughtUp(B, NotFound.UNANSWERED))
-                .containsExactly(new Execute(B, 0, 1, true, true, false, false, false));
+                .containsExactly(new Execute(B, 0, 1, mode(Retries.THIS_ONE)));
     }
 
     @Test
@@ -157,7 +172,7 @@ class CommandCoordinationTest {
         run.proceed(targets, 0);
 
         assertThat(run.caughtUp(B, new EarlierAttempt.At(C)))
-                .containsExactly(new Execute(C, 0, 1, true, true, false, false, false));
+                .containsExactly(new Execute(C, 0, 1, mode(Retries.THIS_ONE)));
     }
 
     @Test
@@ -172,7 +187,7 @@ class CommandCoordinationTest {
     void aCommandWithoutANameIsNeverRetried() {
         nameless.add(A);
         CommandCoordination run = of(1, null, "incr a");
-        Execute call = new Execute(A, 0, 1, false, false, false, false, false);
+        Execute call = new Execute(A, 0, 1, mode(Retries.NONE));
 
         assertThat(run.proceed(targets, 0)).containsExactly(call);
         assertThat(endings(run.executed(call, LOST, 0))).isEqualTo("Unknown");
@@ -244,7 +259,7 @@ class CommandCoordinationTest {
 
     @Test
     void aCommandThatIsTooLongEndsTheSequenceAndRequiredCommandsOnItsKeyArePostponed() {
-        Execution tooLong = Execution.unchanged(new Reply.Failed(Allowance.CHANGE_TOO_LARGE));
+        Execution tooLong = Execution.unchanged(Allowance.CHANGE_TOO_LARGE);
         CommandCoordination run = started(3, "ltrim a", "rpush a", "get b", "get c");
 
         assertThat(run.executed(call(A, 0, 2), done(tooLong), 0)).containsExactly(call(B, 2, 1));
@@ -255,7 +270,7 @@ class CommandCoordinationTest {
 
     @Test
     void aStagedChangeIsAnsweredAtOnceAndSentNowhere() {
-        CommandCoordination run = of(1, new StagedWrites(), "incr a");
+        CommandCoordination run = of(1, new StagedWrites(CommitMode.TRANSACTION), "incr a");
         run.proceed(targets, 0);
 
         assertThat(run.executed(call(A, 0, 1), done(CHANGE), 0))
@@ -282,13 +297,13 @@ class CommandCoordinationTest {
     private List<CommandEffect> confirmedWith(Execution answer) {
         StagedWrites staged = stagedAt(A);
         CommandCoordination run = new CommandCoordination(
-                new CommandSequence(operation(staged, ".confirm a"), 1, staged.all()), targets, 0);
+                new CommandSequence(operation(staged, "confirm a"), 1, staged.all()), targets, 0);
         run.proceed(targets, 0);
         return run.executed(call(A, 0, 1), done(answer), 0);
     }
 
     private static StagedWrites stagedAt(NodeId node) {
-        StagedWrites staged = new StagedWrites();
+        StagedWrites staged = new StagedWrites(CommitMode.TRANSACTION);
         staged.add(new StagedWrites.Write(Command.of(Verbs.named("incr"), Key.of("a")), ID, node, CHANGE), false);
         return staged;
     }
@@ -304,16 +319,22 @@ class CommandCoordinationTest {
     }
 
     static RunCommands operation(@Nullable StagedWrites staged, String... lines) {
-        List<Command> commands = Stream.of(lines)
+        List<KeyRequest> commands = Stream.of(lines)
                 .map(line -> line.split(" "))
-                .map(words -> Command.of(Verbs.named(words[0]), Key.of(words[1])))
+                .<KeyRequest>map(words -> words[0].equals("confirm")
+ ? new ConfirmRequest(Key.of(words[1]), new Dot(new Actor(1, 1), 1))
+ : Command.of(words[0], Key.of(words[1])))
                 .toList();
         return new RunCommands(commands, Consistency.QUORUM, ID, 0, 0, staged, false, DEADLINE);
     }
 
     private static Execute call(NodeId node, int from, int count) {
-        return new Execute(node, from, count, true, false, false, false, false);
-    }
+        return new Execute(node, from, count, mode(Retries.ANYWHERE));
+ }
+
+ private static Mode mode(Retries retries) {
+ return new Mode(retries, Durability.AT_ONCE).with(Option.MAY_LACK_EXPIRY);
+ }
 
     private static Outcome<List<Execution>> done(Execution... executions) {
         return Outcome.done(List.of(executions));

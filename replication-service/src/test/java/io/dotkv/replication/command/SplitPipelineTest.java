@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.simulated.SimulatedTime;
@@ -31,10 +32,10 @@ class SplitPipelineTest {
         assertThat(run("incr a1", "incr b1", "get a2")).containsExactly("incr a1", "incr b1", "get a2");
         assertThat(calls)
                 .containsExactly(
-                        ".tryhold a1, .tryhold a2",
-                        ".tryhold b1",
-                        "incr a1, get a2, .release a1, .release a2",
-                        "incr b1, .release b1");
+                        "TRY_ACQUIRE a1, TRY_ACQUIRE a2",
+                        "TRY_ACQUIRE b1",
+                        "incr a1, get a2, RELEASE a1, RELEASE a2",
+                        "incr b1, RELEASE b1");
     }
 
     @Test
@@ -42,7 +43,7 @@ class SplitPipelineTest {
         taken.add("b1");
 
         assertThat(run("incr a1", "incr b1", "incr a2", "incr a1")).containsExactly("incr a1");
-        assertThat(calls).endsWith(".release b1", ".release a2", "incr a1, .release a1");
+        assertThat(calls).endsWith("RELEASE b1", "RELEASE a2", "incr a1, RELEASE a1");
     }
 
     @Test
@@ -50,7 +51,7 @@ class SplitPipelineTest {
         taken.add("a1");
 
         assertThat(run("incr a1", "incr b1", "incr a2")).containsExactly("incr a1");
-        assertThat(calls).endsWith(".release b1", "incr a1");
+        assertThat(calls).endsWith("RELEASE b1", "incr a1");
     }
 
     @Test
@@ -58,7 +59,7 @@ class SplitPipelineTest {
         stopsBefore = "get a2";
 
         assertThat(run("incr a1", "get a2", "get b1")).containsExactly("incr a1");
-        assertThat(calls).contains(".release a1, .release a2");
+        assertThat(calls).contains("RELEASE a1, RELEASE a2");
     }
 
     @Test
@@ -73,13 +74,13 @@ class SplitPipelineTest {
         String[] lines = ("get a,".repeat(40) + "del b").split(",", -1);
 
         assertThat(CommandSplit.placesOfFirst(
-                        CommandCoordinationTest.operation(null, lines).commands(), Command::key))
+                        CommandCoordinationTest.operation(null, lines).requests(), KeyRequest::key))
                 .hasSize(40);
     }
 
     private List<String> run(String... lines) {
         RunCommands operation = CommandCoordinationTest.operation(null, lines);
-        List<TopologyTargets.Shard> shards = operation.commands().stream()
+        List<TopologyTargets.Shard> shards = operation.requests().stream()
                 .map(command ->
                         new TopologyTargets.Shard(new NodeId(keyOf(command).substring(0, 1)), 0))
                 .toList();
@@ -92,22 +93,22 @@ class SplitPipelineTest {
     }
 
     private CompletionStage<Result<List<Result<Executed>>>> answer(CommandSequence sequence) {
-        List<Command> commands = sequence.operation().commands();
+        List<? extends KeyRequest> commands = sequence.operation().requests();
         calls.add(commands.stream().map(SplitPipelineTest::lineOf).collect(Collectors.joining(", ")));
         return Result.done(commands.stream()
                 .takeWhile(command -> !lineOf(command).equals(stopsBefore))
-                .map(command -> !command.isLatchOperation()
+                .map(command -> !(command instanceof LatchRequest)
                         ? new Reply.Status(lineOf(command))
                         : taken.contains(keyOf(command)) ? Reply.NIL : Reply.of(1))
                 .<Result<Executed>>map(reply -> new Result.Done<>(new Executed(reply, Executed.Effect.NONE, 0)))
                 .toList());
     }
 
-    private static String lineOf(Command command) {
-        return command.verb() + " " + keyOf(command);
+    private static String lineOf(KeyRequest command) {
+ return (command instanceof LatchRequest latch ? latch.action() : ((Command) command).verb()) + " " + keyOf(command);
     }
 
-    private static String keyOf(Command command) {
+    private static String keyOf(KeyRequest command) {
         return new String(command.key().bytes().array(), StandardCharsets.UTF_8);
     }
 }

@@ -83,16 +83,15 @@ final class AttemptRecorder {
 
     private Consumer<Outcome<?>> begin(Requests.Execute call) {
         Map<Integer, Attempt> begun = new TreeMap<>();
-        for (int at = 0; at < call.commands().size(); at++) {
-            Command command = call.commands().get(at);
-            if (command.verb().writes()) {
+        for (int at = 0; at < call.requests().size(); at++) {
+            if (call.requests().get(at) instanceof Command command && command.writes()) {
                 begun.put(
                         at,
                         begin(
                                 call.id().plus(at).toString(),
                                 command.key(),
                                 Optional.of(command),
-                                call.mode().hasAsked()));
+                                call.mode().has(Requests.Execute.Option.HAS_ASKED)));
             }
         }
         return outcome -> {

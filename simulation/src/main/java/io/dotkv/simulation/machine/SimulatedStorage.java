@@ -1,10 +1,14 @@
 package io.dotkv.simulation.machine;
 
+import io.dotkv.commands.Command;
+import io.dotkv.commands.ConfirmRequest;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.Row;
 import io.dotkv.simulation.history.TraceText;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
@@ -63,6 +67,9 @@ final class SimulatedStorage implements Storage {
                         there -> new Requests.ApplyAll(it.placement(), it.writes(), there));
             case Requests.Paxos it -> it.answeredBy(paxos(it.call()));
             case Requests.Execute it -> it.answeredBy(execute(it));
+            case HomeCall.Commit it -> it.answeredBy(unlessLate("commit", it, there -> new HomeCall.Commit(it.placement(), it.holder(), it.program(), it.writes(), it.holdsBack(), there)));
+            // The storage answers the other calls to a home without a look at their deadline.
+            case HomeCall<R> it -> unlessLate(it.getClass().getSimpleName(), it, _ -> it);
             case Requests.Scan it ->
                 send(
                         "scan",
@@ -119,27 +126,31 @@ final class SimulatedStorage implements Storage {
         };
     }
 
-    /** As on a real stream, a call that arrives late is refused. */
     private CompletionStage<Outcome<List<Execution>>> execute(Requests.Execute sent) {
-        String what = "execute " + sent.commands().getFirst().verb().name();
+        String first = switch (sent.requests().getFirst()) {
+            case Command command -> command.verb().name();
+            case LatchRequest latch -> latch.action().name();
+            case ConfirmRequest _ -> "confirm";
+        };
+        return unlessLate("execute " + first, sent, there -> new Requests.Execute(
+                sent.placement(), sent.requests(), sent.id(), sent.holder(), sent.instantMillis(), sent.mode(), there));
+    }
+
+    /**
+     * As on a real stream, a call of commands or to a home that arrives late is refused.
+     *
+     * @param withDeadline gives the call with its deadline on the clock of the storage
+     */
+    private <T> CompletionStage<Outcome<T>> unlessLate(String what, StorageCall.Timed<T> sent, LongFunction<StorageCall<T>> withDeadline) {
         long sentNanos = client.clock().monotonicNanos();
-        CompletableFuture<Outcome<List<Execution>>> answer = new CompletableFuture<>();
-        line.<List<Execution>>send(what, sent.deadlineNanos(), answer::complete, call -> {
+        CompletableFuture<Outcome<T>> answer = new CompletableFuture<>();
+        line.<T>send(what, sent.deadlineNanos(), answer::complete, call -> {
             if (client.clock().monotonicNanos() - sentNanos > Requests.Execute.LATE_NANOS) {
-                call.end(
-                        what + " is late", Outcome.refused(new Refusal(Refusal.Reason.UNREACHABLE, 0, "it came late")));
+                call.end(what + " is late", Outcome.refused(new Refusal(Refusal.Reason.UNREACHABLE, 0, "it came late")));
                 return;
             }
-            Requests.Execute there = new Requests.Execute(
-                    sent.placement(),
-                    sent.commands(),
-                    sent.id(),
-                    sent.holder(),
-                    sent.instantMillis(),
-                    sent.mode(),
-                    call.deadlineNanos());
             var _ = call.storage()
-                    .call(there)
+                    .call(withDeadline.apply(call.deadlineNanos()))
                     .whenComplete((outcome, failure) -> call.end(what + " answered", orUnknown(outcome, failure)));
         });
         return answer;
@@ -196,7 +207,7 @@ final class SimulatedStorage implements Storage {
                     call.deadlineNanos(),
                     request.isLocal(),
                     request.ranking(),
-                    request.doubtsDeadlines());
+                    request.mayLackExpiry());
             call.storage().mutate(there, new Answering(call, what, listener));
         });
     }

@@ -2,7 +2,6 @@ package io.dotkv.simulation.redis;
 
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.redis.database.Errors;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -35,14 +34,14 @@ public record PipelineAnswer(Ending ending, List<String> words) {
             return new PipelineAnswer(Ending.DONE, words);
         }
         Reply last = replies.getLast();
-        boolean isRefused = last instanceof Reply.Failed && !Errors.hasCode(last, Errors.UNKNOWN);
+        boolean isRefused = last instanceof Reply.Failed && !last.hasCause(Reply.Cause.UNKNOWN);
         return new PipelineAnswer(isRefused ? Ending.NOT_APPLIED : Ending.UNKNOWN, errors);
     }
 
     private static void flatten(Reply reply, List<String> words, List<String> errors) {
         switch (reply) {
             case Reply.Status _ -> {}
-            case Reply.Failed(String text) -> errors.add(text);
+            case Reply.Failed(String text, _) -> errors.add(text);
             case Reply.Int(long value) -> words.add(Long.toString(value));
             case Reply.Real(double value) ->
                 words.add(BigDecimal.valueOf(value).stripTrailingZeros().toPlainString());

@@ -4,21 +4,19 @@ import io.dotkv.bus.PeerBookmarks;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.trace.TraceContext;
-import io.dotkv.redis.ErrorCodes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.blocking.WakeUps;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
-import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.keys.DataCommands;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.ReplyChannel;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.Sessions;
-import io.dotkv.redis.travel.ProgramHost;
-import io.dotkv.redis.travel.ProgramTravel;
-import io.dotkv.redis.travel.TravelPorts;
+import io.dotkv.redis.forward.ProgramHost;
+import io.dotkv.redis.forward.ProgramForwarder;
+import io.dotkv.redis.forward.ForwardingPorts;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.local.LocalClientApi;
@@ -100,7 +98,7 @@ final class RedisSessions {
 
     private CompletionStage<List<Reply>> run(SimulatedNode node, Pipeline pipeline) {
         if (!isUsed.test(node.id())) {
-            return CompletableFuture.completedFuture(List.of(new Reply.Failed(Errors.NOT_APPLIED)));
+            return CompletableFuture.completedFuture(List.of(Reply.Failed.notApplied("The node is not used.")));
         }
         lookForHome();
         List<Request> requests = pipeline.requests();
@@ -128,13 +126,13 @@ final class RedisSessions {
             JobScripts.addTo(sessions.commands());
             TrimScript.addTo(sessions.commands());
             LocalReplication replication = node.replication();
-            TravelPorts travel = new TravelPorts(
+            ForwardingPorts travel = new ForwardingPorts(
                     node.id(),
                     replication.home(),
-                    new SimulatedProgramLines(ports.world().network(), node, ports.nodes(), home -> portOf(home).host),
+                    new SimulatedProgramStreams(ports.world().network(), node, ports.nodes(), home -> portOf(home).host),
                     node.endpoint().scheduler(),
                     null);
-            sessions.route(new ProgramTravel(travel, sessions.databases()));
+            sessions.route(new ProgramForwarder(travel, sessions.databases()));
             ProgramHost host =
                     new ProgramHost(sessions, travel, () -> replication.status().ready());
             port = new Port(node.endpoint(), sessions, host);
@@ -160,7 +158,7 @@ final class RedisSessions {
         @Override
         public void send(Reply reply, @Nullable CommandSpec command) {
             sent.add(reply);
-            if (ErrorCodes.isFault(reply)) {
+            if (reply.isFault()) {
                 onFault.run();
             }
         }

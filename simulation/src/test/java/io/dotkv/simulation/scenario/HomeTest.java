@@ -62,14 +62,7 @@ class HomeTest {
             public Storage client(NodeId caller, NodeId node, Storage real) {
                 return new TamperedStorage(real)
                         .on(
-                                Requests.Execute.class,
-                                call -> planted == Planted.NO_DRAIN
-                                                && call.commands()
-                                                        .getFirst()
-                                                        .verb()
-                                                        .equals(Verbs.DRAIN)
-                                        ? done(List.of(Execution.unchanged(Reply.of(true))))
-                                        : real.call(call))
+                                HomeCall.Drain.class, call -> planted == Planted.NO_DRAIN ? done(true) : real.call(call))
                         .on(
                                 Requests.Clocks.class,
                                 call -> planted == Planted.NO_CLOCKS && !caller.equals(node)
@@ -200,7 +193,7 @@ class HomeTest {
         c.pass(100 * MILLI);
 
         assertThat(run("n3", HOLDER, "set 10")).isEqualTo(Reply.OK);
-        run("n3", HOLDER, ".release");
+        run("n3", HOLDER, "RELEASE");
 
         assertThat(c.await(moved)).isTrue();
         assertThat(c.await(later)).isEqualTo(Reply.of(11));
@@ -209,10 +202,10 @@ class HomeTest {
     @Test
     void aLongProgramKeepsTheHomeWhereItIsAndCommandsGoOn() {
         start(SimulatedCluster.Setup.of(3));
-        run("n1", HOLDER, ".hold");
+        run("n1", HOLDER, "ACQUIRE");
 
         assertThat(c.await(c.node("n2").replication().home().take())).isFalse();
-        run("n1", HOLDER, ".release");
+        run("n1", HOLDER, "RELEASE");
 
         assertThat(within(SECOND, begin(c.node("n3"), 0, "incr"))).isEqualTo(Reply.of(1));
         assertThat(homes()).containsOnly("n1");
@@ -312,10 +305,12 @@ class HomeTest {
         return c.await(begin(c.node(node), holder, line));
     }
 
-    /** A line has a verb, and the words after the key. */
+    /** A line is an action on the latch, or has a verb and the words after the key. */
     private CompletionStage<Reply> begin(ScriptedNode node, long holder, String line) {
         String[] words = line.split(" ", -1);
-        Command command = Command.of(
+        KeyRequest command = line.matches("[A-Z]+")
+ ? new LatchRequest(LatchRequest.Action.valueOf(line), Key.of("k"))
+ : Command.of(
                 words[0], Key.of("k"), Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
         return node.replication()
                 .run(new RunCommands(

@@ -8,6 +8,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.CommitCommands;
+import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
@@ -105,7 +106,7 @@ class HotKeysCostTest {
 
     /** The number of the job replaces each {@code #}. */
     private void script(int job, String lines) {
-        StagedWrites staged = new StagedWrites(true);
+        StagedWrites staged = new StagedWrites(CommitMode.SCRIPT);
         for (String line : lines.lines().toList()) {
             run(line.replace("#", Integer.toString(job)), HOLDER, staged);
         }

@@ -47,7 +47,7 @@ class RegionTransactionsTest {
         run(us, 0, "hincrby n 2");
         cluster.pass(500 * MILLI);
         run(eu, HOLDER, "del");
-        run(eu, HOLDER, ".release");
+        run(eu, HOLDER, "RELEASE");
         cluster.pass(10 * MILLI);
 
         assertThat(run(eu, 0, "hgetall")).containsExactly("n", "2");
@@ -67,10 +67,12 @@ class RegionTransactionsTest {
         assertThat(run(eu, HOLDER, "get")).containsExactly("1");
     }
 
-    /** A line has a verb, and the words after the key. Returns the words of the reply. */
+    /** A line is an action on the latch, or has a verb and the words after the key. Returns the words of the reply. */
     private List<String> run(ScriptedNode node, long holder, String line) {
         String[] words = line.split(" ", -1);
-        Command command = Command.of(
+        KeyRequest command = line.matches("[A-Z]+")
+ ? new LatchRequest(LatchRequest.Action.valueOf(line), Key.of("k"))
+ : Command.of(
                 words[0], Key.of("k"), Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
         RunCommands request = new RunCommands(
                 List.of(command),

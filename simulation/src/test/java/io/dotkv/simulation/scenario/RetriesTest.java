@@ -434,7 +434,7 @@ class RetriesTest {
                                 request.deadlineNanos(),
                                 request.isLocal(),
                                 instead.apply(request.ranking()),
-                                request.doubtsDeadlines()),
+                                request.mayLackExpiry()),
                         listener);
             }
         });

@@ -165,7 +165,7 @@ class PlantedRedisFaultsTest {
                                 Requests.Execute.class,
                                 call -> real.call(new Requests.Execute(
                                         call.placement(),
-                                        call.commands().stream().map(instead).toList(),
+                                        call.requests().stream().map(each -> each instanceof Command command ? instead.apply(command) : each).toList(),
                                         call.id(),
                                         call.holder(),
                                         call.instantMillis(),

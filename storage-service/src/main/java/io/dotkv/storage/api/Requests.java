@@ -1,7 +1,7 @@
 package io.dotkv.storage.api;
 
-import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
+import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
@@ -14,6 +14,7 @@ import io.dotkv.storage.api.feed.FeedPage;
 import io.dotkv.storage.api.feed.FeedPosition;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.PaxosReply;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -62,7 +63,7 @@ public final class Requests {
      *
      * @param requestId names the mutation: the same id within 20 minutes gives the same dots again
      * @param isLocal as for a {@link Read}
-     * @param doubtsDeadlines whether the replica refuses with {@link Refusal.Cause#MAY_LACK_EXPIRY} instead of deleting
+     * @param mayLackExpiry whether the replica refuses with {@link Refusal.Cause#MAY_LACK_EXPIRY} instead of deleting
      *     a large collection that has expired
      */
     public record Mutate(
@@ -73,7 +74,7 @@ public final class Requests {
             long deadlineNanos,
             boolean isLocal,
             Ranking ranking,
-            boolean doubtsDeadlines) {
+            boolean mayLackExpiry) {
         /** A change that needs the full vote. */
         public Mutate(long placement, Key key, Mutation<DotSet> mutation, String requestId, long deadlineNanos) {
             this(placement, key, mutation, requestId, deadlineNanos, false, Ranking.BY_REPLACED, false);
@@ -286,18 +287,18 @@ public final class Requests {
             implements StorageCall.Timed<RowRepair> {}
 
     /**
-     * Runs commands in order, each atomically, and stages their changes. The answer has the executions of the first
-     * ones, at least one, when all that they have seen and done is durable. The others have not begun.
+     * Runs commands and requests on latches in order, each atomically. The answer has the executions of the first
+     * requests, at least one, and comes when all that they have seen and done is durable. The others have not begun.
      *
-     * @param id of the first command
-     * @param holder the transaction that takes the latches of their keys; 0 for none
-     * @param instantMillis the wall time at which they take place; 0 for the replica's present time
+     * @param id of the first request
+     * @param holder the transaction that takes the latches of the keys; 0 for none
+     * @param instantMillis the wall time at which the commands take place; 0 for the replica's present time
      * @param onStaged for a single command at a storage {@linkplain Storage#isInProcess in this process}: is told of
      *     its change before the answer, if other replicas may have that change before it is durable here
      */
     public record Execute(
             long placement,
-            List<Command> commands,
+            List<? extends KeyRequest> requests,
             CommandId id,
             long holder,
             long instantMillis,
@@ -309,13 +310,13 @@ public final class Requests {
         /** Commands whose changes are told only by the answer. */
         public Execute(
                 long placement,
-                List<Command> commands,
+                List<? extends KeyRequest> requests,
                 CommandId id,
                 long holder,
                 long instantMillis,
                 Mode mode,
                 long deadlineNanos) {
-            this(placement, commands, id, holder, instantMillis, mode, deadlineNanos, null);
+            this(placement, requests, id, holder, instantMillis, mode, deadlineNanos, null);
         }
 
         /** A latch ends so long after its holder has last touched it. */
@@ -342,40 +343,65 @@ public final class Requests {
             THIS_ONE
         }
 
-        /**
-         * @param acceptsLag whether a replica runs the commands although it may lack elements of their keys
-         * @param isDeferred whether the answer may come before the holder's changes are durable. Their deltas must not
-         *     be sent to other replicas until they are {@linkplain Execution#confirmationOf confirmed}
-         * @param isLocal whether the commands need only see the writes of the replica's own region
-         * @param hasAsked see {@link Ranking#hasAsked}
-         * @param doubtsDeadlines as for a {@link Mutate}
-         * @param isUndoable whether the deferred changes of the holder count only after a
-         *     {@link ProgramCommands#commit}. Without one they are undone. They get no names
-         */
-        public record Mode(
-                Retries retries,
-                boolean acceptsLag,
-                boolean isDeferred,
-                boolean isLocal,
-                boolean hasAsked,
-                boolean doubtsDeadlines,
-                boolean isUndoable) {
+        /** When the changes of commands become durable, and so may be sent to other replicas. */
+        public enum Durability {
+            /** Before the answer. */
+            AT_ONCE,
+            /** At some time after the answer. A {@link ConfirmRequest} waits for that. */
+            DEFERRED,
+            /** With a {@link HomeCall.Commit}, without which they are undone. They are stored without write ids. */
+            UNDOABLE
+        }
 
-            /** For commands that no quorum was asked for. */
-            public Mode(Retries retries, boolean acceptsLag, boolean isDeferred, boolean isLocal) {
-                this(retries, acceptsLag, isDeferred, isLocal, false, false, false);
+        /** What the coordinator knows or allows beyond the usual. */
+        public enum Option {
+            /** The replica runs the commands although it may lack elements of their keys. No other has done better. */
+            ACCEPTS_LAG,
+            /** The commands need only see the writes of the replica's own region. */
+            LOCAL,
+            /** A quorum knows no earlier attempt of the command; see {@link Ranking#hasAsked}. */
+            HAS_ASKED,
+            /** The replica may have missed a later expiry of a large collection, as for a {@link Mutate}. */
+            MAY_LACK_EXPIRY
+        }
+
+        /** The terms on which a replica runs commands. */
+        public record Mode(Retries retries, Durability durability, Set<Option> options) {
+            /** Terms without options. */
+            public Mode(Retries retries, Durability durability) {
+                this(retries, durability, Set.of());
             }
 
-            /** For commands that are ordered with those of all regions. */
-            public Mode(Retries retries, boolean acceptsLag, boolean isDeferred) {
-                this(retries, acceptsLag, isDeferred, false);
+            public Mode with(Option option) {
+                EnumSet<Option> more = EnumSet.of(option);
+                more.addAll(options);
+                return new Mode(retries, durability, more);
             }
 
-            public boolean isNamed() {
-                return retries != Retries.NONE && !isUndoable;
+            public Mode withIf(boolean holds, Option option) {
+                return holds ? with(option) : this;
             }
 
-            public boolean isRemembered() {
+            public boolean has(Option option) {
+                return options.contains(option);
+            }
+
+            /** Whether the answer may come before the changes of the holder are durable. */
+            public boolean isDeferred() {
+                return durability != Durability.AT_ONCE;
+            }
+
+            public boolean isUndoable() {
+                return durability == Durability.UNDOABLE;
+            }
+
+            /** Whether each change is stored with its write id, by which a replica recognizes a retry. */
+            public boolean storesWriteIds() {
+                return retries != Retries.NONE && !isUndoable();
+            }
+
+            /** Whether the replica keeps the replies for a while, to repeat them for a retry. */
+            public boolean keepsReplies() {
                 return retries == Retries.ANYWHERE || mayBeRetry();
             }
 
@@ -384,11 +410,11 @@ public final class Requests {
             }
         }
 
-        /** About how much memory it holds. */
-        public long sizeBytes() {
-            long bytes = 0;
-            for (Command command : commands) {
-                bytes += command.sizeBytes();
+        /** About how much memory the call holds. */
+ public long sizeBytes() {
+ long bytes = 0;
+            for (KeyRequest request : requests) {
+ bytes += request.sizeBytes();
             }
             return bytes;
         }

@@ -3,7 +3,7 @@ package io.dotkv.storage.api;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A call to a {@link Storage} that has one answer. {@link Requests} has all of them.
+ * A call to a {@link Storage} that has one answer. {@link Requests} and {@link HomeCall} have all of them.
  *
  * @param <R> what it answers when it is done
  */
@@ -42,7 +42,8 @@ public sealed interface StorageCall<R>
                     Requests.Digest,
                     Requests.Mend,
                     Requests.KeepHint,
-                    Requests.Execute {
+                    Requests.Execute,
+ HomeCall {
         long deadlineNanos();
     }
 }

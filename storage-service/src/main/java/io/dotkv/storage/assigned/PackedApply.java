@@ -11,7 +11,8 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.DamagedDataException;
-import io.dotkv.storage.program.StagedProgram;
+import io.dotkv.storage.hold.Blocker;
+import io.dotkv.storage.hold.Holders;
 import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
@@ -96,12 +97,12 @@ final class PackedApply implements Task {
         for (int index = 0; index < places.size(); index++) {
             Delta delta = request.writes().all().get(index).delta();
             Refusal refusal = refusal(places.get(index), delta);
-            StagedProgram open = shared.programs.undecided(delta.key());
+            Blocker blocker = shared.programs.holders().blocker(places.get(index).replica().holds(), delta.key(), Holders.Access.DELTA);
             if (refusal != null) {
                 answer.complete(Outcome.refused(refusal));
                 return false;
-            } else if (open != null) {
-                open.await(this::submit);
+            } else if (blocker != null) {
+ blocker.await(this::submit);
                 return false;
             }
         }

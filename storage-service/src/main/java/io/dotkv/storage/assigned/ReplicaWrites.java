@@ -1,6 +1,7 @@
 package io.dotkv.storage.assigned;
 
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.api.Confirmation;
@@ -12,8 +13,8 @@ import io.dotkv.storage.api.RowRepair;
 import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.feed.HistoryRecord;
-import io.dotkv.storage.collection.Latches;
-import io.dotkv.storage.program.StagedProgram;
+import io.dotkv.storage.hold.Blocker;
+import io.dotkv.storage.hold.Holders;
 import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
@@ -73,8 +74,7 @@ public final class ReplicaWrites {
                                 change -> submit(
                                         found,
                                         (shard, call) -> shard.submitWrite(call.after(
-                                                        () -> programs.undecided(delta.key()),
-                                                        shard,
+                                                        () -> blocker(found, delta.key()), shard,
                                                         request.deadlineNanos())
                                                 .announcing(delta.key())
                                                 .ofElements(delta.parts().size())),
@@ -110,19 +110,34 @@ public final class ReplicaWrites {
         AtomicBoolean waits = new AtomicBoolean();
         return submission
                 .apply(found -> {
-                    Latches latches = found.replica().commands().latches();
-                    waits.set(latches.isAnyHeld()
-                            && clock.monotonicNanos() - endNanos < 0
-                            && deltas.stream()
-                                    .filter(delta -> hasFarNews(delta, found.replica()))
-                                    .map(delta ->
-                                            Objects.requireNonNullElse(ElementRows.ownerOf(delta.key()), delta.key()))
-                                    .anyMatch(key -> latches.holdBack(key, () -> woken.complete(null))));
+                    Blocker blocker = clock.monotonicNanos() - endNanos < 0 ? farBlocker(found.replica(), deltas) : null;
+                    if (blocker != null) {
+                        waits.set(true);
+                        blocker.await(() -> woken.complete(null));
+                    }
                     return waits.get() ? Outcome.refused(found.state().expired()) : change.stage(found);
                 })
                 .thenCompose(outcome -> waits.get()
                         ? woken.thenCompose(_ -> submitUntil(endNanos, deltas, change, submission))
                         : CompletableFuture.completedFuture(outcome));
+    }
+
+    /** What a change of another replica has to wait for. */
+    private @Nullable Blocker blocker(StorageState.Lookup lookup, Key row) {
+        return lookup instanceof StorageState.Found found
+                ? programs.holders().blocker(found.replica().holds(), row, Holders.Access.DELTA)
+                : null;
+    }
+
+    /** What the first of some changes has to wait for, among those that bring news of another region. */
+    private @Nullable Blocker farBlocker(Replica replica, List<Delta> deltas) {
+        for (Delta delta : deltas) {
+            Blocker blocker = programs.holders().blocker(replica.holds(), delta.key(), Holders.Access.FAR_DELTA);
+            if (blocker != null && hasFarNews(delta, replica)) {
+                return blocker;
+            }
+        }
+        return null;
     }
 
     private static boolean hasFarNews(Delta delta, Replica replica) {
@@ -207,25 +222,24 @@ public final class ReplicaWrites {
                             each -> submit(
                                     lookup,
                                     (shard, call) -> shard.submit(call.after(
-                                            () -> openProgramOf(message), shard, beganNanos + MESSAGE_NANOS)),
+                                            () -> blockerOf(lookup, message), shard, beganNanos + MESSAGE_NANOS)),
                                     size,
                                     isCopied,
                                     each))
                     .thenAccept(this::taken);
         }
 
-        /** A range also changes the rows that it does not name. */
-        private @Nullable StagedProgram openProgramOf(PullMessage message) {
-            Replica replica = state.replicaOf(message.partition());
-            if (replica == null
-                    || !replica.rollbackLog().hasOpenPrograms()
+        /** What a message has to wait for. One with a whole range also changes the rows that it does not name. */
+        private @Nullable Blocker blockerOf(StorageState.Lookup lookup, PullMessage message) {
+            if (!(lookup instanceof StorageState.Found found)
+                    || !found.replica().rollbackLog().hasOpenPrograms()
                     || !(message instanceof PullMessage.Rows rows)) {
                 return null;
             }
             return rows.whole().isPresent()
-                    ? programs.undecidedAt(replica)
+                    ? programs.undecidedAt(found.replica())
                     : rows.deltas().stream()
-                            .map(delta -> programs.undecided(delta.key()))
+                            .map(delta -> blocker(found, delta.key()))
                             .filter(Objects::nonNull)
                             .findFirst()
                             .orElse(null);
@@ -264,10 +278,11 @@ public final class ReplicaWrites {
     public CompletionStage<Outcome<RowRepair>> mend(StorageState state, Requests.Mend request) {
         Delta row =
                 new Delta(request.key(), request.row().leaves(), request.row().context(), List.of());
-        return submit(
-                        state.find(row.key(), request.placement(), Vote.NONE),
+        StorageState.Lookup lookup = state.find(row.key(), request.placement(), Vote.NONE);
+ return submit(
+ lookup,
                         (shard, call) -> shard.submit(
-                                call.after(() -> programs.undecided(row.key()), shard, request.deadlineNanos())),
+                                call.after(() -> blocker(lookup, row.key()), shard, request.deadlineNanos())),
                         row.weightBytes(),
                         found -> mend(found, row, request))
                 .whenComplete((outcome, failure) -> {

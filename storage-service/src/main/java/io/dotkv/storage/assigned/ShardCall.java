@@ -5,7 +5,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.engine.DamagedDataException;
-import io.dotkv.storage.program.StagedProgram;
+import io.dotkv.storage.hold.Blocker;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.shard.Shard;
@@ -32,7 +32,7 @@ public final class ShardCall<T> implements Task {
     private @Nullable Wait wait;
     private @Nullable CompletableFuture<Outcome<Boolean>> written;
 
-    private record Wait(Supplier<@Nullable StagedProgram> program, Shard shard, long deadlineNanos) {}
+    private record Wait(Supplier<@Nullable Blocker> blocker, Shard shard, long deadlineNanos) {}
 
     /** What is done. */
     public interface Body<T> {
@@ -91,20 +91,20 @@ public final class ShardCall<T> implements Task {
         return mayOvertake;
     }
 
-    /** The same for a change that is queued again at this shard for as long as a program is in its way. */
-    ShardCall<T> after(Supplier<@Nullable StagedProgram> program, Shard shard, long deadlineNanos) {
-        wait = new Wait(program, shard, deadlineNanos);
+    /** Makes this call one that is queued again at its shard for as long as a holder of its key is in the way. */
+    ShardCall<T> after(Supplier<@Nullable Blocker> blocker, Shard shard, long deadlineNanos) {
+        wait = new Wait(blocker, shard, deadlineNanos);
         return this;
     }
 
     private boolean waits(Wait terms) {
-        StagedProgram program = terms.program.get();
-        if (program != null && terms.shard.isExpired(terms.deadlineNanos)) {
+        Blocker blocker = terms.blocker.get();
+        if (blocker != null && terms.shard.isExpired(terms.deadlineNanos)) {
             answer.complete(Outcome.refused(state.expired()));
-        } else if (program != null) {
-            program.await(() -> terms.shard.submit(this));
+        } else if (blocker != null) {
+            blocker.await(() -> terms.shard.submit(this));
         }
-        return program != null;
+        return blocker != null;
     }
 
     /** The same for a write that other replicas may acknowledge first. */

@@ -16,6 +16,7 @@ import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.PageLeaves;
 import io.dotkv.kernel.types.RowEdit;
+import io.dotkv.storage.hold.Holders;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.store.ExpiryIndex;
@@ -72,7 +73,7 @@ public final class CollectionSweep {
     private static final int ROW_BYTES = 4 << 10;
 
     private final CollectionPorts ports;
-    private final Latches latches;
+    
 
     /** The events by which it has deleted rows, as far as the log has them. */
     private DotSet issued = DotSet.EMPTY;
@@ -92,9 +93,9 @@ public final class CollectionSweep {
      */
     public record Progress(int rows, long againMillis) {}
 
-    public CollectionSweep(CollectionPorts ports, Latches latches) {
+    public CollectionSweep(CollectionPorts ports) {
         this.ports = ports;
-        this.latches = latches;
+        
     }
 
     /** Stages the next step for the control row that a mark names. */
@@ -111,9 +112,9 @@ public final class CollectionSweep {
             return new Progress(0, turn.nowMillis + AGAIN_MILLIS);
         }
         if (LargeCollections.isPastDeadline(control, turn.passedMillis - ExpiryIndex.GRACE_MILLIS)) {
-            return latches.isHeld(collection.owner())
-                    ? new Progress(0, turn.nowMillis + AGAIN_MILLIS)
-                    : expire(index, control, turn);
+            return Holders.mayExpire(ports.rows().holds(), collection.owner())
+ ? expire(index, control, turn)
+ : new Progress(0, turn.nowMillis + AGAIN_MILLIS);
         }
         List<Leaf> marks = LargeCollections.clearMarks(control);
         if (index.sweptUpTo() != null && (marks.isEmpty() || mayDelete(marks, turn))) {

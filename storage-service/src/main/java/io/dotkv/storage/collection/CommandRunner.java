@@ -57,8 +57,6 @@ public final class CommandRunner {
 
     private final CollectionPorts ports;
     private final int maxValueBytes;
-    private final Latches latches = new Latches();
-    private final Claims claims = new Claims();
     private final CollectionSweep sweep;
 
     /**
@@ -86,7 +84,7 @@ public final class CommandRunner {
     public CommandRunner(CollectionPorts ports, int maxValueBytes) {
         this.ports = ports;
         this.maxValueBytes = maxValueBytes;
-        this.sweep = new CollectionSweep(ports, latches);
+        this.sweep = new CollectionSweep(ports);
     }
 
     /** Sets who is told of each element row that is read or staged. The listener must not use this replica. */
@@ -94,13 +92,7 @@ public final class CommandRunner {
         ports.indexes().onStep(listener);
     }
 
-    public Latches latches() {
-        return latches;
-    }
 
-    public Claims claims() {
-        return claims;
-    }
 
     /** Runs a command that does not write, on a row without heads. Any thread. */
     public Reply read(Command command, Row row, CommandId id, long nowMillis) {
@@ -208,7 +200,7 @@ public final class CommandRunner {
     }
 
     private static String requestIdOf(Command command, Attempt attempt) {
-        return attempt.mode.isNamed() && command.verb().writes() ? attempt.id.toString() : "";
+        return attempt.mode.storesWriteIds() && command.verb().writes() ? attempt.id.toString() : "";
     }
 
     private StoredKey open(Key key, Attempt attempt) {
@@ -223,8 +215,8 @@ public final class CommandRunner {
         Row row = ports.row(key);
         for (Leaf leaf : row.leaves()) {
             if (LargeCollections.headOf(leaf) != null
-                    && !attempt.mode.acceptsLag()
-                    && lacksEvents(LargeCollections.clocksOf(List.of(leaf)), attempt.mode.isLocal())) {
+                    && !attempt.mode.has(Requests.Execute.Option.ACCEPTS_LAG)
+                    && lacksEvents(LargeCollections.clocksOf(List.of(leaf)), attempt.mode.has(Requests.Execute.Option.LOCAL))) {
                 throw new NotServedException(
                         Refusal.Reason.NOT_VOTING,
                         Refusal.Cause.MAY_LACK_ELEMENTS,
@@ -271,7 +263,7 @@ public final class CommandRunner {
 
     /** The first attempt of another node is looked up too: its retry at another replica may have overtaken it. */
     private void requireUnknown(String requestId, Key key, Attempt attempt) {
-        WriteId name = attempt.mode.mayBeRetry() || attempt.mode.isRemembered() ? WriteId.of(requestId, key) : null;
+        WriteId name = attempt.mode.mayBeRetry() || attempt.mode.keepsReplies() ? WriteId.of(requestId, key) : null;
         if (name != null && ports.rows().writes().known(name, ports.rows().clock()) != null) {
             throw new NotServedException(
                     Refusal.Reason.CONDITION_FAILED,
@@ -376,7 +368,7 @@ public final class CommandRunner {
                             attempt.time.get(),
                             attempt.nowMillis,
                             ownAttempt(),
-                            attempt.mode.doubtsDeadlines()),
+                            attempt.mode.has(Requests.Execute.Option.MAY_LACK_EXPIRY)),
                     key,
                     state.row());
             new EditPlanner(state, edit, write, ports.peers()).plan(strings);
@@ -406,7 +398,7 @@ public final class CommandRunner {
             // A string that is made from the one at this replica, as by SETBIT, can differ from attempt to attempt.
             boolean mayDiffer = edit.patches() != null || (edit.string() != null && !edit.clears());
             return new OwnAttempt(
-                    attempt.mode.hasAsked() && !isPush ? Ranking.ASKED : Ranking.BY_REPLACED,
+                    attempt.mode.has(Requests.Execute.Option.HAS_ASKED) && !isPush ? Ranking.ASKED : Ranking.BY_REPLACED,
                     0,
                      !mayDiffer);
         }

@@ -47,9 +47,9 @@ final class KeyWrite {
     /**
      * Who writes, and when.
      *
-     * @param doubtsDeadlines whether a quorum must be asked before an expired collection is deleted
+     * @param mayLackExpiry whether a quorum must be asked before an expired collection is deleted
      */
-    record Writer(Actor own, HybridTime time, long nowMillis, OwnAttempt attempt, boolean doubtsDeadlines) {}
+    record Writer(Actor own, HybridTime time, long nowMillis, OwnAttempt attempt, boolean mayLackExpiry) {}
 
     private record Part(Key key, Row before, RowEdit edit) {}
 
@@ -169,7 +169,7 @@ final class KeyWrite {
                 going.add(leaf);
             }
         }
-        if (writer.doubtsDeadlines
+        if (writer.mayLackExpiry
                 && !going.isEmpty()
                 && !Collections.disjoint(going, checkedDraft(main).leaves())) {
             throw mayLackExpiry();
@@ -264,7 +264,7 @@ final class KeyWrite {
             if (!collection.isCleared && !deciding.isEmpty() && !expired.isEmpty()) {
                 collection.moved = LargeCollections.clocksOf(expired);
             }
-            if ((collection.isCleared || collection.moved != null) && writer.doubtsDeadlines) {
+            if ((collection.isCleared || collection.moved != null) && writer.mayLackExpiry) {
                 throw mayLackExpiry();
             }
             collection.expiresMillis = collection.isCleared ? 0 : endMillis;

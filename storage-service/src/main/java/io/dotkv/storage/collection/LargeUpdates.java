@@ -33,7 +33,7 @@ public final class LargeUpdates {
 
     /** A write that begins at this replica. */
     public record Origin(
-            Actor own, HybridTime time, long nowMillis, String requestId, Ranking ranking, boolean doubtsDeadlines) {}
+            Actor own, HybridTime time, long nowMillis, String requestId, Ranking ranking, boolean mayLackExpiry) {}
 
     public LargeUpdates(CollectionPorts ports, KeyLimits limits) {
         this.ports = ports;
@@ -160,7 +160,7 @@ public final class LargeUpdates {
         ports.indexes().trim();
         return new KeyWrite(
                 ports,
-                new KeyWrite.Writer(origin.own, origin.time, origin.nowMillis, attempt, origin.doubtsDeadlines),
+                new KeyWrite.Writer(origin.own, origin.time, origin.nowMillis, attempt, origin.mayLackExpiry),
                 key,
                 before);
     }

@@ -14,8 +14,8 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.collection.CollectionPorts;
 import io.dotkv.storage.collection.CollectionSweep;
-import io.dotkv.storage.collection.Latches;
 import io.dotkv.storage.feed.HistoryWriter;
+import io.dotkv.storage.hold.Holders;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.DueLeaves;
 import io.dotkv.storage.replica.store.EngineKeys;
@@ -47,7 +47,7 @@ public final class ExpirySweep {
     private final RowWriter rows;
     private final CollectionPorts.Peers peers;
     private final HistoryWriter history;
-    private final Latches latches;
+    
     private final CollectionSweep collections;
     private final ExpiryIndex index;
     private final ExpiryNotices notices;
@@ -63,12 +63,12 @@ public final class ExpirySweep {
     /** Whether the last sweep has found the index empty, so that all present marks were made after it. */
     private boolean wasEmpty;
 
-    public ExpirySweep(CollectionPorts ports, Latches latches, Engine engine, EngineKeys keys) {
+    public ExpirySweep(CollectionPorts ports,  Engine engine, EngineKeys keys) {
         this.rows = ports.rows();
         this.peers = ports.peers();
         this.history = ports.history();
-        this.latches = latches;
-        this.collections = new CollectionSweep(ports, latches);
+        
+        this.collections = new CollectionSweep(ports);
         this.index = new ExpiryIndex(keys, engine);
         this.notices = new ExpiryNotices(ports, index, engine, keys);
         this.reclaim = () -> engine.reclaim(keys.start(), keys.end());
@@ -138,7 +138,7 @@ public final class ExpirySweep {
             if (spent >= limit) {
                 index.putBack(mark);
                 break;
-            } else if (rows.staging().rollbackLog().covers(mark.key())) {
+            } else if (!Holders.mayRewrite(rows.holds(), mark.key())) {
                 index.putBack(mark);
                 continue;
             }
@@ -203,7 +203,7 @@ public final class ExpirySweep {
             var _ = dueGroups.offer(key);
             return passedMillis + Math.max(RETRY_MILLIS, passedMillis - dueMillis);
         }
-        if (latches.isHeld(key)) {
+        if (!Holders.mayExpire(rows.holds(), key)) {
             return passedMillis + RETRY_MILLIS;
         }
         Row after = removeDue(key, row, turn);

@@ -1,8 +1,10 @@
 package io.dotkv.storage.grpc;
 
 import com.google.protobuf.Message;
+import io.dotkv.kernel.Key;
 import io.dotkv.proto.storage.v1.AbsorbRequest;
 import io.dotkv.proto.storage.v1.DescribeRequest;
+import io.dotkv.proto.storage.v1.ExecuteRequest;
 import io.dotkv.proto.storage.v1.FenceHintsResponse;
 import io.dotkv.proto.storage.v1.FindWriteResponse;
 import io.dotkv.proto.storage.v1.GetDamagedRequest;
@@ -12,6 +14,7 @@ import io.dotkv.proto.storage.v1.KeepHintResponse;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc.StorageServiceStub;
 import io.dotkv.proto.storage.v1.TakeDueGroupsRequest;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
@@ -23,6 +26,7 @@ import io.dotkv.storage.grpc.codec.CacheCodec;
 import io.dotkv.storage.grpc.codec.DamageCodec;
 import io.dotkv.storage.grpc.codec.FeedCodec;
 import io.dotkv.storage.grpc.codec.HintCodec;
+import io.dotkv.storage.grpc.codec.HomeCallCodec;
 import io.dotkv.storage.grpc.codec.IsolationCodec;
 import io.dotkv.storage.grpc.codec.PaxosCodec;
 import io.dotkv.storage.grpc.codec.PullCodec;
@@ -95,8 +99,9 @@ public final class RemoteStorage implements Storage {
                 it.answeredBy(links.send(it.call().key(), PendingCall.paxos(it.call()))
                         .answer());
             case Requests.Execute it ->
-                it.answeredBy(links.sendCommands(it.commands(), PendingCall.execute(it))
-                        .answer());
+                it.answeredBy(links.sendCommands(it.requests(), PendingCall.execute(it))
+.answer());
+ case HomeCall<R> it -> callHome(it);
             case Requests.Assume it ->
                 changing(
                         it,
@@ -176,6 +181,15 @@ public final class RemoteStorage implements Storage {
                         DescribeRequest.getDefaultInstance(),
                         StorageAnswerCodec::decode);
         };
+    }
+
+    private <R> CompletionStage<Outcome<R>> callHome(HomeCall<R> call) {
+        return HomeCallCodec.send(call, new HomeCallCodec.Transport() {
+            @Override
+            public <T> CompletionStage<Outcome<T>> send(Key key, ExecuteRequest request, HomeCallCodec.Answer<T> answer) {
+                return links.send(key, PendingCall.home(request, answer, call.deadlineNanos())).answer();
+            }
+        });
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
 import io.dotkv.storage.api.DatabaseSize;
 import io.dotkv.storage.api.ExpiryListener;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.JobKind;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
@@ -123,7 +124,7 @@ public final class LocalStorage implements Storage {
         this.rounds = new JointRounds(shards, settings.shards(), engineHealth);
         this.programs = new StagedPrograms(
                 engine, engineHealth, rounds, environment.workers().timer());
-        this.mutations = new MutateTask.Shared(quarantine, programs);
+        this.mutations = new MutateTask.Shared(quarantine, programs.holders());
         this.loss = new PossibleLoss(engine);
         ReplicaOpener opener = new ReplicaOpener(engine, settings, environment.random(), identities.isAccepted(), loss);
         this.assigned = new AssignedReplicas(
@@ -136,7 +137,7 @@ public final class LocalStorage implements Storage {
         this.copies = new CopyGate(environment.clock(), environment.workers().timer());
         this.hints = new HintStore(engine, engineHealth, settings.maxHintBytes());
         this.hintCalls = new HintCalls(hints, engineHealth, environment.clock());
-        this.rowReads = new RowReads(readers, quarantine, programs, closed::get);
+        this.rowReads = new RowReads(readers, quarantine, programs.holders(), closed::get);
         this.snapshotReads = new SnapshotReads(engine, readers, environment, quarantine, opener.released());
         this.paxos = new PaxosCalls(this::read, quarantine, opener.released()::contains);
         this.room = new RoomCheck(engine);
@@ -175,6 +176,10 @@ public final class LocalStorage implements Storage {
             case Requests.Execute it -> {
                 copies.request();
                 yield it.answeredBy(unlessClosed(state -> commands.call(state, it)));
+            }
+            case HomeCall<R> it -> {
+                copies.request();
+                yield unlessClosed(state -> commands.call(state, it));
             }
             case Requests.Assume it -> it.answeredBy(assume(it.assignment()));
             case Requests.DueGroups it -> it.answeredBy(answer(state -> done(paxos.dueGroups(state))));

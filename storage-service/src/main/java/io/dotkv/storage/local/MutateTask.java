@@ -21,8 +21,8 @@ import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.collection.LargeUpdates;
 import io.dotkv.storage.collection.NotServedException;
-import io.dotkv.storage.program.StagedProgram;
-import io.dotkv.storage.program.StagedPrograms;
+import io.dotkv.storage.hold.Blocker;
+import io.dotkv.storage.hold.Holders;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.retry.WriteRecord;
@@ -43,7 +43,7 @@ final class MutateTask implements Task {
     private final Shard shard;
     private final Actor actor;
     private final Quarantine quarantine;
-    private final StagedPrograms programs;
+    private final Holders holders;
     private final Requests.Mutate request;
     private final MutationListener listener;
     private @Nullable StampedWrite stamped;
@@ -57,7 +57,7 @@ final class MutateTask implements Task {
     private boolean durableFirst;
 
     /** What all tasks of a storage use. */
-    record Shared(Quarantine quarantine, StagedPrograms programs) {}
+    record Shared(Quarantine quarantine, Holders holders) {}
 
     /** @param actor who writes here */
     MutateTask(
@@ -67,7 +67,7 @@ final class MutateTask implements Task {
         this.shard = found.shard();
         this.actor = actor;
         this.quarantine = shared.quarantine;
-        this.programs = shared.programs;
+        this.holders = shared.holders;
         this.request = request;
         this.listener = listener;
     }
@@ -89,9 +89,9 @@ final class MutateTask implements Task {
             if (refusal != null) {
                 return refused(refusal);
             }
-            StagedProgram program = programs.blocking(request.key(), 0, true);
-            if (program != null) {
-                program.await(() -> shard.submit(this));
+            Blocker blocker = holders.blocker(replica.holds(), request.key(), Holders.Access.PUT);
+ if (blocker != null) {
+ blocker.await(() -> shard.submit(this));
                 return null;
             }
             WriteId name = WriteId.of(request.requestId(), request.key());
@@ -160,7 +160,7 @@ final class MutateTask implements Task {
                                         shard.clock().wallMillis(),
                                         request.requestId(),
                                         request.ranking(),
-                                        request.doubtsDeadlines()));
+                                        request.mayLackExpiry()));
         return large != null
                 ? large
                 : switch (request.mutation()) {

@@ -7,8 +7,9 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.assigned.StorageState;
-import io.dotkv.storage.program.StagedProgram;
-import io.dotkv.storage.program.StagedPrograms;
+import io.dotkv.storage.hold.Blocker;
+import io.dotkv.storage.hold.Holders;
+import io.dotkv.storage.hold.Holds;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import java.util.concurrent.CompletableFuture;
@@ -20,29 +21,30 @@ import org.jspecify.annotations.Nullable;
 final class RowReads {
     private final ReadWorkers readers;
     private final Quarantine quarantine;
-    private final StagedPrograms programs;
+    private final Holders holders;
     private final BooleanSupplier isClosed;
 
-    RowReads(ReadWorkers readers, Quarantine quarantine, StagedPrograms programs, BooleanSupplier isClosed) {
-        this.programs = programs;
+    RowReads(ReadWorkers readers, Quarantine quarantine, Holders holders, BooleanSupplier isClosed) {
+        this.holders = holders;
         this.readers = readers;
         this.quarantine = quarantine;
         this.isClosed = isClosed;
     }
 
     CompletionStage<Outcome<Row>> read(StorageState state, Requests.Read request) {
-        long undone = programs.undone();
+        
         return switch (state.find(request.key(), request.placement(), Vote.needed(request.isLocal()))) {
             case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
             case StorageState.Found found -> {
-                Outcome<Row> cached = readNow(found, request, true);
+                long version = holders.version(found.replica().holds(), Holders.Access.EXPORT);
+ Outcome<Row> cached = readNow(found, request, true);
                 yield cached != null
-                        ? exported(cached, undone, state, request)
+                        ? exported(cached, version, found, request)
                         : readers.answer(() -> {
                                     Outcome<Row> read = readNow(found, request, false);
                                     return read != null ? read : Outcome.<Row>refused(state.expired());
                                 })
-                                .thenCompose(read -> exported(read, undone, state, request));
+                                .thenCompose(read -> exported(read, version, found, request));
             }
         };
     }
@@ -51,19 +53,20 @@ final class RowReads {
      * A repair would carry a part of a program to another replica, so such a row is read again when the program is
      * over.
      *
-     * @param undone how many programs had been undone before the read
+     * @param version that of the holders before the read
      */
     private CompletionStage<Outcome<Row>> exported(
-            Outcome<Row> read, long undone, StorageState state, Requests.Read request) {
-        StagedProgram program = programs.showing(request.key());
-        if (!(read instanceof Outcome.Done) || (program == null && programs.undone() == undone)) {
+            Outcome<Row> read, long version, StorageState.Found found, Requests.Read request) {
+        Holds holds = found.replica().holds();
+        Blocker blocker = holders.blocker(holds, request.key(), Holders.Access.EXPORT);
+        if (!(read instanceof Outcome.Done) || (blocker == null && holders.version(holds, Holders.Access.EXPORT) == version)) {
             return CompletableFuture.completedFuture(read);
-        } else if (program == null) {
-            return read(state, request);
+        } else if (blocker == null) {
+            return read(found.state(), request);
         }
         CompletableFuture<Boolean> woken = new CompletableFuture<>();
-        program.await(() -> woken.complete(true));
-        return woken.thenCompose(_ -> read(state, request));
+        blocker.await(() -> woken.complete(true));
+        return woken.thenCompose(_ -> read(found.state(), request));
     }
 
     private @Nullable Outcome<Row> readNow(StorageState.Found found, Requests.Read request, boolean cachedOnly) {

@@ -70,7 +70,7 @@ public final class ExportCheck {
 
     private void watch(StagedProgram program, boolean isForReplica, CompletableFuture<Boolean> isOver) {
         State state = program.state();
-        if (state == State.SETTLED || (state == State.UNREPLICATED && !isForReplica)) {
+        if (state == State.REPLICATED || (state == State.UNREPLICATED && !isForReplica)) {
             isOver.complete(true);
         } else if (state == State.UNDONE || programs.isClosed() || clock.monotonicNanos() - untilNanos >= 0) {
             isOver.complete(false);

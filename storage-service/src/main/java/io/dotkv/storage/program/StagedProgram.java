@@ -1,10 +1,11 @@
 package io.dotkv.storage.program;
 
-import io.dotkv.commands.Command;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.PackedWrites;
-import io.dotkv.storage.api.ProgramCommands;
+import io.dotkv.storage.api.ProgramId;
+import io.dotkv.storage.hold.Holders;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.write.RollbackLog;
 import io.dotkv.storage.shard.Shard;
@@ -17,14 +18,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of one script or transaction at a storage, and those who wait for them.
+ * The writes of one script or transaction at a storage, and the tasks that wait for them.
  *
- * <p>Legal transitions: {@code OPEN → ENDING}; {@code ENDING → UNDONE}, {@code UNREPLICATED} or {@code SETTLED};
- * {@code UNREPLICATED → SETTLED}.
+ * <p>Legal transitions: {@code OPEN → ENDING}; {@code ENDING → UNDONE}, {@code UNREPLICATED} or {@code REPLICATED};
+ * {@code UNREPLICATED → REPLICATED}.
  *
  * <p>Any thread.
  */
-public final class StagedProgram implements RollbackLog.Writer {
+public final class StagedProgram implements RollbackLog.Writer, Holders.Program {
     private final long holder;
     private final List<PackedWrites.Write> writes = new ArrayList<>();
     private final Set<Key> keys = new LinkedHashSet<>();
@@ -38,12 +39,13 @@ public final class StagedProgram implements RollbackLog.Writer {
 
     enum State {
         OPEN,
-        /** It is being committed or undone. */
+        /** The program is being committed or undone. */
         ENDING,
-        /** It is committed, and no second replica is known to have it. */
+        /** The program is committed, and no second replica is known to have it. */
         UNREPLICATED,
-        SETTLED,
-        UNDONE
+        /** The program is committed, and nothing of it is held back any more. */
+ REPLICATED,
+ UNDONE
     }
 
     StagedProgram(long holder) {
@@ -58,15 +60,20 @@ public final class StagedProgram implements RollbackLog.Writer {
         return state;
     }
 
-    /** Whether it may still be undone. */
-    boolean isUndecided() {
+    @Override
+ public boolean isOpenFor(long other) {
+ return holder == other && state == State.OPEN;
+ }
+
+ @Override
+ public boolean isUndecided() {
         State now = state;
         return now == State.OPEN || now == State.ENDING;
     }
 
     boolean isOver() {
         State now = state;
-        return now == State.SETTLED || now == State.UNDONE;
+        return now == State.REPLICATED || now == State.UNDONE;
     }
 
     @Override
@@ -74,8 +81,8 @@ public final class StagedProgram implements RollbackLog.Writer {
         isShown = true;
     }
 
-    /** Whether readers of the engine may see some of its changes. */
-    boolean isShown() {
+    @Override
+ public boolean isShown() {
         return isShown;
     }
 
@@ -109,16 +116,18 @@ public final class StagedProgram implements RollbackLog.Writer {
         return heldBytes;
     }
 
-    /** Whether the sender of a commit has seen exactly these writes. */
-    synchronized boolean isMeantBy(Command commit) {
-        return !writes.isEmpty()
-                && commit.equals(ProgramCommands.commit(
-                        writes.getFirst().delta(), writes.size(), ProgramCommands.holdsBack(commit)));
+    /** Whether the sender of a commit has seen exactly the writes of this program. */
+    synchronized boolean isMeantBy(HomeCall.Commit commit) {
+        return hasId(commit.program()) && commit.writes() == writes.size();
     }
 
-    synchronized boolean isReplicatedBy(Command notice) {
-        return state == State.UNREPLICATED
-                && notice.equals(ProgramCommands.replicated(writes.getFirst().delta()));
+    private boolean hasId(ProgramId id) {
+        return !writes.isEmpty() && id.equals(ProgramId.of(writes.getFirst().delta()));
+    }
+
+    /** Whether this is the program with that id, and waits for a second replica. */
+    synchronized boolean isUnreplicated(ProgramId id) {
+        return state == State.UNREPLICATED && hasId(id);
     }
 
     synchronized ProgramRecords.@Nullable Stored record() {
@@ -129,7 +138,7 @@ public final class StagedProgram implements RollbackLog.Writer {
         record = stored;
     }
 
-    /** Returns false, and changes nothing, if it is not in the first state. */
+    /** Returns false, and changes nothing, if the program is not in the first state. */
     synchronized boolean move(State from, State to) {
         boolean moves = state == from;
         if (moves) {
@@ -143,7 +152,7 @@ public final class StagedProgram implements RollbackLog.Writer {
         idleTicks = 0;
     }
 
-    /** For how many ticks it has been in its state without a call of its holder. */
+    /** For how many ticks the program has been in its state without a call of its holder. */
     synchronized int idleTicks() {
         return idleTicks;
     }
@@ -152,10 +161,8 @@ public final class StagedProgram implements RollbackLog.Writer {
         idleTicks += ticks;
     }
 
-    /**
-     * Runs a task when the program has moved on, and at the next tick at the latest. The task has to look again, and
-     * watches its own deadline.
-     */
+    /** Runs a task when the program has changed its state, and at the next tick at the latest. */
+    @Override
     public void await(Runnable task) {
         synchronized (this) {
             if (!isOver()) {

@@ -1,15 +1,17 @@
 package io.dotkv.storage.program;
 
-import io.dotkv.commands.Command;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.PackedWrites;
-import io.dotkv.storage.api.ProgramCommands;
+import io.dotkv.storage.api.ProgramId;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.hold.Holders;
 import io.dotkv.storage.program.StagedProgram.State;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.write.RollbackLog;
@@ -32,20 +34,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The programs of a storage that are open, or that no second replica is known to have. It tells who has to wait for
- * them, because no part of such a program may reach another replica alone:
- *
- * <ul>
- *   <li>Until a program is committed or undone, nobody else reads or changes its keys.
- *   <li>Until a second replica has it, no other write begins at its keys, and their rows are not exported.
- * </ul>
+ * The programs of a storage that are open, or that no second replica is known to have. No part of such a program
+ * may reach another replica alone, so {@link Holders} keeps other accesses away from its keys.
  *
  * <p>A program is undone when its holder releases one of its keys without a commit, or makes no call for {@value
  * #LEASE_TICKS} ticks. Ticks stand still with the process, so a pause undoes nothing.
  *
  * <p>Any thread; never blocks.
  */
-public final class StagedPrograms {
+public final class StagedPrograms implements Holders.Programs {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int LEASE_TICKS = 5;
 
@@ -58,7 +55,8 @@ public final class StagedPrograms {
     private static final long SMALL_BYTES = 1 << 20;
     private static final int MAX_LISTED = 64;
 
-    private final JointRounds rounds;
+    private final Holders holders = new Holders(this);
+ private final JointRounds rounds;
     private final ProgramRecords records;
     private final Scheduler timer;
     private final Map<Long, StagedProgram> openByHolder = new ConcurrentHashMap<>();
@@ -86,7 +84,12 @@ public final class StagedPrograms {
         return rounds;
     }
 
-    /** Finds the programs that an earlier process has committed last. */
+    /** The rules by which these programs, and the latches and claims of a replica, hold keys. */
+ public Holders holders() {
+ return holders;
+ }
+
+ /** Finds the programs that an earlier process has committed last. */
     public void start() {
         for (ProgramRecords.Stored record : records.load()) {
             StagedProgram program = new StagedProgram(0);
@@ -100,25 +103,9 @@ public final class StagedPrograms {
         }
     }
 
-    /**
-     * The program for which a command or a mutation has to wait, if there is one.
-     *
-     * @param holder whose open program it may pass; 0 for none
-     */
-    public @Nullable StagedProgram blocking(Key row, long holder, boolean writes) {
-        StagedProgram program = of(row);
-        if (program == null || (program.holder() == holder && program.state() == State.OPEN)) {
-            return null;
-        }
-        return writes || program.isUndecided() ? program : null;
-    }
 
-    /** The program for which a delta of another replica has to wait, if there is one. */
-    public @Nullable StagedProgram undecided(Key row) {
-        return blocking(row, 0, false);
-    }
 
-    /** Any program that may still be undone at a replica. */
+    /** Any program that may still be undone at a replica. A change of a whole range of keys waits for it. */
     public @Nullable StagedProgram undecidedAt(Replica replica) {
         return listed().stream()
                 .filter(program -> program.isUndecided() && program.replicas().containsKey(replica))
@@ -126,18 +113,14 @@ public final class StagedPrograms {
                 .orElse(null);
     }
 
-    /** The program whose changes a row may have shown that was just read, if they must not be exported yet. */
-    public @Nullable StagedProgram showing(Key row) {
-        StagedProgram program = of(row);
-        return program != null && program.isShown() ? program : null;
-    }
 
-    private @Nullable StagedProgram of(Key row) {
+    @Override
+ public @Nullable StagedProgram writerOf(Key row) {
         StagedProgram program = byKey.isEmpty() ? null : byKey.get(RollbackLog.ownerOf(row));
         return program == null || program.isOver() ? null : program;
     }
 
-    /** How many programs were undone. If that grows during a read, the read may have seen one of them. */
+    @Override
     public long undone() {
         return undone.get();
     }
@@ -155,9 +138,9 @@ public final class StagedPrograms {
      * {@linkplain #wrote write}. On the thread of the key's shard.
      */
     public StagedProgram openFor(long holder, Key key) {
-        // Another thread may just have begun to undo the program. A new one would take its change for the old row.
-        StagedProgram writer = undecided(key);
-        if (writer != null && writer.holder() == holder) {
+ // Another thread may just have begun to undo the program. A new one would take its change for the old row.
+ StagedProgram writer = writerOf(key);
+ if (writer != null && writer.isUndecided() && writer.holder() == holder) {
             return writer;
         }
         return Objects.requireNonNullElseGet(openByHolder.get(holder), () -> new StagedProgram(holder));
@@ -171,8 +154,8 @@ public final class StagedPrograms {
     /**
      * A command has changed rows. On the thread of the shard.
      *
-     * @param delta null if it has failed after that
-     * @param undoBytes what the rollback log holds for it
+     * @param delta null if the command has failed after that
+     * @param undoBytes what the rollback log holds for the command
      */
     public void wrote(
             StagedProgram program, Key key, @Nullable Delta delta, long undoBytes, Replica replica, Shard shard) {
@@ -199,11 +182,10 @@ public final class StagedPrograms {
 
     /** Renews the lease of the caller's program, or undoes the program if the call releases one of its keys. */
     public void called(Requests.Execute request) {
-        StagedProgram program = request.holder() == 0 ? null : openByHolder.get(request.holder());
-        if (program != null) {
-            program.touch();
-            for (Command command : request.commands()) {
-                if (command.verb().equals(Verbs.RELEASE) && program.equals(byKey.get(command.key()))) {
+        StagedProgram program = renew(request.holder());
+ if (program != null) {
+            for (KeyRequest each : request.requests()) {
+ if (LatchRequest.is(LatchRequest.Action.RELEASE, each) && program.equals(byKey.get(each.key()))) {
                     undo(program);
                 }
             }
@@ -216,22 +198,26 @@ public final class StagedPrograms {
         }
     }
 
-    /** Returns false if it is not open any more. */
+    /** Returns false if the program is not open any more. */
     private boolean beginEnd(StagedProgram program) {
         openByHolder.remove(program.holder(), program);
         return program.move(State.OPEN, State.ENDING);
     }
 
-    /** The open program of a holder; null if it has none. */
-    public @Nullable StagedProgram find(long holder) {
-        return openByHolder.get(holder);
+    /** Renews the lease of the open program of a holder, and returns that program; null if the holder has none. */
+ public @Nullable StagedProgram renew(long holder) {
+ StagedProgram program = holder == 0 ? null : openByHolder.get(holder);
+ if (program != null) {
+ program.touch();
+ }
+ return program;
     }
 
     /**
-     * Stages the {@linkplain ProgramCommands#commit commit} of a program, for a task that has all its shards. Returns
+     * Stages the commit of a program, for a task that has all its shards. Returns
      * false if the program is undone instead, because it has other writes than the sender has seen, or has ended.
      */
-    public boolean stageCommit(StagedProgram program, Command commit) {
+    public boolean stageCommit(StagedProgram program, HomeCall.Commit commit) {
         if (!program.isMeantBy(commit) || !beginEnd(program)) {
             undo(program);
             return false;
@@ -239,7 +225,7 @@ public final class StagedPrograms {
         program.shown();
         Shard first = endAtEach(program, replica -> replica.rollbackLog().end(program))
                 .getValue();
-        if (ProgramCommands.holdsBack(commit)) {
+        if (commit.holdsBack()) {
             ProgramRecords.Stored record = records.place(program.writes());
             program.storedAs(record);
             first.alsoPut(record.key(), record.writes().encode().array());
@@ -247,7 +233,7 @@ public final class StagedPrograms {
         return true;
     }
 
-    /** Returns the first replica. */
+    /** Ends the program in the rollback log of each of its replicas. Returns the first replica. */
     private static Map.Entry<Replica, Shard> endAtEach(StagedProgram program, Consumer<Replica> end) {
         SequencedMap<Replica, Shard> replicas = program.replicas();
         replicas.forEach((replica, shard) -> {
@@ -259,7 +245,7 @@ public final class StagedPrograms {
 
     /** The batch with the commit is durable. */
     public void committed(StagedProgram program) {
-        moved(program, State.ENDING, program.record() == null ? State.SETTLED : State.UNREPLICATED);
+        moved(program, State.ENDING, program.record() == null ? State.REPLICATED : State.UNREPLICATED);
     }
 
     private void moved(StagedProgram program, State from, State to) {
@@ -283,19 +269,19 @@ public final class StagedPrograms {
         }
     }
 
-    /** Takes a {@link ProgramCommands#replicated}. */
-    public void replicated(Command notice) {
-        StagedProgram program = recovered.isEmpty() ? null : takeRecovered(notice);
-        program = program == null ? byKey.get(notice.key()) : program;
-        if (program != null && program.isReplicatedBy(notice)) {
-            moved(program, State.UNREPLICATED, State.SETTLED);
+    /** Frees the keys of a committed program, because a second replica has it. */
+ public void replicated(ProgramId id) {
+        StagedProgram program = recovered.isEmpty() ? null : takeRecovered(id);
+        program = program == null ? byKey.get(id.key()) : program;
+        if (program != null && program.isUnreplicated(id)) {
+            moved(program, State.UNREPLICATED, State.REPLICATED);
         }
     }
 
-    /** Finds the recovered program that a notice means, and leaves its keys to the others that have them. */
-    private synchronized @Nullable StagedProgram takeRecovered(Command notice) {
+    /** Takes out the recovered program with this id. Other recovered programs keep the keys that they share with it. */
+    private synchronized @Nullable StagedProgram takeRecovered(ProgramId id) {
         StagedProgram meant = recovered.stream()
-                .filter(program -> program.isReplicatedBy(notice))
+                .filter(program -> program.isUnreplicated(id))
                 .findFirst()
                 .orElse(null);
         if (meant != null) {
@@ -305,7 +291,7 @@ public final class StagedPrograms {
         return meant;
     }
 
-    /** The writes of some programs whose coordinators have not reached a second replica. Each gets its turn. */
+    /** The writes of some programs whose coordinators have not reached a second replica. Later calls list the other programs. */
     public synchronized List<PackedWrites> unreplicated() {
         List<PackedWrites> found = new ArrayList<>(0);
         long bytes = 0;
@@ -343,7 +329,7 @@ public final class StagedPrograms {
         }
     }
 
-    /** Wakes all that wait, which then find the storage closed. The next start undoes the open programs. */
+    /** Wakes all waiting tasks, which then find the storage closed. The next start undoes the open programs. */
     public void close() {
         synchronized (this) {
             isClosed = true;

@@ -9,6 +9,7 @@ import io.dotkv.kernel.types.Cancels;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.feed.HistoryWriter;
+import io.dotkv.storage.hold.Holders;
 import io.dotkv.storage.replica.retry.DuplicateWriteRules;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.write.RowWriter;
@@ -35,7 +36,7 @@ final class DuplicateWrites {
     void settle(Actor own, long wallMillis) {
         rows.writes().unsettled().forEach((key, names) -> {
             try {
-                if (!rows.staging().rollbackLog().covers(key)) {
+                if (Holders.mayRewrite(rows.holds(), key)) {
                     settle(own, wallMillis, key, names);
                 }
             } catch (DamagedRowException | DamagedDataException e) {

@@ -16,6 +16,7 @@ import io.dotkv.storage.collection.ElementIndexes;
 import io.dotkv.storage.expiry.ExpirySweep;
 import io.dotkv.storage.feed.HistoryWriter;
 import io.dotkv.storage.feed.history.HistorySweep;
+import io.dotkv.storage.hold.Holds;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.pull.FullAnswers;
 import io.dotkv.storage.replica.pull.PullTaker;
@@ -113,7 +114,7 @@ public final class Replica {
         PullTaker pulls = new PullTaker(rows, log, catchUp, retired, answers);
         this.replicatedWrites = new ReplicatedWrites(rows, retirement, pulls, engine, settings.rangeBytes());
         this.commands = new CommandRunner(collections, settings.keyLimits().valueBytes());
-        this.expiry = new ExpirySweep(collections, commands.latches(), engine, store.keys());
+        this.expiry = new ExpirySweep(collections,  engine, store.keys());
         rows.staging().preview(expiry.notices());
         this.proposer = new GroupProposer(rows);
         this.fence = new ReplicaFence(life.name(), proposer.promise());
@@ -138,7 +139,12 @@ public final class Replica {
         }
     }
 
-    public ReplicaSettings settings() {
+    /** What holds the keys of this replica. */
+ public Holds holds() {
+ return rows.holds();
+ }
+
+ public ReplicaSettings settings() {
         return settings;
     }
 

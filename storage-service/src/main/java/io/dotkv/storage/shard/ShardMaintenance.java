@@ -58,8 +58,7 @@ final class ShardMaintenance {
         replicas = List.copyOf(owned);
         before.stream().filter(replica -> !owned.contains(replica)).forEach(replica -> {
             replica.proposer().waits().endAll();
-            replica.commands().latches().endAll();
-            replica.commands().claims().endAll();
+            replica.holds().endAll();
         });
     }
 
@@ -160,8 +159,7 @@ final class ShardMaintenance {
             replica.shareGapMemory(owned.size() / Math.max(1, withGaps));
             replica.proposer().onExpiry(onExpiry);
             replica.maintainGroups(clock);
-            replica.commands().latches().endDue(clock.monotonicNanos());
-            replica.commands().claims().endDue(clock.monotonicNanos());
+            replica.holds().endDue(clock.monotonicNanos());
         }
         return Job.Due.NEXT_SECOND;
     }

@@ -84,7 +84,8 @@ class ScriptedStorage implements Storage {
     public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
         return switch (call) {
             case Requests.Execute it -> throw new UnsupportedOperationException("no script has commands");
-            case Requests.Read it -> it.answeredBy(read(it));
+            case HomeCall<R> it -> throw new UnsupportedOperationException("no script has a home");
+ case Requests.Read it -> it.answeredBy(read(it));
             case Requests.Apply it -> it.answeredBy(apply(it));
             case Requests.ApplyAll it -> it.answeredBy(noted(it, Outcome.done(new Confirmation(it.placement(), 0))));
             case Requests.Paxos _ -> throw new UnsupportedOperationException();

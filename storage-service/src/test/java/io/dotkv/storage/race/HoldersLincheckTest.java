@@ -6,8 +6,8 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.testkit.Soak;
-import io.dotkv.storage.collection.Claims;
-import io.dotkv.storage.collection.Latches;
+import io.dotkv.storage.hold.Claims;
+import io.dotkv.storage.hold.Latches;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,10 +18,25 @@ import org.jetbrains.lincheck.datastructures.Param;
 import org.jetbrains.lincheck.datastructures.Validate;
 import org.junit.jupiter.api.Test;
 
-/** The tables of latches and claims are linearizable, also where they take no lock, and they forget no waiter. */
+/** What {@link Holders} answers about latches and claims is linearizable, also where it takes no lock, and no waiter is forgotten. */
 class HoldersLincheckTest {
     private static final Key KEY = RacedStorage.KEY;
     private static final long AFTER_EVERY_LEASE_NANOS = Long.MAX_VALUE / 2;
+
+    private static final Command GET = RacedStorage.command("get", KEY);
+
+    /** {@link StagedProgramsLincheckTest} and {@link ReadersLincheckTest} race programs, in a whole storage. */
+    private static final Holders HOLDERS = new Holders(new Holders.Programs() {
+        @Override
+        public Holders.@Nullable Program writerOf(Key row) {
+            return null;
+        }
+
+        @Override
+        public long undone() {
+            return 0;
+        }
+    });
 
     @Test
     void latchesAreLinearizableAndWakeTheirWaiters() {
@@ -43,46 +58,62 @@ class HoldersLincheckTest {
                 .check(operations);
     }
 
+    private static boolean isHeld(Holds holds) {
+        return HOLDERS.blocker(holds, KEY, Holders.Access.QUICK_READ) != null;
+    }
+
+    private static void await(@Nullable Blocker blocker, AtomicInteger waiting) {
+        if (blocker != null) {
+            waiting.incrementAndGet();
+            blocker.await(waiting::decrementAndGet);
+        }
+    }
+
     /** Two holders, and commands outside of transactions, use one key. */
     @Param(name = "holder", gen = IntGen.class, conf = "1:2")
     public static final class OnLatches {
-        private final Latches latches = new Latches();
+        private final Holds holds = new Holds(_ -> false);
         private final AtomicInteger waiting = new AtomicInteger();
 
         @Operation
-        public long take(@Param(name = "holder") int holder) {
-            return latches.take(KEY, holder, 0);
+        public boolean enter(@Param(name = "holder") int holder) {
+ return HOLDERS.enter(holds, GET, holder, false, 0) == null;
         }
 
         @Operation
         public void release(@Param(name = "holder") int holder) {
-            latches.release(KEY, holder);
+            holds.latches().release(KEY, holder);
         }
 
         @Operation
-        public boolean blocks(@Param(name = "holder") int holder) {
-            return latches.blocks(KEY, holder);
+        public boolean keepsAReadAway() {
+ return isHeld(holds);
         }
 
         @Operation
-        public long taken() {
-            return latches.taken();
+        public long version() {
+ return HOLDERS.version(holds, Holders.Access.QUICK_READ);
         }
 
         @Operation
-        public void await() {
-            waiting.incrementAndGet();
-            latches.await(KEY, waiting::decrementAndGet);
+        public void awaitAsCommand() {
+            await(HOLDERS.enter(holds, GET, 0, false, 0), waiting);
+        }
+
+        @Operation
+        public void useAndAwaitAsFarDelta() {
+            holds.latches().use(KEY, 0);
+            await(HOLDERS.blocker(holds, KEY, Holders.Access.FAR_DELTA), waiting);
         }
 
         @Operation
         public void endLeases() {
-            latches.endDue(AFTER_EVERY_LEASE_NANOS);
+            holds.endDue(AFTER_EVERY_LEASE_NANOS);
         }
 
         @Validate
         public void nobodyWaitsForAFreeKey() {
-            if (waiting.get() < 0 || (waiting.get() > 0 && !latches.isHeld(KEY))) {
+            if (waiting.get() < 0 || (waiting.get() > 0 && !isHeld(holds))) {
                 throw new AssertionError("a waiter was forgotten, or woken twice");
             }
         }
@@ -101,7 +132,8 @@ class HoldersLincheckTest {
                 .map(take -> Objects.requireNonNull(Claim.madeBy(take, CLAIMED)).carriedOut(KEY))
                 .toList();
 
-        private final Claims claims = new Claims();
+        private final Holds holds = new Holds(_ -> false);
+ private final Claims claims = holds.claims();
         private final AtomicInteger waiting = new AtomicInteger();
 
         private static Reply claimedElement() {
@@ -121,13 +153,13 @@ class HoldersLincheckTest {
         }
 
         @Operation
-        public boolean has() {
-            return claims.has(KEY);
+        public boolean keepsAReadAway() {
+ return isHeld(holds);
         }
 
         @Operation
         public boolean blocksARange() {
-            return claims.block(RANGE);
+            return HOLDERS.enter(holds, RANGE, 0, false, 0) != null;
         }
 
         @Operation
@@ -136,14 +168,13 @@ class HoldersLincheckTest {
         }
 
         @Operation
-        public void await() {
-            waiting.incrementAndGet();
-            claims.await(KEY, waiting::decrementAndGet);
+        public void awaitAsCommand() {
+ await(HOLDERS.enter(holds, RANGE, 0, false, 0), waiting);
         }
 
         @Operation
         public void endLeases() {
-            claims.endDue(AFTER_EVERY_LEASE_NANOS);
+            holds.endDue(AFTER_EVERY_LEASE_NANOS);
         }
 
         @Validate

@@ -19,9 +19,9 @@ import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.Requests;
-import io.dotkv.storage.collection.Claims;
+import io.dotkv.storage.hold.Claims;
 import io.dotkv.storage.collection.CommandRunner;
-import io.dotkv.storage.collection.Latches;
+import io.dotkv.storage.hold.Latches;
 import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.local.StorageSettings;
@@ -57,9 +57,9 @@ final class RacedStorage {
 
     private static final long HOLDER = 7;
     private static final Requests.Execute.Mode PLAIN =
-            new Requests.Execute.Mode(Requests.Execute.Retries.NONE, true, false);
+            new Requests.Execute.Mode(Requests.Execute.Retries.NONE, Requests.Execute.Durability.AT_ONCE).with(Requests.Execute.Option.ACCEPTS_LAG);
     private static final Requests.Execute.Mode UNDOABLE =
-            new Requests.Execute.Mode(Requests.Execute.Retries.NONE, true, true, false, false, false, true);
+            new Requests.Execute.Mode(Requests.Execute.Retries.NONE, Requests.Execute.Durability.UNDOABLE).with(Requests.Execute.Option.ACCEPTS_LAG);
 
     /** The single writer owns these classes, or the races do not concern them. */
     private static final ManagedStrategyGuarantee UNSHARED = Race.classes(
@@ -144,19 +144,28 @@ final class RacedStorage {
     }
 
     /** Sends commands outside of any program. */
-    CompletionStage<Outcome<List<Execution>>> send(Command... commands) {
+    CompletionStage<Outcome<List<Execution>>> send(KeyRequest... commands) {
         return execute(0, PLAIN, commands);
     }
 
     /** Sends commands of the one program, which takes the latches of their keys. */
-    CompletionStage<Outcome<List<Execution>>> sendInProgram(Command... commands) {
+    CompletionStage<Outcome<List<Execution>>> sendInProgram(KeyRequest... commands) {
         return execute(HOLDER, UNDOABLE, commands);
     }
 
     private CompletionStage<Outcome<List<Execution>>> execute(
-            long holder, Requests.Execute.Mode mode, Command... commands) {
+            long holder, Requests.Execute.Mode mode, KeyRequest... commands) {
         CommandId id = new CommandId(calls.incrementAndGet(), 0);
         return storage.call(new Requests.Execute(1, List.of(commands), id, holder, 0, mode, Long.MAX_VALUE));
+    }
+
+    /** Commits the two writes of the one program. */
+    CompletionStage<Outcome<HomeCall.Verdict>> commit(Delta first, boolean holdsBack) {
+        return storage.call(new HomeCall.Commit(1, HOLDER, ProgramId.of(first), 2, holdsBack, Long.MAX_VALUE));
+    }
+
+    CompletionStage<Outcome<Boolean>> replicated(Delta first) {
+        return storage.call(new HomeCall.Replicated(1, ProgramId.of(first), Long.MAX_VALUE));
     }
 
     /** Reads a row as a repair does, which would carry it to another replica. */

@@ -30,7 +30,7 @@ class ReadersLincheckTest {
     private static final Command SET_OLD = command("set", KEY, "old");
     private static final Command SET_UNDONE = command("set", KEY, "undone");
     private static final Command SET_NEIGHBOUR = command("set", NEIGHBOUR, "value");
-    private static final Command RELEASE = Command.of(Verbs.RELEASE, KEY);
+    private static final LatchRequest RELEASE = new LatchRequest(LatchRequest.Action.RELEASE, KEY);
     private static final Reply OLD = Reply.of(Bytes.utf8("old"));
 
     @Test

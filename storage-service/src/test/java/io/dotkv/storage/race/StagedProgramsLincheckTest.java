@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 
 /** A program is committed or undone as a whole, and all who wait for it go on, whichever thread ends it. */
 class StagedProgramsLincheckTest {
-    private static final Command RELEASE = Command.of(Verbs.RELEASE, KEY);
-    private static final Command RELEASE_FAR = Command.of(Verbs.RELEASE, FAR_KEY);
+    private static final LatchRequest RELEASE = new LatchRequest(LatchRequest.Action.RELEASE, KEY);
+    private static final LatchRequest RELEASE_FAR = new LatchRequest(LatchRequest.Action.RELEASE, FAR_KEY);
     private static final Reply FIRST = Reply.of(Bytes.utf8("first"));
 
     /** A coordinator that has given up a call releases its keys, although the shard may still run that call. */
@@ -44,13 +44,13 @@ class StagedProgramsLincheckTest {
     void aCommitOnTwoShardsThatMeetsAReleaseTellsWhatStays() {
         RacedStorage.explore(40, storage -> {
             Delta first = writeOnBothShards(storage);
-            var commit = storage.sendInProgram(ProgramCommands.commit(first, 2, false));
+            var commit = storage.commit(first, false);
             storage.shards.getFirst().work();
             Runnable release = () -> {
                 var _ = storage.sendInProgram(RELEASE, RELEASE_FAR);
             };
             return new Race(List.of(storage.shards.getLast()::work, release), () -> {
-                Reply expected = storage.replyTo(commit).equals(Reply.OK) ? FIRST : Reply.NIL;
+                Reply expected = storage.await(commit) instanceof HomeCall.Verdict.Committed ? FIRST : Reply.NIL;
                 assertThat(List.of(valueOf(storage, KEY), valueOf(storage, FAR_KEY)))
                         .containsOnly(expected);
             });
@@ -61,11 +61,11 @@ class StagedProgramsLincheckTest {
     void aWriteThatWaitsForASecondReplicaIsWokenByItsNotice() {
         RacedStorage.explore(40, storage -> {
             Delta first = writeOnBothShards(storage);
-            storage.await(storage.sendInProgram(ProgramCommands.commit(first, 2, true)));
+            storage.await(storage.commit(first, true));
             storage.await(storage.sendInProgram(RELEASE, RELEASE_FAR));
             var write = storage.send(command("getset", KEY, "later"));
             Runnable notify = () -> {
-                var _ = storage.send(ProgramCommands.replicated(first));
+                var _ = storage.replicated(first);
             };
             return new Race(
                     List.of(storage.shards.getFirst()::work, notify),

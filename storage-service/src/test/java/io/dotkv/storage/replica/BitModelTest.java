@@ -90,7 +90,7 @@ class BitModelTest {
                 owner,
                 CommandedReplicas.commandOf("append x"),
                 new CommandId(7, 1),
-                new Requests.Execute.Mode(second, true, false));
+                new Requests.Execute.Mode(second, Requests.Execute.Durability.AT_ONCE).with(Requests.Execute.Option.ACCEPTS_LAG));
         run(replicas, owner, "append y", 2);
 
         replicas.pullAll();

@@ -40,9 +40,9 @@ class CommandRetriesTest {
     private static final Key KEY = Key.of("k");
     private static final long NOW = 1_000;
     private static final Requests.Execute.Mode FIRST =
-            new Requests.Execute.Mode(Requests.Execute.Retries.ANYWHERE, true, false);
+            new Requests.Execute.Mode(Requests.Execute.Retries.ANYWHERE, Requests.Execute.Durability.AT_ONCE).with(Requests.Execute.Option.ACCEPTS_LAG);
     private static final Requests.Execute.Mode RETRY =
-            new Requests.Execute.Mode(Requests.Execute.Retries.THIS_ONE, true, false);
+            new Requests.Execute.Mode(Requests.Execute.Retries.THIS_ONE, Requests.Execute.Durability.AT_ONCE).with(Requests.Execute.Option.ACCEPTS_LAG);
 
     private final Peer a = new Peer(1);
     private final Peer b = new Peer(2);

@@ -26,7 +26,7 @@ class LongProgramsTest {
     private static final long LATE = 600_000;
     private static final long HOLDER = 7;
     private static final Requests.Execute.Mode MODE =
-            new Requests.Execute.Mode(Requests.Execute.Retries.ELSEWHERE, true, false);
+            new Requests.Execute.Mode(Requests.Execute.Retries.ELSEWHERE, Requests.Execute.Durability.AT_ONCE).with(Requests.Execute.Option.ACCEPTS_LAG);
 
     private final Peer peer = new Peer(1);
     private int commands;
@@ -42,12 +42,12 @@ class LongProgramsTest {
     void aLatchedKeyIsNotFreedUntilItsRelease(int valueBytes) {
         run(BEGAN, "hset", "field", "v".repeat(valueBytes));
         run(BEGAN, "pexpire", "60");
-        peer.replica.commands().latches().take(KEY, HOLDER, 0);
+        peer.replica.holds().latches().take(KEY, HOLDER, 0);
 
         sweep(LATE);
         assertThat(run(LATE, "hlen")).isEqualTo(Reply.of(1));
 
-        peer.replica.commands().latches().release(KEY, HOLDER);
+        peer.replica.holds().latches().release(KEY, HOLDER);
         sweep(2 * LATE);
         assertThat(run(2 * LATE, "hlen")).isEqualTo(Reply.of(0));
     }

@@ -82,7 +82,7 @@ public abstract class Steps {
      * Takes the reply of the step. One that was too long, because its elements are large, is tried again with fewer.
      */
     public final void took(Reply ofStep) {
-        if (size > 1 && Allowance.isExceededBy(ofStep)) {
+        if (size > 1 && ofStep.hasCause(Reply.Cause.TOO_LONG)) {
             size = Math.ceilDiv(size, 4);
         } else if (ofStep instanceof Reply.Failed error) {
             fail(error);

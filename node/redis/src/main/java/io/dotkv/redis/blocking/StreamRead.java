@@ -140,7 +140,7 @@ final class StreamRead implements Pop {
                             .thenApply(reply -> {
                                 // After another error the client finds the entries as pending, but not with NOACK.
                                 boolean endsEarly = member.acknowledges()
-                                        ? Errors.hasCode(reply, Errors.NOT_APPLIED)
+                                        ? reply.hasCause(Reply.Cause.NOT_APPLIED)
                                         : reply instanceof Reply.Failed;
                                 if (endsEarly && !found.items.isEmpty()) {
                                     return false;

@@ -4,7 +4,6 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Scheduler;
-import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyProgram;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Scope;
@@ -147,7 +146,7 @@ final class Waiter {
 
     /** A key of another kind may be what a later waiter wants. */
     private CompletionStage<Boolean> looked(Key key, Reply size) {
-        if (size instanceof Reply.Int || Errors.hasCode(size, Errors.NOT_APPLIED)) {
+        if (size instanceof Reply.Int || size.hasCause(Reply.Cause.NOT_APPLIED)) {
             return CompletableFuture.completedFuture(session.isClosed());
         }
         Reply error = pop.afterFailedLook(key, size);
@@ -159,7 +158,7 @@ final class Waiter {
 
     /** After the last element the next waiter need not look, since a further element causes a further round. */
     private CompletionStage<Boolean> ended(Reply reply, boolean wasLast, Consumer<CompletionStage<?>> caused) {
-        if (reply instanceof Reply.Nil || Errors.hasCode(reply, Errors.NOT_APPLIED)) {
+        if (reply instanceof Reply.Nil || reply.hasCause(Reply.Cause.NOT_APPLIED)) {
             return CompletableFuture.completedFuture(false);
         }
         CompletionStage<?> served = session.databases().serveWaiters(session.caller());

@@ -9,7 +9,6 @@ import io.dotkv.redis.cluster.ClusterShard;
 import io.dotkv.redis.cluster.KeySlots;
 import io.dotkv.redis.cluster.ShardReplies;
 import io.dotkv.redis.connection.LocalSentinel.Answer;
-import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.port.ClientConnection;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.Redirection;
@@ -54,7 +53,7 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) impleme
      */
     @Override
     public Reply insteadOf(Session session, CommandSpec command, Request request, Reply.Failed error) {
-        if (!Errors.hasCode(error, Errors.NOT_APPLIED) || !(session.connection() instanceof ClientConnection client)) {
+        if (!error.hasCause(Reply.Cause.NOT_APPLIED) || !(session.connection() instanceof ClientConnection client)) {
             return error;
         }
         Answer answer = sentinel.answer();

@@ -17,7 +17,7 @@ import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.ConfigParameter;
 import io.dotkv.redis.session.EndedCall;
-import io.dotkv.redis.session.Guest;
+import io.dotkv.redis.session.RemoteClient;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.tracking.Invalidations;
 import io.dotkv.redis.tracking.TrackingTable;
@@ -112,15 +112,15 @@ public final class Observation implements CommandObserver {
 
     @Override
     public void ended(Session session, Source source, CommandSpec command, Request request, Reply reply, long nanos) {
-        Guest guest = session.guest();
+        RemoteClient remoteClient = session.remoteClient();
         long micros = nanos / 1_000;
-        boolean isSlow = guest == null ? slow.isSlow(micros) : guest.isSlow(micros);
+        boolean isSlow = remoteClient == null ? slow.isSlow(micros) : remoteClient.isSlow(micros);
         List<Bytes> slowWords = isSlow ? SlowCommands.wordsOf(command, request) : List.of();
-        if (guest == null) {
+        if (remoteClient == null) {
             statistics.ended(command, request, reply, nanos);
             note(session, command, nanos, slowWords, reply instanceof Reply.Failed);
         } else {
-            guest.ended(CommandStatistics.summaryOf(command, request, reply, nanos, slowWords));
+            remoteClient.ended(CommandStatistics.summaryOf(command, request, reply, nanos, slowWords));
         }
         if (monitors.areAny() && !isShownAtOnce(command)) {
             show(session, source, command, request);
@@ -168,7 +168,7 @@ public final class Observation implements CommandObserver {
         if (!UNSHOWN.contains(command.name())) {
             String client = source == Source.SCRIPT
                     ? "lua"
-                    : session.guest() != null
+                    : session.remoteClient() != null
                             ? session.context().peer().get()
                             : Subcommands.clientOf(session).login().peer();
             monitors.show(Instant.now(), session, client, command, request);

@@ -5,7 +5,6 @@ import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.replication.api.RunCommands;
-import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.storage.api.strict.KeySpace;
 import java.util.List;
 import java.util.SortedMap;
@@ -19,14 +18,12 @@ import org.jspecify.annotations.Nullable;
 /** A database of ordinary keys, by {@link RunCommands}. */
 final class AvailableDatabase implements Database {
 
-    /** The most groups whose latches a program takes if commands have no home. With more it is not isolated. */
-    static final int MAX_LATCHED_GROUPS = 256;
 
     private static final int MAX_RUNS = 32;
 
     private final Databases databases;
     private final int number;
-    private final EntangledScripts entangled = new EntangledScripts();
+    private final DeadlockHistory deadlocks = new DeadlockHistory();
 
     AvailableDatabase(Databases databases, int number) {
         this.number = number;
@@ -51,7 +48,7 @@ final class AvailableDatabase implements Database {
     @Override
     public CompletionStage<Reply> run(Requester caller, Scope scope, KeyProgram program) {
         SortedMap<Bytes, Bytes> groups = scope.groups();
-        if (scope.isSeparable() ? groups.size() > 1 || scope.keys().size() == 1 : groups.size() > maxGroups()) {
+        if (!pathOf(scope).isLatched(groups.size())) {
             long millis = scope.isSeparable() || scope.instantMillis() != 0
                     ? scope.instantMillis()
                     : databases.clock().wallMillis();
@@ -64,11 +61,11 @@ final class AvailableDatabase implements Database {
     @Override
     public boolean latches(Requester caller, Scope scope) {
         return !scope.isSeparable()
-                && (scope.keys().size() <= MAX_LATCHED_GROUPS || scope.groups().size() <= maxGroups());
+                && (scope.keys().size() <= ProgramPath.MAX_LATCHED_GROUPS || pathOf(scope).isLatched(scope.groups().size()));
     }
 
-    private int maxGroups() {
-        return databases.hasHome() ? StagedWrites.MAX_WHOLE_WRITES : MAX_LATCHED_GROUPS;
+    private ProgramPath pathOf(Scope scope) {
+        return new ProgramPath(scope, databases.hasHome());
     }
 
     /** A run that gives way has changed nothing. The next one also latches the keys that it has met. */
@@ -78,15 +75,15 @@ final class AvailableDatabase implements Database {
             SortedMap<Bytes, Bytes> groups,
             Function<LatchedRun, KeyProgram> program,
             int runsLeft) {
-        LatchedRun run = new LatchedRun(databases, number, caller, scope, entangled);
+        LatchedRun run = new LatchedRun(databases, number, caller, pathOf(scope), deadlocks);
         return run.carryOut(groups, program.apply(run)).thenCompose(reply -> {
             if (!run.hasGivenWay() || runsLeft == 1) {
                 return CompletableFuture.completedFuture(reply);
             }
-            entangled.gaveWay(databases.clock().monotonicNanos());
+            deadlocks.gaveWay(databases.clock().monotonicNanos());
             SortedMap<Bytes, Bytes> more = new TreeMap<>(groups);
             run.keys().forEach(key -> more.putIfAbsent(KeySpace.groupOf(key.bytes()), key.bytes()));
-            return runLatched(caller, scope, more.size() > maxGroups() ? groups : more, program, runsLeft - 1);
+            return runLatched(caller, scope, more.size() > pathOf(scope).maxGroups() ? groups : more, program, runsLeft - 1);
         });
     }
 

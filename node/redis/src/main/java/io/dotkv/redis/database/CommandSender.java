@@ -1,9 +1,14 @@
 package io.dotkv.redis.database;
 
+import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
+import io.dotkv.commands.ConfirmRequest;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
@@ -25,21 +30,21 @@ import org.jspecify.annotations.Nullable;
 record CommandSender(Databases databases, int database, Requester caller, long holder) {
 
     /** Gives what the first commands have done, at least one. The arguments are those of {@link RunCommands}. */
-    CompletionStage<List<Executed>> send(List<Command> commands, long instantMillis, @Nullable StagedWrites staged) {
-        return caller.execute(operation(commands, instantMillis, staged))
-                .thenCompose(result -> maySplit(commands, result)
-                        ? send(firstHalf(commands), instantMillis, staged)
-                        : CompletableFuture.completedFuture(executed(commands, result)));
+    CompletionStage<List<Executed>> send(List<? extends KeyRequest> requests, long instantMillis, @Nullable StagedWrites staged) {
+        return caller.execute(operation(requests, instantMillis, staged))
+                .thenCompose(result -> maySplit(requests, result)
+                        ? send(firstHalf(requests), instantMillis, staged)
+                        : CompletableFuture.completedFuture(executed(requests, result)));
     }
 
-    /** The same, but it tells what they have done on any thread. */
+    /** Works like {@link #send}, but tells the results on any thread. */
     void start(
-            List<Command> commands, long instantMillis, @Nullable StagedWrites staged, Consumer<List<Executed>> onEnd) {
-        caller.start(operation(commands, instantMillis, staged), result -> {
-            if (maySplit(commands, result)) {
-                start(firstHalf(commands), instantMillis, staged, onEnd);
+            List<? extends KeyRequest> requests, long instantMillis, @Nullable StagedWrites staged, Consumer<List<Executed>> onEnd) {
+        caller.start(operation(requests, instantMillis, staged), result -> {
+            if (maySplit(requests, result)) {
+                start(firstHalf(requests), instantMillis, staged, onEnd);
             } else {
-                onEnd.accept(executed(commands, result));
+                onEnd.accept(executed(requests, result));
             }
         });
     }
@@ -50,14 +55,14 @@ record CommandSender(Databases databases, int database, Requester caller, long h
                 new CommitCommands(
                         staged, databases.settings().level(), holder, instantMillis, databases.deadlineNanos()),
                 result -> onEnd.accept(
-                        result instanceof Result.Failed<Integer> failed && !staged.isWhole()
+                        result instanceof Result.Failed<Integer> failed && !staged.isAtomic()
                                 ? new Result.Unknown<>(failed.failure())
                                 : result));
     }
 
-    private RunCommands operation(List<Command> commands, long instantMillis, @Nullable StagedWrites staged) {
+    private RunCommands operation(List<? extends KeyRequest> requests, long instantMillis, @Nullable StagedWrites staged) {
         return new RunCommands(
-                database == 0 ? commands : commands.stream().map(this::stored).toList(),
+                database == 0 ? requests : requests.stream().map(this::stored).toList(),
                 databases.settings().level(),
                 caller.newId(),
                 holder,
@@ -68,28 +73,41 @@ record CommandSender(Databases databases, int database, Requester caller, long h
     }
 
     /** Whether the commands were denied together, although some of them may be allowed. */
-    private static boolean maySplit(List<Command> commands, Result<?> result) {
-        return commands.size() > 1
+    private static boolean maySplit(List<? extends KeyRequest> requests, Result<?> result) {
+        return requests.size() > 1
                 && result instanceof Result.NotApplied<?>(Failure failure)
                 && failure.reason() == Failure.Reason.DENIED;
     }
 
-    private static List<Command> firstHalf(List<Command> commands) {
-        return commands.subList(0, commands.size() / 2);
+    private static List<? extends KeyRequest> firstHalf(List<? extends KeyRequest> requests) {
+        return requests.subList(0, requests.size() / 2);
     }
 
-    private Command stored(Command command) {
-        return new Command(command.verb(), DatabaseKeys.stored(database, command.key()), command.arguments());
+    private KeyRequest stored(KeyRequest request) {
+        Key key = DatabaseKeys.stored(database, request.key());
+        return switch (request) {
+            case Command command -> new Command(command.verb(), key, command.arguments());
+            case LatchRequest latch -> new LatchRequest(latch.action(), latch.target(), key, latch.note());
+            case ConfirmRequest confirm -> new ConfirmRequest(key, confirm.event());
+        };
     }
 
-    /** Gives the replies to any number of commands on latches. */
-    CompletionStage<List<Reply>> sendAll(List<Command> commands) {
-        return new DirectKeyspace(databases, database, (some, _) -> send(some, 0, null)).run(commands);
+    /** Gives the replies to any number of requests on latches. */
+    CompletionStage<List<Reply>> sendAll(List<LatchRequest> requests) {
+        List<Reply> replies = new ArrayList<>(requests.size());
+        return Requester.repeat(() -> {
+                    int from = replies.size();
+                    return from == requests.size()
+                            ? CompletableFuture.completedFuture(false)
+                            : send(requests.subList(from, Database.endOfCall(requests, from)), 0, null)
+                                    .thenApply(some -> replies.addAll(Lists.transform(some, Executed::reply)));
+                })
+                .thenApply(_ -> replies);
     }
 
-    private static List<Executed> executed(List<Command> commands, Result<List<Result<Executed>>> ofAll) {
+    private static List<Executed> executed(List<? extends KeyRequest> requests, Result<List<Result<Executed>>> ofAll) {
         if (ofAll instanceof Result.Failed<?> failed) {
-            return commands.stream().map(each -> Errors.executed(each, failed)).toList();
+            return requests.stream().map(each -> Errors.executed(each, failed)).toList();
         }
         List<Result<Executed>> results = ofAll.orElseThrow();
         List<Executed> all = new ArrayList<>(results.size());
@@ -97,7 +115,7 @@ record CommandSender(Databases databases, int database, Requester caller, long h
             all.add(
                     switch (result) {
                         case Result.Done<Executed>(Executed done) -> done;
-                        case Result.Failed<Executed> failed -> Errors.executed(commands.get(all.size()), failed);
+                        case Result.Failed<Executed> failed -> Errors.executed(requests.get(all.size()), failed);
                     });
         }
         return all;

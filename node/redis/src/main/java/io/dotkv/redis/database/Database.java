@@ -2,6 +2,7 @@ package io.dotkv.redis.database;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.Reply;
 import io.dotkv.replication.api.RunCommands;
 import java.util.List;
@@ -32,5 +33,15 @@ public interface Database {
     /** Whether so many commands with so many bytes leave room for another in one call. */
     static boolean hasRoom(int commands, long bytes) {
         return commands < RunCommands.MAX_COMMANDS && bytes < 1 << 20;
+    }
+
+    /** The index behind the last request that fits into one call with the request at {@code from}. */
+    static int endOfCall(List<? extends KeyRequest> requests, int from) {
+        int to = from + 1;
+        long bytes = requests.get(from).sizeBytes();
+        while (to < requests.size() && hasRoom(to - from, bytes)) {
+            bytes += requests.get(to++).sizeBytes();
+        }
+        return to;
     }
 }

@@ -19,7 +19,6 @@ class DirectKeyspace implements Keyspace {
     private @Nullable String origin;
     private @Nullable Instant time;
     private boolean mayHaveChanged;
-    private volatile @Nullable Reply errorOfScript;
 
     /** Runs the first of some commands, as {@link Database#run(Requester, List)} does. */
     @FunctionalInterface
@@ -37,19 +36,12 @@ class DirectKeyspace implements Keyspace {
     CompletionStage<Reply> carryOut(Requester caller, KeyProgram program) {
         return caller.guard(() -> program.run(this))
                 .thenApply(reply ->
-                        mayHaveChanged && !isUndoable() && !isErrorOfScript(reply) ? Errors.partly(reply) : reply);
+                        mayHaveChanged && !isUndoable()  ? Errors.partly(reply) : reply);
     }
 
-    @Override
-    public void passOn(Reply.Failed error) {
-        errorOfScript = error;
-    }
 
-    boolean isErrorOfScript(Reply reply) {
-        return reply instanceof Reply.Failed && reply.equals(errorOfScript);
-    }
 
-    /** Whether a fault takes back all that its commands have done. */
+    /** Whether a fault takes back all that the commands of the program have done. */
     boolean isUndoable() {
         return false;
     }
@@ -84,7 +76,7 @@ class DirectKeyspace implements Keyspace {
 
     /** Notes whether a command may have changed something. */
     void noteChange(Executed executed) {
-        mayHaveChanged |= executed.effect() != Executed.Effect.NONE || Errors.hasCode(executed.reply(), Errors.UNKNOWN);
+        mayHaveChanged |= executed.effect() != Executed.Effect.NONE || executed.reply().hasCause(Reply.Cause.UNKNOWN);
     }
 
     private CompletionStage<List<Reply>> runOnKeys(List<Command> commands) {
@@ -94,11 +86,7 @@ class DirectKeyspace implements Keyspace {
                     if (from == commands.size()) {
                         return CompletableFuture.completedFuture(false);
                     }
-                    int to = from + 1;
-                    long bytes = commands.get(from).sizeBytes();
-                    while (to < commands.size() && Database.hasRoom(to - from, bytes)) {
-                        bytes += commands.get(to++).sizeBytes();
-                    }
+                    int to = Database.endOfCall(commands, from);
                     return sender.send(commands.subList(from, to), origin).thenApply(some -> {
                         some.forEach(each -> replies.add(replyOf(each)));
                         return true;

@@ -59,11 +59,6 @@ public interface Keyspace {
      */
     default void undoIfPossible(String error) {}
 
-    /**
-     * Says that a script has made this error up. If the program ends with it, the client gets it as it is, and nothing
-     * is undone, even if it has the code of a fault.
-     */
-    default void passOn(Reply.Failed error) {}
 
     /** Whether the changes of this run can still be dropped, and the program be run again. */
     boolean isTentative();
@@ -72,13 +67,13 @@ public interface Keyspace {
      * Makes the changes so far durable, and visible to scans, before the program goes on. A tentative run applies all
      * its changes or none, and needs no such step. A failure is a {@link CommandException}.
      */
-    default CompletionStage<Void> settle() {
+    default CompletionStage<Void> commitSoFar() {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Makes sure that no later change survives a fault without the changes so far. It may have to {@link #settle}. */
+    /** Makes sure that no later change survives a fault without the changes so far. It may have to {@link #commitSoFar}. */
     default CompletionStage<Void> barrier() {
-        return settle();
+        return commitSoFar();
     }
 
     /** The same only for the next command, which removes an element that was just read and added to another key. */
@@ -87,7 +82,7 @@ public interface Keyspace {
     }
 
     /**
-     * Keeps an effect until the changes so far are durable. If this returns false, {@link #settle} and then run the
+     * Keeps an effect until the changes so far are durable. If this returns false, {@link #commitSoFar} and then run the
      * effect.
      */
     default boolean holdBack(Supplier<CompletionStage<?>> effect, long sizeBytes) {

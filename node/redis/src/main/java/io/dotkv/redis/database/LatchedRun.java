@@ -3,6 +3,7 @@ package io.dotkv.redis.database;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -38,7 +39,7 @@ final class LatchedRun {
     private final Clock clock;
     private final long beganNanos;
     private final Bytes script;
-    private final EntangledScripts entangled;
+    private final DeadlockHistory deadlocks;
     private final ProgramRun run;
     private final Keys keyspace;
 
@@ -51,23 +52,21 @@ final class LatchedRun {
 
     private record Asked(ProgramStep step, CompletableFuture<List<Executed>> results) {}
 
-    LatchedRun(Databases databases, int database, Requester caller, Scope scope, EntangledScripts entangled) {
+    LatchedRun(Databases databases, int database, Requester caller, ProgramPath path, DeadlockHistory deadlocks) {
         this.sender =
                 new CommandSender(databases, database, caller, caller.newId().high() | 1);
         this.caller = caller;
         this.clock = databases.clock();
         this.beganNanos = clock.monotonicNanos();
-        this.script = Objects.requireNonNullElse(scope.script(), Bytes.EMPTY);
-        this.entangled = entangled;
-        boolean takesTurns = scope.script() != null
-                && scope.writes()
-                && (scope.keys().isEmpty() || (!script.isEmpty() && entangled.contains(script, beganNanos)));
+        this.script = path.scope().script();
+        this.deadlocks = deadlocks;
+        
         this.run = new ProgramRun(
                 new RunTerms(
-                        databases.hasHome() ? RunTerms.CommitMode.WHOLE : scope.mode(),
-                        takesTurns,
-                        entangled.hasRecentDeadlock(beganNanos),
-                        scope.instantMillis()),
+                        path.commit(),
+ path.takesCommonLatch(deadlocks, beganNanos),
+                        deadlocks.hasRecentDeadlock(beganNanos),
+                        path.scope().instantMillis()),
                 new Facts());
         this.keyspace = new Keys();
     }
@@ -80,7 +79,7 @@ final class LatchedRun {
                         .thenCompose(_ -> program.run(keyspace))
                         .exceptionally(Errors::of)
                         .thenCompose(
-                                reply -> ask(new ProgramStep.Finish(keyspace.isErrorOfScript(reply) ? Reply.OK : reply))
+                                reply -> ask(new ProgramStep.Finish(reply))
                                         .thenApply(_ -> reply)));
     }
 
@@ -97,7 +96,7 @@ final class LatchedRun {
             keyspace.noteChange(executed);
             return executed.effect() == Executed.Effect.NONE
                     ? CompletableFuture.completedFuture(executed)
-                    : ask(new ProgramStep.Settle()).thenApply(_ -> executed);
+                    : ask(new ProgramStep.CommitSoFar()).thenApply(_ -> executed);
         });
     }
 
@@ -151,7 +150,7 @@ final class LatchedRun {
             try {
                 return event.apply(nowNanos);
             } catch (RuntimeException e) {
-                return run.failed(textOf(e));
+                return run.failed(Errors.of(e));
             }
         });
     }
@@ -189,7 +188,7 @@ final class LatchedRun {
         switch (effect) {
             case ProgramEffect.Send send ->
                 sender.start(
-                        send.commands(),
+                        send.requests(),
                         send.instantMillis(),
                         send.staged(),
                         some -> decide(nowNanos -> run.executed(some, nowNanos)));
@@ -199,19 +198,19 @@ final class LatchedRun {
                         commit.instantMillis(),
                         copies -> decide(nowNanos -> run.committed(Errors.orThrow(copies), nowNanos)));
             case ProgramEffect.Announce announce -> announce(announce);
-            case ProgramEffect.TakeTurn(Command hold) ->
-                sender.start(List.of(hold), 0, null, _ -> decide(run::turnTaken));
-            case ProgramEffect.Maintain(List<Command> commands) -> {
-                var _ = sender.sendAll(commands)
+            case ProgramEffect.AcquireCommonLatch(LatchRequest acquire) ->
+                sender.start(List.of(acquire), 0, null, _ -> decide(run::commonLatchAcquired));
+            case ProgramEffect.Maintain(List<LatchRequest> requests) -> {
+ var _ = sender.sendAll(requests)
                         .thenAccept(replies -> decideAt(
                                 clock.monotonicNanos() - beganNanos, nowNanos -> run.maintained(replies, nowNanos)));
             }
-            case ProgramEffect.Release(List<Command> commands) -> {
-                var _ = sender.sendAll(commands);
+            case ProgramEffect.Release(List<LatchRequest> requests) -> {
+ var _ = sender.sendAll(requests);
             }
-            case ProgramEffect.Entangled _ -> entangled.add(script, beganNanos);
+            case ProgramEffect.RisksDeadlock _ -> deadlocks.add(script, beganNanos);
             case ProgramEffect.Answer(List<Executed> results) -> endStep().complete(results);
-            case ProgramEffect.Fail(String error) -> endStep().completeExceptionally(new CommandException(error));
+            case ProgramEffect.Fail(Reply.Failed error) -> endStep().completeExceptionally(new CommandException(error));
         }
     }
 
@@ -246,9 +245,6 @@ final class LatchedRun {
         }
     }
 
-    private static String textOf(RuntimeException thrown) {
-        return ((Reply.Failed) Errors.of(thrown)).text();
-    }
 
     private final class Facts implements RunFacts {
 
@@ -310,8 +306,8 @@ final class LatchedRun {
         }
 
         @Override
-        public CompletionStage<Void> settle() {
-            return caller.onScheduler(ask(new ProgramStep.Settle())).thenRun(() -> {});
+        public CompletionStage<Void> commitSoFar() {
+            return caller.onScheduler(ask(new ProgramStep.CommitSoFar())).thenRun(() -> {});
         }
 
         @Override

@@ -37,7 +37,7 @@ record LongCommands(
 
     private static boolean hasRefusal(List<Executed> results) {
         for (int at = 0; at < results.size(); at++) {
-            if (Allowance.isExceededBy(results.get(at).reply())) {
+            if (results.get(at).reply().hasCause(Reply.Cause.TOO_LONG)) {
                 return true;
             }
         }
@@ -56,13 +56,13 @@ record LongCommands(
         if (first.reply().equals(Allowance.POSTPONED)) {
             return run(List.of(command)).thenApply(List::getFirst);
         }
-        return Allowance.isExceededBy(first.reply()) && Steps.of(command) != null ? runInSteps(command) : done(first);
+        return first.reply().hasCause(Reply.Cause.TOO_LONG) && Steps.of(command) != null ? runInSteps(command) : done(first);
     }
 
     /** The steps have announced their own changes. The effect here only tells that the key may have changed. */
     private CompletionStage<Executed> runInSteps(Command command) {
         return inSteps.apply(command).thenApply(reply -> {
-            boolean mayHaveChanged = command.verb().writes() && !Errors.hasCode(reply, Errors.NOT_APPLIED);
+            boolean mayHaveChanged = command.verb().writes() && !reply.hasCause(Reply.Cause.NOT_APPLIED);
             return new Executed(reply, mayHaveChanged ? Executed.Effect.CHANGED : Executed.Effect.NONE, 0);
         });
     }

@@ -1,12 +1,11 @@
 package io.dotkv.redis.database;
 
 import io.dotkv.kernel.Bytes;
-import io.dotkv.redis.program.RunTerms;
+import io.dotkv.replication.api.CommitMode;
 import io.dotkv.storage.api.strict.KeySpace;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that a program is known to use. It may use more. Over one group every program is isolated.
@@ -15,15 +14,16 @@ import org.jspecify.annotations.Nullable;
  *     database takes the latches of all, and the strict database refuses it
  * @param writes false if it changes nothing
  * @param instantMillis the wall time of the transaction of which the program is a step; 0 if it stands alone
- * @param script the text or SHA-1 of a script; empty for a transaction of several steps. The changes of these programs
- *     become durable together, at the end. Null for a program whose steps each wait for their own changes
+ * @param commit how the program commits where commands have no home
+ * @param script the text or SHA-1 of a script; empty for any other program
  */
 public record Scope(
         List<Bytes> keys,
         boolean isSeparable,
         boolean writes,
         long instantMillis,
-        @Nullable Bytes script) {
+        CommitMode commit,
+ Bytes script) {
 
     /** Leaves out the names that no key can have, since there is nothing to isolate. */
     public Scope {
@@ -37,23 +37,21 @@ public record Scope(
 
     /** The scope of a program that stands alone. */
     public Scope(List<Bytes> keys, boolean isSeparable, boolean writes) {
-        this(keys, isSeparable, writes, 0, null);
+        this(keys, isSeparable, writes, 0, CommitMode.EACH_STEP, Bytes.EMPTY);
     }
 
-    /** The same for a step of a transaction that takes place at this wall time. */
+    /** This scope for a step of a transaction that takes place at this wall time. */
     public Scope at(long millis) {
-        return new Scope(keys, isSeparable, writes, millis, script);
+        return new Scope(keys, isSeparable, writes, millis, commit, script);
     }
 
     public Scope ofScript(Bytes name) {
-        return new Scope(keys, isSeparable, writes, instantMillis, name);
+        return new Scope(keys, isSeparable, writes, instantMillis, CommitMode.SCRIPT, name);
     }
 
-    RunTerms.CommitMode mode() {
-        if (script == null) {
-            return RunTerms.CommitMode.EACH_STEP;
-        }
-        return script.isEmpty() ? RunTerms.CommitMode.TRANSACTION : RunTerms.CommitMode.SCRIPT;
+    /** This scope for a transaction of several steps, whose changes become durable together. */
+    public Scope ofTransaction() {
+        return new Scope(keys, isSeparable, writes, instantMillis, CommitMode.TRANSACTION, Bytes.EMPTY);
     }
 
     /** One key of each group, by the group's name. */

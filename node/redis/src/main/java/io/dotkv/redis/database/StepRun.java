@@ -5,7 +5,6 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.steps.Steps;
-import io.dotkv.redis.ErrorCodes;
 import java.util.Iterator;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -71,10 +70,10 @@ final class StepRun {
     /** An error must not look as if the command had changed nothing. */
     private Reply reply() {
         Reply reply = Objects.requireNonNull(steps.reply());
-        if (!hasChanged || !(reply instanceof Reply.Failed(String text))) {
+        if (!hasChanged || !(reply instanceof Reply.Failed(String text, _))) {
             return reply;
         }
-        return ErrorCodes.isFault(reply)
+        return reply.isFault()
                 ? Errors.partly(reply)
                 : new Reply.Failed(text + " (the first steps of the command have been applied)");
     }

@@ -99,7 +99,7 @@ final class DatabaseCopy {
                                         : CopyCommands.copyAll(original, from, target.key, to)
                                                 .thenAccept(_ -> {});
                             })
-                            .thenCompose(_ -> to.settle())
+                            .thenCompose(_ -> to.commitSoFar())
                             .thenApply(_ -> DONE);
                 }));
     }

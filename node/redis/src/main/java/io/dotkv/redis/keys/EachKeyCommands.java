@@ -129,13 +129,12 @@ final class EachKeyCommands {
                     Optional<Reply> failed = all.stream()
                             .filter(each -> each instanceof Reply.Failed)
                             .findFirst();
-                    if (failed.orElse(null) instanceof Reply.Failed(String text)) {
+                    if (failed.orElse(null) instanceof Reply.Failed error) {
                         boolean mayBeApplied = all.stream()
-                                .anyMatch(each -> each.equals(Reply.OK) || Errors.hasCode(each, Errors.UNKNOWN));
-                        throw new CommandException(
-                                mayBeApplied && !text.startsWith(Errors.UNKNOWN)
-                                        ? Errors.UNKNOWN + " The command was applied in part. " + text
-                                        : text);
+                                .anyMatch(each -> each.equals(Reply.OK) || each.hasCause(Reply.Cause.UNKNOWN));
+ throw new CommandException(mayBeApplied && error.cause() != Reply.Cause.UNKNOWN
+   ? Reply.Failed.unknown("The command was applied in part. " + error.text())
+   : error);
                     }
                     return Reply.OK;
                 });

@@ -84,7 +84,7 @@ final class KeyspaceCommands {
     private static CompletionStage<Void> beforeListing(Keyspace keyspace) {
         Errors.orThrow(keyspace.isTentative() ? Errors.CROSSSLOT : Reply.OK);
         keyspace.requireTimeToList();
-        return keyspace.settle();
+        return keyspace.commitSoFar();
     }
 
     private static CompletionStage<Reply> keys(Session session, Request request, Runnable eachPage) {

@@ -7,9 +7,8 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
-import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.session.CommandSpec;
-import io.dotkv.redis.session.Guest;
+import io.dotkv.redis.session.RemoteClient;
 import io.dotkv.redis.session.Inbox;
 import io.dotkv.redis.session.Session;
 import io.dotkv.replication.api.Access;
@@ -47,11 +46,11 @@ public record Monitors(Bus bus, ByteBudget inboxes) {
                 session.database(),
                 client));
         SHOWN.of(command, request).forEach(word -> quote(word, line));
-        Guest guest = session.guest();
-        if (guest == null) {
+        RemoteClient remoteClient = session.remoteClient();
+        if (remoteClient == null) {
             bus.stream(Topic.MONITOR, Bytes.utf8(line.toString()));
         } else {
-            guest.offer(Topic.MONITOR, Bytes.utf8(line.toString()));
+            remoteClient.offer(Topic.MONITOR, Bytes.utf8(line.toString()));
         }
     }
 
@@ -93,7 +92,7 @@ public record Monitors(Bus bus, ByteBudget inboxes) {
             listening = bus.subscribe(Topic.MONITOR, (_, line) -> inbox.add(line, line.length()));
             CommandException.unless(
                     listening != null,
-                    Errors.NOT_APPLIED + " The node has no room for more subscriptions. (OVERLOADED)");
+                    Reply.Failed.notApplied("The node has no room for more subscriptions. (OVERLOADED)"));
             return bus.settled()
                     .thenApplyAsync(
                             _ -> {

@@ -4,7 +4,6 @@ import com.google.rpc.Code;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.trace.TraceContext;
-import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.session.Session;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.Operation;
@@ -120,8 +119,8 @@ public final class ClientLogin {
         String sentence = denial.reason().equals("TLS_REQUIRED")
                 ? "This node requires TLS. Use a rediss:// URL, or redis-cli --tls."
                 : denial.getMessage();
-        return new Reply.Failed((denial.code() == Code.UNAUTHENTICATED ? "NOAUTH" : Errors.NOT_APPLIED) + " " + sentence
-                + " (" + denial.reason() + ")");
+        String text = sentence + " (" + denial.reason() + ")";
+        return denial.code() == Code.UNAUTHENTICATED ? new Reply.Failed("NOAUTH " + text) : Reply.Failed.notApplied(text);
     }
 
     BytesInFlight bytes() {

@@ -1,8 +1,8 @@
 package io.dotkv.redis.program;
 
 import com.google.common.primitives.Longs;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ final class DeadlockProbe {
 
     /** What the program leaves on its latches. */
     Bytes note() {
-        ByteBuffer note = ByteBuffer.allocate(Math.min(ranks.size() * Long.BYTES, Verbs.MAX_NOTE_BYTES));
+        ByteBuffer note = ByteBuffer.allocate(Math.min(ranks.size() * Long.BYTES, LatchRequest.MAX_NOTE_BYTES));
         ranks.stream().limit(note.capacity() / Long.BYTES).forEach(note::putLong);
         return Bytes.wrap(note.array());
     }

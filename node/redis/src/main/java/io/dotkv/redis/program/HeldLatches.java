@@ -5,12 +5,12 @@ import static io.dotkv.redis.program.ProgramRun.NEVER;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.LatchRequest;
+import io.dotkv.commands.LatchRequest.Action;
+import io.dotkv.commands.LatchRequest.Target;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verb;
-import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
-import io.dotkv.redis.ErrorCodes;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.storage.api.strict.KeySpace;
 import java.util.ArrayList;
@@ -51,10 +51,8 @@ final class HeldLatches {
 
     private static final long MAX_BYTES = 16 << 20;
     private static final long KEY_OVERHEAD_BYTES = 96;
-    private static final String GAVE_WAY =
-            ErrorCodes.NOT_APPLIED + " The script has met a deadlock over keys that it does not name in KEYS.";
-    private static final String DEADLOCK = ErrorCodes.UNKNOWN
-            + " The script was ended part way by a deadlock with another script. Name all keys in KEYS.";
+    private static final Reply.Failed GAVE_WAY = Reply.Failed.notApplied("The script has met a deadlock over keys that it does not name in KEYS.");
+    private static final Reply.Failed DEADLOCK = Reply.Failed.unknown("The script was ended part way by a deadlock with another script. Name all keys in KEYS.");
 
     private final RunFacts facts;
     private final boolean expectsDeadlock;
@@ -65,8 +63,8 @@ final class HeldLatches {
     /** The keys that commands have latched. A key that is itself the name of one of the groups is left out. */
     private final LinkedHashSet<Key> keys = new LinkedHashSet<>();
 
-    /** The commands for the latches that the present step has yet to take. */
-    private List<Command> untaken = List.of();
+    /** The requests for the latches that the present step has yet to take. */
+    private List<LatchRequest> untaken = List.of();
 
     /** How many groups, counted from the last one, are not latched yet. */
     private int untakenGroups;
@@ -75,7 +73,7 @@ final class HeldLatches {
     private long heldBytes;
     private boolean hasWritten;
     private boolean hasGivenWay;
-    private @Nullable String whyReleased;
+    private Reply.@Nullable Failed whyReleased;
 
     private long tickNanos = NEVER;
     private long renewedNanos;
@@ -113,7 +111,7 @@ final class HeldLatches {
     void addGroups(SortedMap<Bytes, Bytes> keyByGroup, long nowNanos) {
         keyByGroup.forEach((group, key) -> groups.put(group, limitReader(new Key(key), nowNanos)));
         untakenGroups = groups.size();
-        untaken = onAll(Verbs.HOLD, Verbs.HOLD_TAG);
+        untaken = onAll(Action.ACQUIRE, Bytes.EMPTY);
         tickLater(nowNanos);
     }
 
@@ -131,7 +129,7 @@ final class HeldLatches {
                     && !hasWritten
                     && groups.size() + keys.size() > 1
                     && !groups.containsKey(KeySpace.groupOf(command.key().bytes()))) {
-                untaken.add(Command.of(Verbs.HOLD, command.key()));
+                untaken.add(new LatchRequest(Action.ACQUIRE, command.key()));
             }
         }
         CommandException.unless(
@@ -154,16 +152,16 @@ final class HeldLatches {
         return key;
     }
 
-    /** The next commands that must run before the step goes on, as many as one call takes. */
-    List<Command> untaken() {
+    /** The next requests that must run before the step goes on, as many as one call takes. */
+    List<LatchRequest> untaken() {
         return untaken.size() <= RunCommands.MAX_COMMANDS ? untaken : untaken.subList(0, RunCommands.MAX_COMMANDS);
     }
 
-    /** Takes the results of the first of those commands, and throws the first error among them. */
+    /** Takes the results of the first {@link #untaken} requests, and throws the first error among them. */
     void taken(List<Executed> results) {
         for (Executed each : results) {
-            if (each.reply() instanceof Reply.Failed(String text)) {
-                throw new CommandException(text);
+            if (each.reply() instanceof Reply.Failed error) {
+ throw new CommandException(error);
             }
         }
         untaken = untaken.subList(results.size(), untaken.size());
@@ -226,7 +224,7 @@ final class HeldLatches {
     }
 
     /** A renewal that is under way ends first, so that at most one call maintains the latches. */
-    List<ProgramEffect> release(String why) {
+    List<ProgramEffect> release(Reply.Failed why) {
         whyReleased = Objects.requireNonNullElse(whyReleased, why);
         limitNanos = NEVER;
         tickNanos = isWaiting ? tickNanos : NEVER;
@@ -234,7 +232,7 @@ final class HeldLatches {
         isReleaseDue = underWay != Maintenance.NONE;
         return isReleaseDue || groups.size() + keys.size() == 0
                 ? List.of()
-                : List.of(new ProgramEffect.Release(onAll(Verbs.RELEASE, Verbs.RELEASE_TAG)));
+                : List.of(new ProgramEffect.Release(onAll(Action.RELEASE, Bytes.EMPTY)));
     }
 
     long alarmNanos() {
@@ -244,7 +242,7 @@ final class HeldLatches {
     /** Does the first thing that is due. */
     List<ProgramEffect> rang(long nowNanos) {
         if (nowNanos >= limitNanos) {
-            return release(limitError);
+            return release(new Reply.Failed(limitError));
         } else if (nowNanos < tickNanos) {
             return List.of();
         }
@@ -252,13 +250,13 @@ final class HeldLatches {
         boolean hasWaitedLong = groups.size() + keys.size() > 1 && waitedTicks++ > 0 && isWaiting;
         if (whyReleased != null) {
             // The step that is still under way takes further latches.
-            return maintain(Maintenance.PLAIN, onAll(Verbs.RELEASE, Verbs.RELEASE_TAG));
+            return maintain(Maintenance.PLAIN, onAll(Action.RELEASE, Bytes.EMPTY));
         }
         isProbeDue =
                 hasWaitedLong && (isPatient() || waitedTicks <= TICKS_OF_PROBE || waitedTicks % TICKS_OF_PROBE == 0);
         if (nowNanos - renewedNanos >= RENEW_NANOS) {
             renewedNanos = nowNanos;
-            List<Command> all = onAll(Verbs.RENEW, Verbs.RENEW_TAG);
+            List<LatchRequest> all = onAll(Action.RENEW, Bytes.EMPTY);
             if (all.size() > untakenGroups) {
                 return maintain(Maintenance.PLAIN, all.subList(0, all.size() - untakenGroups));
             }
@@ -266,9 +264,9 @@ final class HeldLatches {
         return probeOrRest(nowNanos);
     }
 
-    private List<ProgramEffect> maintain(Maintenance kind, List<Command> commands) {
+    private List<ProgramEffect> maintain(Maintenance kind, List<LatchRequest> requests) {
         underWay = kind;
-        return List.of(new ProgramEffect.Maintain(commands));
+        return List.of(new ProgramEffect.Maintain(requests));
     }
 
     private List<ProgramEffect> probeOrRest(long nowNanos) {
@@ -280,7 +278,7 @@ final class HeldLatches {
         if (probe == null) {
             probe = new DeadlockProbe(facts.nextRandom(), hasWritten);
         }
-        return maintain(Maintenance.PROBE, onAll(Verbs.RENEW, Verbs.RENEW_TAG, probe.note()));
+        return maintain(Maintenance.PROBE, onAll(Action.RENEW, probe.note()));
     }
 
     private void tickLater(long nowNanos) {
@@ -299,7 +297,7 @@ final class HeldLatches {
         underWay = Maintenance.NONE;
         List<Bytes> notes = ended == Maintenance.PLAIN ? List.of() : DeadlockProbe.notesIn(replies);
         if (hasWritten && notes.stream().anyMatch(DeadlockProbe::isOfWriter)) {
-            effects.add(new ProgramEffect.Entangled());
+            effects.add(new ProgramEffect.RisksDeadlock());
         }
         if (whyReleased != null) {
             effects.addAll(isReleaseDue ? release(whyReleased) : List.of());
@@ -311,14 +309,14 @@ final class HeldLatches {
         return effects;
     }
 
-    /** A latch that these commands do not reach ends with its lease. */
-    private List<Command> onAll(Verb ofKey, Verb ofTag, Bytes... arguments) {
-        List<Command> commands = new ArrayList<>(groups.size() + keys.size());
+    /** One request for each latch of the program. A latch that its request does not reach ends with its lease. */
+    private List<LatchRequest> onAll(Action action, Bytes note) {
+        List<LatchRequest> requests = new ArrayList<>(groups.size() + keys.size());
         for (Map.Entry<Bytes, Key> group : groups.sequencedEntrySet()) {
             Key key = group.getValue();
-            commands.add(Command.of(key.bytes().equals(group.getKey()) ? ofKey : ofTag, key, arguments));
+            requests.add(new LatchRequest(action, key.bytes().equals(group.getKey()) ? Target.KEY : Target.TAG, key, note));
         }
-        keys.forEach(key -> commands.add(Command.of(ofKey, key, arguments)));
-        return commands;
+        keys.forEach(key -> requests.add(new LatchRequest(action, Target.KEY, key, note)));
+        return requests;
     }
 }

@@ -6,7 +6,6 @@ import io.dotkv.commands.Executed;
 import io.dotkv.commands.Removal;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Key;
-import io.dotkv.redis.ErrorCodes;
 import io.dotkv.replication.api.RunCommands;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -99,13 +98,12 @@ final class PostponedRemovals {
             return false;
         }
         for (int at = 0; at < taken.size(); at++) {
-            if (replies.get(at) instanceof Reply.Failed(String text)) {
-                throw new CommandException(text);
+            if (replies.get(at) instanceof Reply.Failed error) {
+ throw new CommandException(error);
             }
             CommandException.unless(
                     replies.get(at).equals(Reply.of(taken.get(at).arguments().size() - 1)),
-                    ErrorCodes.UNKNOWN
-                            + " The script was applied in part: an element that it has taken was gone at its end.");
+                    Reply.Failed.unknown("The script was applied in part: an element that it has taken was gone at its end."));
         }
         replies.clear();
         return true;

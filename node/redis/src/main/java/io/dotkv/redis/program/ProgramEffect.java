@@ -1,7 +1,9 @@
 package io.dotkv.redis.program;
 
-import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
+import io.dotkv.commands.Reply;
 import io.dotkv.replication.api.StagedWrites;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 public sealed interface ProgramEffect {
 
     /**
-     * Runs the first of some commands, and tells {@link ProgramRun#executed}.
+     * Runs the first of some commands or requests on latches, and tells {@link ProgramRun#executed}.
      *
-     * @param instantMillis 0 for commands on latches
-     * @param staged takes their changes; null if each command waits until its change is durable
+     * @param instantMillis 0 for requests on latches
+     * @param staged takes the changes of the commands; null if each command waits until its change is durable
      */
     record Send(
-            List<Command> commands,
+ List<? extends KeyRequest> requests,
             long instantMillis,
             @Nullable StagedWrites staged) implements ProgramEffect {}
 
@@ -30,21 +32,21 @@ public sealed interface ProgramEffect {
      */
     record Announce(List<Announcement> announcements, int copies) implements ProgramEffect {}
 
-    /** Asks for the common latch, and tells {@link ProgramRun#turnTaken} whatever the reply is. */
-    record TakeTurn(Command hold) implements ProgramEffect {}
+    /** Asks for the common latch, and tells {@link ProgramRun#commonLatchAcquired} whatever the reply is. */
+    record AcquireCommonLatch(LatchRequest acquire) implements ProgramEffect {}
 
-    /** Runs all these commands on latches beside the present step, and tells {@link ProgramRun#maintained}. */
-    record Maintain(List<Command> commands) implements ProgramEffect {}
+    /** Sends all these requests on latches beside the present step, and tells {@link ProgramRun#maintained}. */
+    record Maintain(List<LatchRequest> requests) implements ProgramEffect {}
 
-    /** Runs all these releases. Nobody waits for their replies. */
-    record Release(List<Command> commands) implements ProgramEffect {}
+    /** Sends all these releases. Nobody waits for their replies. */
+    record Release(List<LatchRequest> requests) implements ProgramEffect {}
 
     /** Notes that the program has written, and waits for another that has written and waits too. */
-    record Entangled() implements ProgramEffect {}
+    record RisksDeadlock() implements ProgramEffect {}
 
     /** Ends the present step. Only a {@link ProgramStep.Run} has results. */
     record Answer(List<Executed> results) implements ProgramEffect {}
 
     /** Ends the present step with an error reply. */
-    record Fail(String error) implements ProgramEffect {}
+    record Fail(Reply.Failed error) implements ProgramEffect {}
 }

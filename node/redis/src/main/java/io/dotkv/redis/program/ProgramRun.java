@@ -6,8 +6,7 @@ import io.dotkv.commands.Executed;
 import io.dotkv.commands.Removal;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Key;
-import io.dotkv.redis.ErrorCodes;
-import io.dotkv.redis.program.RunTerms.CommitMode;
+import io.dotkv.replication.api.CommitMode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * their changes. The run waits for disks and other replicas once, at its end, and keeps its latches until then. The
  * {@linkplain PostponedRemovals removals} of a script come after that, with a wait of their own.
  *
- * <p>A {@linkplain CommitMode#WHOLE whole} run postpones nothing. Its first fault fails all further steps, and it ends
+ * <p>A {@linkplain CommitMode#ATOMIC whole} run postpones nothing. Its first fault fails all further steps, and it ends
  * without a commit, which undoes its changes. Until it commits, it can therefore give way as if it had not written.
  *
  * <p>The run takes one {@link ProgramStep} at a time, and turns it into an agenda of tasks. It does these in order
@@ -41,7 +40,7 @@ public final class ProgramRun {
     private static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private enum Task {
-        TAKE_TURN,
+        ACQUIRE_COMMON_LATCH,
         ADD_GROUPS,
         /** Settles or commits if too much waits in memory. */
         MAKE_ROOM,
@@ -63,10 +62,10 @@ public final class ProgramRun {
     private final RunTerms terms;
     private final RunFacts facts;
     private final HeldLatches latches;
-    private final UnsettledChanges unsettled;
+    private final UncommittedChanges uncommitted;
     private final PostponedRemovals removals = new PostponedRemovals();
     private final ArrayDeque<Task> agenda = new ArrayDeque<>();
-    private @Nullable CommonTurn turn;
+    private @Nullable CommonLatch commonLatch;
     private long instantMillis;
 
     private @Nullable ProgramStep step;
@@ -77,18 +76,18 @@ public final class ProgramRun {
     private List<Executed> results = List.of();
 
     /** The error of a failed commit or removal. It fails all later steps, even if the script catches it. */
-    private @Nullable String whyUnsettled;
+    private Reply.@Nullable Failed fatalError;
 
     private boolean hasMetFault;
 
     /** Whether something was committed, or the program has gone on to act outside the run. */
-    private boolean hasSettled;
+    private boolean hasCommitted;
 
     public ProgramRun(RunTerms terms, RunFacts facts) {
         this.terms = terms;
         this.facts = facts;
         this.latches = new HeldLatches(facts, terms.expectsDeadlock());
-        this.unsettled = new UnsettledChanges(terms.mode());
+        this.uncommitted = new UncommittedChanges(terms.mode());
         this.instantMillis = terms.instantMillis();
     }
 
@@ -97,10 +96,10 @@ public final class ProgramRun {
         step = next;
         task = null;
         results = List.of();
-        List<ProgramEffect> before = next instanceof ProgramStep.Finish && turn != null ? turn.end() : List.of();
+        List<ProgramEffect> before = next instanceof ProgramStep.Finish && commonLatch != null ? commonLatch.end() : List.of();
         try {
-            if (whyUnsettled != null) {
-                throw new CommandException(whyUnsettled);
+            if (fatalError != null) {
+                throw new CommandException(fatalError);
             }
             fillAgenda(next);
         } catch (CommandException e) {
@@ -111,11 +110,11 @@ public final class ProgramRun {
 
     private void fillAgenda(ProgramStep next) {
         switch (next) {
-            case ProgramStep.Begin _ -> doNext(Task.TAKE_TURN, Task.ADD_GROUPS, Task.HOLD);
-            case ProgramStep.Run _ -> doNext(Task.MAKE_ROOM, Task.TAKE_TURN, Task.TAKE_SEEN_REMOVALS, Task.ADD_KEYS);
-            case ProgramStep.Settle _ -> settleMidway();
+            case ProgramStep.Begin _ -> doNext(Task.ACQUIRE_COMMON_LATCH, Task.ADD_GROUPS, Task.HOLD);
+            case ProgramStep.Run _ -> doNext(Task.MAKE_ROOM, Task.ACQUIRE_COMMON_LATCH, Task.TAKE_SEEN_REMOVALS, Task.ADD_KEYS);
+            case ProgramStep.CommitSoFar _ -> commitMidway();
             case ProgramStep.Barrier _ -> {
-                if (!unsettled.staged().isOrdered()) {
+                if (!uncommitted.staged().isOrdered()) {
                     doNext(Task.COMMIT);
                 }
             }
@@ -129,9 +128,9 @@ public final class ProgramRun {
         }
     }
 
-    private void settleMidway() {
+    private void commitMidway() {
         latches.written();
-        hasSettled = true;
+        hasCommitted = true;
         doNext(Task.COMMIT, Task.ANNOUNCE);
         removeNext(removals.takeAll());
     }
@@ -141,26 +140,26 @@ public final class ProgramRun {
      * their elements to another key.
      */
     private void finish(Reply reply) {
-        if (latches.hasGivenWay() || (isWhole() && ErrorCodes.isFault(reply))) {
+        if (latches.hasGivenWay() || (isAtomic() && reply.isFault())) {
             return;
         }
         doNext(Task.COMMIT, Task.ANNOUNCE);
         if (latches.isReleased() && !removals.isEmpty()) {
             agenda.addLast(Task.REQUIRE_HELD);
-        } else if (!(hasMetFault && ErrorCodes.isFault(reply))) {
+        } else if (!(hasMetFault && reply.isFault())) {
             removeNext(removals.takeAll());
         }
     }
 
-    private boolean isWhole() {
-        return terms.mode() == CommitMode.WHOLE;
+    private boolean isAtomic() {
+        return terms.mode() == CommitMode.ATOMIC;
     }
 
     /** Stages these removals next. Changes that a fault could lose while the removals stay are committed first. */
     private void removeNext(List<Command> due) {
         if (!due.isEmpty()) {
             doNext(Task.REMOVE);
-            if (unsettled.canBeOvertakenBy(due)) {
+            if (uncommitted.canBeOvertakenBy(due)) {
                 doNext(Task.COMMIT);
             }
         }
@@ -184,7 +183,7 @@ public final class ProgramRun {
     /** Null if the task is done at once. */
     private @Nullable ProgramEffect begin(Task next, long nowNanos) {
         return switch (next) {
-            case TAKE_TURN -> takeTurn(nowNanos);
+            case ACQUIRE_COMMON_LATCH -> acquireCommonLatch(nowNanos);
             case ADD_GROUPS -> {
                 latches.addGroups(((ProgramStep.Begin) Objects.requireNonNull(step)).keyByGroup(), nowNanos);
                 yield null;
@@ -207,13 +206,13 @@ public final class ProgramRun {
             case SEND -> stage(run().commands(), writes(run().commands()));
             case REMOVE -> stage(removals.due(), true);
             case COMMIT -> {
-                ProgramEffect commit = unsettled.commit(instantMillis);
-                if (commit != null && isWhole()) {
+                ProgramEffect commit = uncommitted.commit(instantMillis);
+                if (commit != null && isAtomic()) {
                     latches.written();
                 }
                 yield commit;
             }
-            case ANNOUNCE -> unsettled.announce(removals);
+            case ANNOUNCE -> uncommitted.announce(removals);
             case REQUIRE_HELD -> {
                 latches.requireHeld();
                 yield null;
@@ -229,13 +228,13 @@ public final class ProgramRun {
      * Asks for the common latch, if the run needs it. A user who may not write does not get it, and so cannot hold up
      * the scripts of others.
      */
-    private @Nullable ProgramEffect takeTurn(long nowNanos) {
-        Key key = terms.takesTurns() && turn == null ? firstKey() : null;
+    private @Nullable ProgramEffect acquireCommonLatch(long nowNanos) {
+        Key key = terms.takesCommonLatch() && commonLatch == null ? firstKey() : null;
         if (key == null || !facts.mayWrite(key)) {
             return null;
         }
-        turn = new CommonTurn(key, nowNanos);
-        return turn.take();
+        commonLatch = new CommonLatch(key, nowNanos);
+        return commonLatch.take();
     }
 
     private @Nullable Key firstKey() {
@@ -246,15 +245,15 @@ public final class ProgramRun {
     }
 
     private void makeRoom() {
-        if (!unsettled.hasRoomForAnnouncements()) {
-            settleMidway();
-        } else if (unsettled.staged().isFull()) {
+        if (!uncommitted.hasRoomForAnnouncements()) {
+            commitMidway();
+        } else if (uncommitted.staged().isFull()) {
             doNext(Task.COMMIT);
         }
     }
 
     private void addKeys(List<Command> commands, long nowNanos) {
-        latches.addKeys(commands, !isWhole() && writes(commands), nowNanos);
+        latches.addKeys(commands, !isAtomic() && writes(commands), nowNanos);
         doNext(Task.HOLD, commands.size() == 1 && postpones(commands.getFirst()) ? Task.PLAN : Task.SEND);
     }
 
@@ -277,14 +276,14 @@ public final class ProgramRun {
 
     /** All commands of a program take place at one instant. The replica's clock is that of single commands too. */
     private ProgramEffect stage(List<Command> commands, boolean writes) {
-        if (writes && !isWhole()) {
+        if (writes && !isAtomic()) {
             latches.written();
         }
         if (instantMillis == 0) {
             instantMillis = latches.takenAtMillis() != 0 ? latches.takenAtMillis() : facts.wallMillis();
         }
         return awaited(new ProgramEffect.Send(
-                commands, instantMillis, terms.mode() == CommitMode.EACH_STEP ? null : unsettled.staged()));
+                commands, instantMillis, terms.mode() == CommitMode.EACH_STEP ? null : uncommitted.staged()));
     }
 
     private ProgramEffect awaited(ProgramEffect.Send send) {
@@ -317,20 +316,20 @@ public final class ProgramRun {
     private void sent(ProgramStep.Run run, List<Executed> some) {
         results = removals.corrected(run.commands(), some);
         for (int at = 0; at < results.size(); at++) {
-            unsettled.executed(run.commands().get(at), results.get(at), run.origin());
-            hasMetFault |= ErrorCodes.isFault(results.get(at).reply());
-            if (hasMetFault && isWhole()) {
+            uncommitted.executed(run.commands().get(at), results.get(at), run.origin());
+            hasMetFault |= results.get(at).reply().isFault();
+            if (hasMetFault && isAtomic()) {
                 throw new CommandException(
-                        undone(((Reply.Failed) results.get(at).reply()).text()));
+                        undone((Reply.Failed) results.get(at).reply()));
             }
         }
     }
 
-    /** A write with an unknown outcome is undone with the others. */
-    private static String undone(String fault) {
-        return fault.startsWith(ErrorCodes.UNKNOWN)
-                ? ErrorCodes.NOT_APPLIED + " A replica has not answered a write, so the writes were undone. "
-                        + fault.substring(Math.max(0, fault.lastIndexOf('(')))
+    /** A write with an unknown outcome is undone with the others. The error keeps the reason at its end. */
+    private static Reply.Failed undone(Reply.Failed fault) {
+        return fault.cause() == Reply.Cause.UNKNOWN
+                ? Reply.Failed.notApplied("A replica has not answered a write, so the writes were undone. "
+                        + fault.text().substring(Math.max(0, fault.text().lastIndexOf('('))))
                 : fault;
     }
 
@@ -343,11 +342,11 @@ public final class ProgramRun {
             results = List.of(removal.executed());
             if (!removal.names().isEmpty()) {
                 removals.add(command.key(), removal);
-                unsettled.planned(command, removal, run.origin());
+                uncommitted.planned(command, removal, run.origin());
             }
         } else if (reply instanceof Reply.Failed) {
             results = plan;
-            hasMetFault |= ErrorCodes.isFault(reply);
+            hasMetFault |= reply.isFault();
         } else {
             doNext(Task.SEND);
         }
@@ -355,8 +354,8 @@ public final class ProgramRun {
 
     /** @param copies the least number of replicas that have confirmed one of the changes */
     public List<ProgramEffect> committed(int copies, long nowNanos) {
-        unsettled.committed(copies);
-        hasSettled = true;
+        uncommitted.committed(copies);
+        hasCommitted = true;
         return proceed(nowNanos);
     }
 
@@ -364,35 +363,35 @@ public final class ProgramRun {
         return proceed(nowNanos);
     }
 
-    public List<ProgramEffect> turnTaken(long nowNanos) {
-        CommonTurn own = Objects.requireNonNull(turn);
+    public List<ProgramEffect> commonLatchAcquired(long nowNanos) {
+        CommonLatch own = Objects.requireNonNull(commonLatch);
         return both(own.taken(), own.stopWaiting() ? proceed(nowNanos) : List.of());
     }
 
     /** The effect that the step waits for has failed with this error reply. */
-    public List<ProgramEffect> failed(String error) {
+    public List<ProgramEffect> failed(Reply.Failed error) {
         latches.endWait();
         agenda.clear();
-        whyUnsettled = task == Task.COMMIT || task == Task.REMOVE || isWhole() ? error : whyUnsettled;
+        fatalError = task == Task.COMMIT || task == Task.REMOVE || isAtomic() ? error : fatalError;
         hasMetFault |= step instanceof ProgramStep.Run;
         return endStep(new ProgramEffect.Fail(error));
     }
 
     private List<ProgramEffect> failed(CommandException error) {
-        return failed(String.valueOf(error.getMessage()));
+        return failed(error.reply());
     }
 
     private List<ProgramEffect> endStep(ProgramEffect end) {
-        return both(step instanceof ProgramStep.Finish ? latches.release(ENDED) : List.of(), List.of(end));
+        return both(step instanceof ProgramStep.Finish ? latches.release(new Reply.Failed(ENDED)) : List.of(), List.of(end));
     }
 
     /** When {@link #rang} is due, or {@link #NEVER}. */
     public long alarmNanos() {
-        return Math.min(latches.alarmNanos(), turn == null ? NEVER : turn.alarmNanos());
+        return Math.min(latches.alarmNanos(), commonLatch == null ? NEVER : commonLatch.alarmNanos());
     }
 
     public List<ProgramEffect> rang(long nowNanos) {
-        return turn != null && nowNanos >= turn.alarmNanos() && turn.stopWaiting()
+        return commonLatch != null && nowNanos >= commonLatch.alarmNanos() && commonLatch.stopWaiting()
                 ? proceed(nowNanos)
                 : latches.rang(nowNanos);
     }
@@ -404,9 +403,9 @@ public final class ProgramRun {
 
     /** Keeps an announcement until the changes so far are durable. False if there is no room for it. */
     public boolean holdBack(Announcement announcement, long sizeBytes) {
-        boolean hasRoom = unsettled.hasRoomForAnnouncements();
+        boolean hasRoom = uncommitted.hasRoomForAnnouncements();
         if (hasRoom) {
-            unsettled.holdBack(announcement, sizeBytes);
+            uncommitted.holdBack(announcement, sizeBytes);
         }
         return hasRoom;
     }
@@ -425,19 +424,19 @@ public final class ProgramRun {
      * again.
      */
     public boolean hasGivenWay() {
-        return latches.hasGivenWay() || (!hasSettled && unsettled.staged().givenUpAt() != null);
+        return latches.hasGivenWay() || (!hasCommitted && uncommitted.staged().givenUpAt() != null);
     }
 
     /**
      * The node has ended a script part way. If the run can be undone, its further steps fail, so it is not committed.
      */
     public void cutShort(String error) {
-        whyUnsettled = whyUnsettled == null && isUndoable() ? error : whyUnsettled;
+        fatalError = fatalError == null && isUndoable() ? new Reply.Failed(error) : fatalError;
     }
 
     /** Whether a fault takes back all that the commands have done so far. */
     public boolean isUndoable() {
-        return isWhole() && !hasSettled;
+        return isAtomic() && !hasCommitted;
     }
 
     /** The keys that commands have latched. */

@@ -21,15 +21,15 @@ public sealed interface ProgramStep {
     record Run(List<Command> commands, @Nullable String origin) implements ProgramStep {}
 
     /** Makes all changes so far durable, and gives out their announcements. */
-    record Settle() implements ProgramStep {}
+    record CommitSoFar() implements ProgramStep {}
 
     /** Makes sure that no later change survives a fault without the changes so far. */
     record Barrier() implements ProgramStep {}
 
     /**
-     * The last step. It settles, and releases the latches even if it fails.
+     * The last step. It commits, and releases the latches even if it fails.
      *
-     * @param reply of the program. An error with the code of a fault counts as a fault of the node
+     * @param reply of the program. A {@linkplain Reply#isFault fault} undoes an atomic program
      */
     record Finish(Reply reply) implements ProgramStep {}
 }

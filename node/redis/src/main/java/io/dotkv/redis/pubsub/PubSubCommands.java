@@ -161,7 +161,7 @@ public final class PubSubCommands {
         }
         Bus.Published published = bus.publish(topic, payload);
         if (published == null) {
-            throw new CommandException(Errors.NOT_APPLIED + " Too many messages wait for other nodes. (OVERLOADED)");
+            throw new CommandException(Reply.Failed.notApplied("Too many messages wait for other nodes. (OVERLOADED)"));
         }
         return published.room().thenApply(_ -> Reply.of(published.receivers()));
     }

@@ -7,7 +7,6 @@ import io.dotkv.commands.Glob;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.session.Inbox;
 import io.dotkv.redis.session.Session;
 import java.util.ArrayList;
@@ -67,7 +66,7 @@ final class Subscriber {
                 if (listening == null) {
                     added.forEach(each -> end(flavor, each));
                     throw new CommandException(
-                            Errors.NOT_APPLIED + " The node has no room for more subscriptions. (OVERLOADED)");
+                            Reply.Failed.notApplied("The node has no room for more subscriptions. (OVERLOADED)"));
                 }
                 own.put(name, listening);
                 added.add(name);

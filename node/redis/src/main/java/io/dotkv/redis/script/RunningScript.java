@@ -1,9 +1,8 @@
 package io.dotkv.redis.script;
 
 import io.dotkv.commands.Reply;
-import io.dotkv.redis.ErrorCodes;
 import io.dotkv.redis.Request;
-import io.dotkv.redis.session.Guest;
+import io.dotkv.redis.session.RemoteClient;
 import io.dotkv.redis.session.Session;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -43,8 +42,8 @@ final class RunningScript {
 
     /** Empty for a client of this node. */
     private static String nodeOf(Session session) {
-        Guest guest = session.guest();
-        return guest == null ? "" : guest.node();
+        RemoteClient remoteClient = session.remoteClient();
+        return remoteClient == null ? "" : remoteClient.node();
     }
 
     /** Whether its client is at the same node as that of a session. */
@@ -76,15 +75,18 @@ final class RunningScript {
 
     /** Takes the reply to one of its calls, and returns it. */
     Reply noteReply(Reply reply) {
-        if (ErrorCodes.isFault(reply)) {
+        if (reply.isFault()) {
             hasMetFault = true;
         }
         return reply;
     }
 
-    /** Whether a call has met a fault. If none has, the script itself has made any error with the code of a fault. */
-    boolean hasMetFault() {
-        return hasMetFault;
+    /**
+     * The reply of the script, with the cause that an error has lost in Lua. Unless a call has met a fault, the script
+     * has made the error up, whatever its code is.
+     */
+    Reply withCause(Reply reply) {
+        return hasMetFault && reply instanceof Reply.Failed error ? Reply.Failed.decode(error.text()) : reply;
     }
 
     /** False if the run has been killed. */

@@ -8,14 +8,14 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Keyspace;
-import io.dotkv.redis.script.TravellingLua.Brought;
+import io.dotkv.redis.script.ForwardedLua.Brought;
 import io.dotkv.redis.session.Alternatives;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
-import io.dotkv.redis.travel.TravellingScripts;
+import io.dotkv.redis.forward.ForwardedScripts;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -37,11 +37,11 @@ public final class ScriptCommands {
 
     private final ScriptCache cache = new ScriptCache();
     private final ScriptRunner runner;
-    private final TravellingLua travelling;
+    private final ForwardedLua travelling;
 
     private ScriptCommands(ScriptRunner runner) {
         this.runner = runner;
-        this.travelling = new TravellingLua(cache, runner);
+        this.travelling = new ForwardedLua(cache, runner);
     }
 
     /**
@@ -69,14 +69,14 @@ public final class ScriptCommands {
         return new ScriptMemory(runner.heldBytes(), cache.size());
     }
 
-    public TravellingScripts travelling() {
+    public ForwardedScripts travelling() {
         return travelling;
     }
 
     private CompletionStage<Reply> eval(Session session, Request request, Keyspace keyspace) {
         LuaScript script = LuaScript.of(request.words().get(1));
         String user = userOf(session);
-        Brought brought = session.guest() == null ? null : Brought.of(session);
+        Brought brought = session.remoteClient() == null ? null : Brought.of(session);
         return run(script, session, request, keyspace).thenApply(reply -> {
             if (brought == null) {
                 cache.evaluated(user, script);
@@ -90,7 +90,7 @@ public final class ScriptCommands {
     private CompletionStage<Reply> evalSha(Session session, Request request, Keyspace keyspace) {
         runner.requireOn();
         Bytes sha = request.words().get(1);
-        LuaScript script = session.guest() == null
+        LuaScript script = session.remoteClient() == null
                 ? cached(userOf(session), sha)
                 : Objects.requireNonNull(Brought.of(session).named.get(lowered(sha)));
         return run(script, session, request, keyspace);

@@ -112,12 +112,7 @@ final class ScriptRunner {
                 keyspace::undoIfPossible);
         CompletionStage<Reply> result = interpreters.run(run.user(), callee.script(), invocation, session.scheduler());
         running.add(run);
-        return result.whenComplete((reply, _) -> {
-            running.remove(run);
-            if (reply instanceof Reply.Failed error && !run.hasMetFault()) {
-                keyspace.passOn(error);
-            }
-        });
+        return result.whenComplete((_, _) -> running.remove(run)).thenApply(run::withCause);
     }
 
     /** The oldest run of the session's user. An administrator sees those of all users. */

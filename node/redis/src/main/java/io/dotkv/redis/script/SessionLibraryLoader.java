@@ -35,16 +35,16 @@ public record SessionLibraryLoader(Sessions sessions, Supplier<Scheduler> schedu
     }
 
     private static Result<Boolean> resultOf(Reply reply) {
-        if (!(reply instanceof Reply.Failed(String error))) {
+        if (!(reply instanceof Reply.Failed(String error, _))) {
             return new Result.Done<>(true);
         }
         String sentence = error.substring(error.indexOf(' ') + 1);
-        if (Errors.hasCode(reply, Errors.UNKNOWN)) {
+        if (reply.hasCause(Reply.Cause.UNKNOWN)) {
             return new Result.Unknown<>(new Failure(Failure.Reason.LEVEL_LOST, sentence));
         }
         Failure.Reason reason =
                 Errors.hasCode(reply, "NOPERM") ? Failure.Reason.DENIED : Failure.Reason.CHANGE_IMPOSSIBLE;
         return new Result.NotApplied<>(new Failure(
-                Errors.hasCode(reply, Errors.NOT_APPLIED) ? Failure.Reason.TOO_FEW_REPLICAS : reason, sentence));
+                reply.hasCause(Reply.Cause.NOT_APPLIED) ? Failure.Reason.TOO_FEW_REPLICAS : reason, sentence));
     }
 }

@@ -35,7 +35,7 @@ public final class Session {
     private final Sessions node;
     private final ReplyChannel connection;
     private final Requester caller;
-    private final @Nullable Guest guest;
+    private final @Nullable RemoteClient remoteClient;
     private final Dispatcher dispatcher;
     private final LinkedHashMap<Class<?>, Object> states = new LinkedHashMap<>();
     private final List<Runnable> resets = new ArrayList<>();
@@ -48,9 +48,9 @@ public final class Session {
     private boolean isSubscribed;
     private boolean isClosed;
 
-    Session(Sessions node, ReplyChannel connection, Requester caller, @Nullable Guest guest) {
+    Session(Sessions node, ReplyChannel connection, Requester caller, @Nullable RemoteClient remoteClient) {
         this.node = node;
-        this.guest = guest;
+        this.remoteClient = remoteClient;
         this.connection = connection;
         this.caller = caller;
         this.dispatcher = new Dispatcher(this, node);
@@ -197,8 +197,8 @@ public final class Session {
     }
 
     /** Null unless it runs a program for the client of another node. Any thread. */
-    public @Nullable Guest guest() {
-        return guest;
+    public @Nullable RemoteClient remoteClient() {
+        return remoteClient;
     }
 
     public boolean isAuthenticated() {
@@ -408,7 +408,7 @@ public final class Session {
      * @param program carries it out at this node
      */
     public CompletionStage<Reply> runWhole(ClientProgram sent, Database database, Scope scope, KeyProgram program) {
-        return guest == null && database.latches(caller, scope)
+        return remoteClient == null && database.latches(caller, scope)
                 ? node.route().run(this, sent, scope.writes(), () -> database.run(caller, scope, program))
                 : database.run(caller, scope, program);
     }

@@ -87,11 +87,11 @@ public final class Sessions {
     }
 
     /** Opens a session without a connection, for one program of another node's client. */
-    public Session openFor(Guest guest, Scheduler scheduler, RequestContext context) {
+    public Session openFor(RemoteClient remoteClient, Scheduler scheduler, RequestContext context) {
         Requester caller = databases.newRequester(scheduler);
         caller.context(context);
-        caller.relay(guest);
-        return new Session(this, new NoConnection(), caller, guest);
+        caller.relay(remoteClient);
+        return new Session(this, new NoConnection(), caller, remoteClient);
     }
 
     private static final class NoConnection implements ReplyChannel {

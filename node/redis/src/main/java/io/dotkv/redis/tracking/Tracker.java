@@ -3,7 +3,6 @@ package io.dotkv.redis.tracking;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
-import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.session.CommandObserver.Source;
 import io.dotkv.redis.session.CommandSpec;
@@ -37,8 +36,7 @@ public final class Tracker implements ReadListener {
     /** So much may always wait for the end of a command. */
     private static final long SMALL_BYTES = 16 << 10;
 
-    private static final Reply UNSERVED = new Reply.Failed(
-            Errors.NOT_APPLIED + " Tracking needs an answer of every live node, and one does not answer.");
+    private static final Reply UNSERVED = Reply.Failed.notApplied("Tracking needs an answer of every live node, and one does not answer.");
 
     private final Session session;
     private final TrackingTable table;

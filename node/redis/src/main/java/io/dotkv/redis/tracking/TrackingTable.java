@@ -8,10 +8,10 @@ import io.dotkv.bus.Bus;
 import io.dotkv.bus.BusListener;
 import io.dotkv.bus.Topic;
 import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
-import io.dotkv.redis.database.Errors;
 import io.dotkv.storage.api.RowListener.Notice;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class TrackingTable implements BusListener {
 
     private static final long ENTRY_BYTES = 384;
-    private static final String NO_ROOM = Errors.NOT_APPLIED + " The node has no room to track more. (OVERLOADED)";
+    private static final Reply.Failed NO_ROOM = Reply.Failed.notApplied("The node has no room to track more. (OVERLOADED)");
 
     private final Bus bus;
     private final ByteBudget keyRoom;

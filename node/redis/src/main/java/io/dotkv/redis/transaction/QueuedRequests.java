@@ -44,7 +44,7 @@ final class QueuedRequests implements Queueing {
         try {
             next = Queued.of(command, request, selected, session.databases());
         } catch (CommandException e) {
-            return refused(command, new Reply.Failed(String.valueOf(e.getMessage())));
+            return refused(command, e.reply());
         }
         if (lacksRoom(next)) {
             return refused(command, Reply.OOM);

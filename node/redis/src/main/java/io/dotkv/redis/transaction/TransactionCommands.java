@@ -58,7 +58,7 @@ public final class TransactionCommands {
     }
 
     /** Runs the transaction of another node's client, whose requests are known commands of the right arity. */
-    public static CompletionStage<Reply> runTravelled(Session guest, ClientProgram program) {
+    public static CompletionStage<Reply> runForwarded(Session guest, ClientProgram program) {
         List<Queued> all = new ArrayList<>(program.requests().size());
         int selected = program.database();
         for (Request request : program.requests()) {

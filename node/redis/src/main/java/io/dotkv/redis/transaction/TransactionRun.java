@@ -4,7 +4,6 @@ import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
-import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.database.Database;
 import io.dotkv.redis.database.Keyspace;
@@ -94,7 +93,7 @@ final class TransactionRun {
             return inOrder(commands -> runApart(commands, millis), each -> runApart(each, millis));
         }
         boolean isOneStep = all.stream().allMatch(each -> each.command().onOneKey(each.request()) != null);
-        Scope latched = isOneStep ? scope : scope.ofScript(Bytes.EMPTY);
+        Scope latched = isOneStep ? scope : scope.ofTransaction();
         if (used.isEmpty() && watched.keys().isEmpty()) {
             return database.run(session.caller(), latched, this::runIsolated);
         }

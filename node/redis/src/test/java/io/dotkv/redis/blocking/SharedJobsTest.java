@@ -166,7 +166,7 @@ final class SharedJobsTest {
                 return new CompletableFuture<>();
             }
             RunCommands run = (RunCommands) operation;
-            return Result.done((R) run.commands().stream()
+            return Result.done((R) run.requests().stream()
                     .map(command -> new Result.Done<>(values.computeIfAbsent(command.key(), _ -> new MemoryValue())
                             .run(command, 1, run.id(), 1 << 20)))
                     .toList());

@@ -74,9 +74,9 @@ class LatchedRunTest {
                 var _ = time.schedule(() -> page.complete(new Result.Done<>((R) ENDLESS)), TimeUnit.SECONDS.toNanos(1));
                 return page;
             }
-            List<Command> commands = ((RunCommands) operation).commands();
-            commands.forEach(command -> verbs.add(command.verb().name()));
-            if (areKeysTaken && verbs.getLast().equals(".hold")) {
+            List<? extends KeyRequest> commands = ((RunCommands) operation).requests();
+            commands.forEach(request -> verbs.add(request instanceof LatchRequest latch ? latch.action().name() : ((Command) request).verb().name()));
+            if (areKeysTaken && verbs.getLast().equals("ACQUIRE")) {
                 return new CompletableFuture<>();
             }
             return Result.done((R) commands.stream()
@@ -126,9 +126,9 @@ class LatchedRunTest {
     void aReaderLosesItsKeysAfterTwoSecondsWithoutAFurtherCommand() {
         CompletableFuture<Reply> reply = computeThenRead(false, KEY.bytes());
         time.runFor(TimeUnit.MILLISECONDS.toNanos(1_900));
-        assertThat(verbs).doesNotContain(".release");
+        assertThat(verbs).doesNotContain("RELEASE");
         time.runFor(TimeUnit.MILLISECONDS.toNanos(200));
-        assertThat(verbs).endsWith(".release");
+        assertThat(verbs).endsWith("RELEASE");
 
         verbs.clear();
         time.runFor(TimeUnit.SECONDS.toNanos(3));
@@ -144,7 +144,7 @@ class LatchedRunTest {
     void aKeyOfItsOwnDoesNotLetAReaderHoldOthersLonger() {
         CompletableFuture<Reply> reply = computeThenRead(false, OWN, KEY.bytes());
         time.runFor(TimeUnit.MILLISECONDS.toNanos(2_100));
-        assertThat(verbs).endsWith(".release");
+        assertThat(verbs).endsWith("RELEASE");
 
         computed.complete(null);
         time.runFor(1);
@@ -167,10 +167,10 @@ class LatchedRunTest {
                         new Scope(List.of(KEY.bytes()), false, true),
                         keyspace -> session.call(keyspace, request));
         time.runFor(TimeUnit.SECONDS.toNanos(29));
-        assertThat(verbs).doesNotContain(".release");
+        assertThat(verbs).doesNotContain("RELEASE");
 
         time.runFor(TimeUnit.SECONDS.toNanos(3));
-        assertThat(verbs).endsWith(".release");
+        assertThat(verbs).endsWith("RELEASE");
         assertThat(reply.toCompletableFuture().getNow(Reply.NIL)).asString().contains("lists keys has at most 30 s");
     }
 
@@ -178,7 +178,7 @@ class LatchedRunTest {
     void aWriterGoesOnWhetherItNamesKeysOrNot() {
         List<CompletableFuture<Reply>> replies = List.of(computeThenRead(true, KEY.bytes()), computeThenRead(true));
         time.runFor(TimeUnit.SECONDS.toNanos(5));
-        assertThat(verbs).doesNotContain(".release");
+        assertThat(verbs).doesNotContain("RELEASE");
 
         computed.complete(null);
         time.runFor(1);
@@ -191,6 +191,6 @@ class LatchedRunTest {
         var _ = computeThenRead(true, OWN, KEY.bytes());
         time.runFor(TimeUnit.SECONDS.toNanos(1));
 
-        assertThat(verbs).filteredOn(".renew"::equals).hasSize(4);
+        assertThat(verbs).filteredOn("RENEW"::equals).hasSize(4);
     }
 }

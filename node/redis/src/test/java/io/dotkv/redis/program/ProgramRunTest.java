@@ -10,7 +10,7 @@ import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
-import io.dotkv.redis.program.RunTerms.CommitMode;
+import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.storage.api.Execution;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class ProgramRunTest {
 
     private static final Reply LATCHED = Reply.of(7_000);
-    private static final Reply LOST = new Reply.Failed("UNKNOWN lost");
+    private static final Reply.Failed LOST = Reply.Failed.unknown("lost");
 
     private ProgramRun run = runOf(CommitMode.SCRIPT, false);
     private ProgramEffect.@Nullable Send sent;
@@ -63,8 +63,8 @@ class ProgramRunTest {
 
     @Test
     void aScriptStagesItsWritesAndCommitsThemOnceBeforeAnybodyHearsOfThem() {
-        assertThat(begin("a", "b")).containsExactly("send .hold a, .hold b");
-        assertThat(read(LATCHED)).containsExactly("send .hold b");
+        assertThat(begin("a", "b")).containsExactly("send ACQUIRE a, ACQUIRE b");
+        assertThat(read(LATCHED)).containsExactly("send ACQUIRE b");
         assertThat(read(LATCHED)).containsExactly("answer");
         assertThat(call("incr a")).containsExactly("stage incr a at 7000");
         assertThat(changed(Reply.of(1))).containsExactly("answer 1");
@@ -75,7 +75,7 @@ class ProgramRunTest {
 
         assertThat(finish(Reply.OK)).containsExactly("commit incr a, incr b");
         assertThat(committed()).containsExactly("announce incr a, message, incr b with 2 copies");
-        assertThat(lines(run.announced(nowNanos))).containsExactly("release .release a, .release b", "answer");
+        assertThat(lines(run.announced(nowNanos))).containsExactly("release RELEASE a, RELEASE b", "answer");
         assertThat(run.alarmNanos()).isEqualTo(ProgramRun.NEVER);
     }
 
@@ -84,8 +84,8 @@ class ProgramRunTest {
         begin(IntStream.range(1_000, 1_257).mapToObj(Integer::toString).toArray(String[]::new));
         List<Executed> held = Collections.nCopies(256, new Executed(LATCHED, Executed.Effect.NONE, 0));
 
-        assertThat(Objects.requireNonNull(sent).commands()).hasSameSizeAs(held);
-        assertThat(lines(run.executed(held, nowNanos))).containsExactly("send .hold 1256");
+        assertThat(Objects.requireNonNull(sent).requests()).hasSameSizeAs(held);
+        assertThat(lines(run.executed(held, nowNanos))).containsExactly("send ACQUIRE 1256");
     }
 
     @Test
@@ -144,7 +144,7 @@ class ProgramRunTest {
         finish(Reply.OK);
         committed();
 
-        assertThat(read(Reply.of(0))).containsExactly("release .release a, .release b", "fail UNKNOWN");
+        assertThat(read(Reply.of(0))).containsExactly("release RELEASE a, RELEASE b", "fail UNKNOWN");
     }
 
     @Test
@@ -154,9 +154,9 @@ class ProgramRunTest {
         changed(Reply.of(1));
 
         assertThat(lines(run.start(new ProgramStep.Barrier(), nowNanos))).containsExactly("commit incr a");
-        assertThat(lines(run.failed("UNKNOWN lost"))).containsExactly("fail UNKNOWN");
+        assertThat(lines(run.failed(LOST))).containsExactly("fail UNKNOWN");
         assertThat(call("get a")).containsExactly("fail UNKNOWN");
-        assertThat(finish(Reply.OK)).containsExactly("release .release a", "fail UNKNOWN");
+        assertThat(finish(Reply.OK)).containsExactly("release RELEASE a", "fail UNKNOWN");
     }
 
     @Test
@@ -164,9 +164,9 @@ class ProgramRunTest {
         latch("a");
 
         assertThat(pass(480)).isEmpty();
-        assertThat(pass(20)).containsExactly("maintain .renew a");
+        assertThat(pass(20)).containsExactly("maintain RENEW a");
         assertThat(finish(Reply.OK)).containsExactly("answer");
-        assertThat(lines(run.maintained(List.of(Reply.OK), nowNanos))).containsExactly("release .release a");
+        assertThat(lines(run.maintained(List.of(Reply.OK), nowNanos))).containsExactly("release RELEASE a");
         assertThat(run.alarmNanos()).isEqualTo(ProgramRun.NEVER);
     }
 
@@ -174,9 +174,9 @@ class ProgramRunTest {
     void aScriptGivesWayInADeadlockBeforeItsFirstWrite() {
         latch("a");
 
-        assertThat(call("incr b")).containsExactly("send .hold b");
-        assertThat(pass(40)).containsExactly("maintain .renew a, .renew b");
-        assertThat(ownNoteReturns()).containsExactly("release .release a, .release b");
+        assertThat(call("incr b")).containsExactly("send ACQUIRE b");
+        assertThat(pass(40)).containsExactly("maintain RENEW a, RENEW b");
+        assertThat(ownNoteReturns()).containsExactly("release RELEASE a, RELEASE b");
         assertThat(read(LATCHED)).containsExactly("fail TRYAGAIN");
         assertThat(run.hasGivenWay()).isTrue();
         assertThat(run.keys()).containsExactly(Key.of("b"));
@@ -190,7 +190,7 @@ class ProgramRunTest {
         call("get b");
         pass(40);
 
-        assertThat(ownNoteReturns()).containsExactly("entangled", "release .release a, .release b");
+        assertThat(ownNoteReturns()).containsExactly("entangled", "release RELEASE a, RELEASE b");
         assertThat(read(Reply.NIL)).containsExactly("fail UNKNOWN");
         assertThat(run.hasGivenWay()).isFalse();
         assertThat(finish(LOST)).containsExactly("commit incr a");
@@ -214,26 +214,26 @@ class ProgramRunTest {
 
         assertThat(call("get a")).containsExactly("take turn");
         assertThat(pass(999)).isEmpty();
-        assertThat(pass(1)).containsExactly("stage get a at 9000", "maintain .renew a");
+        assertThat(pass(1)).containsExactly("stage get a at 9000", "maintain RENEW a");
         var _ = run.maintained(List.of(Reply.OK), nowNanos);
         read(Reply.NIL);
-        assertThat(finish(Reply.OK)).containsExactly("release .release a", "answer");
-        assertThat(lines(run.turnTaken(nowNanos))).containsExactly("release " + Verbs.RELEASE_COMMON.name() + " a");
+        assertThat(finish(Reply.OK)).containsExactly("release RELEASE a", "answer");
+        assertThat(lines(run.commonLatchAcquired(nowNanos))).containsExactly("release RELEASE COMMON a");
     }
 
     @Test
     void aUserWhoMayNotWriteTakesNoTurnAndLosesItsKeysAfterTwoSeconds() {
         run = runOf(CommitMode.SCRIPT, true);
 
-        assertThat(begin("foreign")).containsExactly("send .hold foreign");
+        assertThat(begin("foreign")).containsExactly("send ACQUIRE foreign");
         read(LATCHED);
-        assertThat(pass(2_000)).containsExactly("maintain .renew foreign");
-        assertThat(lines(run.maintained(List.of(Reply.OK), nowNanos))).containsExactly("release .release foreign");
+        assertThat(pass(2_000)).containsExactly("maintain RENEW foreign");
+        assertThat(lines(run.maintained(List.of(Reply.OK), nowNanos))).containsExactly("release RELEASE foreign");
         assertThat(call("get foreign")).containsExactly("fail ERR");
     }
 
-    private static ProgramRun runOf(CommitMode mode, boolean takesTurns) {
-        return new ProgramRun(new RunTerms(mode, takesTurns, false, 0), new Facts());
+    private static ProgramRun runOf(CommitMode mode, boolean takesCommonLatch) {
+        return new ProgramRun(new RunTerms(mode, takesCommonLatch, false, 0), new Facts());
     }
 
     private void popAndPush() {
@@ -282,7 +282,7 @@ class ProgramRunTest {
         if (staged != null) {
             staged.add(
                     new StagedWrites.Write(
-                            sent.commands().getFirst(),
+                            (Command) sent.requests().getFirst(),
                             new CommandId(1, 1),
                             new NodeId("n1"),
                             Execution.unchanged(reply)),
@@ -298,10 +298,7 @@ class ProgramRunTest {
 
     private List<String> ownNoteReturns() {
         Bytes note = Objects.requireNonNull(maintained)
-                .commands()
-                .getFirst()
-                .arguments()
-                .getFirst();
+                .requests().getFirst().note();
         return lines(run.maintained(List.of(Reply.of(note)), nowNanos));
     }
 
@@ -325,7 +322,7 @@ class ProgramRunTest {
             case ProgramEffect.Send send -> {
                 sent = send;
                 yield (send.staged() == null ? "send " : "stage ")
-                        + shown(send.commands())
+                        + shown(send.requests())
                         + (send.instantMillis() == 0 ? "" : " at " + send.instantMillis());
             }
             case ProgramEffect.Commit commit ->
@@ -339,25 +336,31 @@ class ProgramRunTest {
                                 ? shown(List.of(change.command()))
                                 : "message")
                         .collect(Collectors.joining(", ", "announce ", " with " + copies + " copies"));
-            case ProgramEffect.TakeTurn _ -> "take turn";
+            case ProgramEffect.AcquireCommonLatch _ -> "take turn";
             case ProgramEffect.Maintain maintain -> {
                 maintained = maintain;
-                yield "maintain " + shown(maintain.commands());
+                yield "maintain " + shown(maintain.requests());
             }
-            case ProgramEffect.Release(List<Command> commands) -> "release " + shown(commands);
-            case ProgramEffect.Entangled _ -> "entangled";
+            case ProgramEffect.Release(var requests) -> "release " + shown(requests);
+            case ProgramEffect.RisksDeadlock _ -> "entangled";
             case ProgramEffect.Answer(List<Executed> results) ->
                 !results.isEmpty() && results.getFirst().reply() instanceof Reply.Int(long value)
                         ? "answer " + value
                         : "answer";
-            case ProgramEffect.Fail(String error) -> "fail " + error.substring(0, error.indexOf(' '));
+            case ProgramEffect.Fail(Reply.Failed(String error, _)) -> "fail " + error.substring(0, error.indexOf(' '));
         };
     }
 
-    private static String shown(List<Command> commands) {
-        return commands.stream()
-                .map(each ->
-                        each.verb().name() + " " + new String(each.key().bytes().array(), StandardCharsets.UTF_8))
+    private static String shown(List<? extends KeyRequest> requests) {
+        return requests.stream()
+                .map(each -> nameOf(each) + " " + new String(each.key().bytes().array(), StandardCharsets.UTF_8))
                 .collect(Collectors.joining(", "));
+    }
+
+    private static String nameOf(KeyRequest request) {
+        if (request instanceof LatchRequest latch) {
+            return latch.action() + (latch.target() == LatchRequest.Target.KEY ? "" : " " + latch.target());
+        }
+        return ((Command) request).verb().name();
     }
 }

@@ -91,7 +91,7 @@ public final class RequestTally {
             List<?> results = result instanceof Result.Done<?>(List<?> parts) ? parts : List.of(result);
             requests = results.size();
             for (int index = 0; index < requests; index++) {
-                count(RunCommands.accessOf(run.commands().get(index)).role().writes(), results.get(index));
+                count(RunCommands.accessOf(run.requests().get(index)).role().writes(), results.get(index));
             }
         } else {
             count(isWrite(operation), result);

@@ -1,25 +1,28 @@
 package io.dotkv.storage.collection.calls;
 
-import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
-import io.dotkv.commands.CommandException;
 import io.dotkv.commands.CommandId;
+import io.dotkv.commands.ConfirmRequest;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
-import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.cache.Caches;
 import io.dotkv.storage.collection.CommandRunner;
-import io.dotkv.storage.collection.Latches;
 import io.dotkv.storage.collection.NotServedException;
+import io.dotkv.storage.hold.Holders;
+import io.dotkv.storage.hold.Holds;
 import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.store.DamagedRowException;
@@ -31,9 +34,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins the commands that coordinators send. Commands on latches, and reads of small keys in memory, are answered on
- * the caller's thread, unless they could overtake a write or a waiter. All others go to the shard. Any thread; never
- * blocks.
+ * Begins the calls of commands that coordinators send, and the calls to the home. Requests on latches, and reads of
+ * small keys in memory, are answered on the caller's thread, unless they could overtake a write or a waiting task. All
+ * other requests go to the shard. Any thread; never blocks.
  */
 public final class CommandCalls {
 
@@ -50,41 +53,37 @@ public final class CommandCalls {
         this.hasRoom = hasRoom;
     }
 
+    public <R> CompletionStage<Outcome<R>> call(StorageState state, HomeCall<R> call) {
+        StagedPrograms programs = shared.programs();
+        return switch (call) {
+            case HomeCall.Commit it -> it.answeredBy(CommitTask.start(state, it, shared));
+            case HomeCall.Replicated it -> {
+                programs.replicated(it.program());
+                yield it.answeredBy(done(true));
+            }
+            case HomeCall.ListUnreplicated it -> it.answeredBy(done(programs.unreplicated()));
+            case HomeCall.ReportLoad it -> it.answeredBy(done(loads.report(it.member(), it.commands(), clock.monotonicNanos())));
+            case HomeCall.Drain it when it.placement() < state.placement() ->
+                CompletableFuture.completedFuture(Outcome.refused(state.stale(it.placement())));
+            case HomeCall.Drain it -> it.answeredBy(shared.drain().drain(state, it.placement()).thenApply(Outcome::done));
+        };
+    }
+
+    private static <T> CompletionStage<Outcome<T>> done(T answer) {
+        return CompletableFuture.completedFuture(Outcome.done(answer));
+    }
+
     public CompletionStage<Outcome<List<Execution>>> call(StorageState state, Requests.Execute request) {
-        Command first = request.commands().getFirst();
         shared.programs().called(request);
-        if (first.verb().equals(Verbs.COMMIT)) {
-            return shared.drain().refuses(state, request)
-                    ? CompletableFuture.completedFuture(Outcome.refused(state.homeMoves()))
-                    : CommitTask.start(state, request, shared);
-        } else if (first.verb().equals(Verbs.REPLICATED)) {
-            shared.programs().replicated(first);
-            return CompletableFuture.completedFuture(replying(Reply.OK));
-        } else if (first.verb().equals(Verbs.UNREPLICATED)) {
-            return CompletableFuture.completedFuture(replying(Reply.array(shared.programs().unreplicated().stream()
-                    .map(writes -> Reply.of(writes.encode()))
-                    .toList())));
-        } else if (first.verb().equals(Verbs.REPORT_LOAD)) {
-            return CompletableFuture.completedFuture(replying(reportLoad(first)));
-        } else if (first.verb().equals(Verbs.DRAIN)) {
-            return request.placement() < state.placement()
-                    ? CompletableFuture.completedFuture(Outcome.refused(state.stale(request.placement())))
-                    : shared.drain()
-                            .drain(state, request.placement())
-                            .thenApply(isDrained -> replying(Reply.of(isDrained)));
-        }
         List<Execution> done =
                 shared.drain().refuses(state, request) || writes(request) ? List.of() : runAtOnce(state, request);
         // A drain that has begun in between may not have seen the latches that were just taken.
         if (shared.drain().refuses(state, request)) {
             return CompletableFuture.completedFuture(Outcome.refused(state.homeMoves()));
         } else if (!done.isEmpty()) {
-            return CompletableFuture.completedFuture(Outcome.done(done));
+            return done(done);
         }
-        return switch (state.find(
-                request.commands().getFirst().key(),
-                request.placement(),
-                Vote.needed(request.mode().isLocal()))) {
+        return switch (CommandTask.find(state, request, request.requests().getFirst().key())) {
             case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
             case StorageState.Found found -> {
                 CommandTask task = new CommandTask(found, request, shared, hasRoom.getAsBoolean());
@@ -96,123 +95,87 @@ public final class CommandCalls {
 
     /** The reads before a write go to the shard with it, so that they cost no call of their own. */
     private static boolean writes(Requests.Execute request) {
-        for (int at = 0; at < request.commands().size(); at++) {
-            if (request.commands().get(at).verb().writes()) {
+        for (int at = 0; at < request.requests().size(); at++) {
+ if (request.requests().get(at).writes()) {
                 return true;
             }
         }
         return false;
     }
 
-    private Reply reportLoad(Command report) {
-        try {
-            CommandException.unless(report.verb().takes(report.arguments().size()), "ERR a load has two numbers");
-            return Reply.of(loads.report(
-                    Argument.integer(report.arguments().getFirst()),
-                    Argument.integer(report.arguments().getLast()),
-                    clock.monotonicNanos()));
-        } catch (CommandException e) {
-            return e.reply();
-        }
-    }
 
-    private static Outcome<List<Execution>> replying(Reply reply) {
-        return Outcome.done(List.of(Execution.unchanged(reply)));
-    }
 
+    /** Runs the first requests on this thread, as far as they need no shard. */
     private List<Execution> runAtOnce(StorageState state, Requests.Execute request) {
         List<Execution> done = new ArrayList<>();
         long bytes = 0;
-        for (Command command : request.commands()) {
+        for (KeyRequest next : request.requests()) {
+            if (bytes > CommandTask.ANSWER_BYTES
+                    || !(CommandTask.find(state, request, next.key()) instanceof StorageState.Found found)) {
+                break;
+            }
             CommandId id = request.id().plus(done.size());
-            Reply reply = bytes > CommandTask.ANSWER_BYTES
-                    ? null
-                    : command.isLatchOperation()
-                            ? latchAtOnce(state, request, command)
-                            : readAtOnce(state, request, command, id);
+            Reply reply = switch (next) {
+                case Command command -> readAtOnce(found, request, command, id);
+                case LatchRequest latch -> latchAtOnce(found, request.holder(), latch);
+                case ConfirmRequest _ -> null;
+            };
             if (reply == null) {
                 break;
             }
             bytes += Reply.weightBytes(reply);
             done.add(Execution.unchanged(reply));
-            shared.caches().ran(command, id, done.getLast());
+            if (next instanceof Command command) {
+                shared.caches().ran(command, id, done.getLast());
+            }
         }
         return done;
     }
 
-    private static @Nullable Reply latchAtOnce(StorageState state, Requests.Execute request, Command command) {
-        if (state.actor() == null
-                || !(state.find(
-                                command.key(),
-                                request.placement(),
-                                Vote.needed(request.mode().isLocal()))
-                        instanceof StorageState.Found found)) {
-            return null;
-        }
-        Latches latches = found.replica().commands().latches();
+    /** A latch is not acquired here while tasks wait for one, because they could starve. */
+    private static @Nullable Reply latchAtOnce(StorageState.Found found, long holder, LatchRequest latch) {
         try {
-            return latches.hasWaiters() && command.verb().latching().takes()
+            return found.state().actor() == null
+                            || (latch.action().acquires() && found.replica().holds().latches().hasWaiters())
                     ? null
-                    : LatchCommands.run(
-                            command, request.holder(), latches, found.shard().clock(), state.shardCount());
+                    : LatchCalls.run(latch, holder, found);
         } catch (NotServedException e) {
             return null;
         }
     }
 
     private static boolean needsShard(Command command) {
-        return command.verb().writes()
-                || Caches.asksForUse(command)
-                || command.verb().equals(Verbs.VERSION)
-                || command.verb().equals(Verbs.CONFIRM);
+        return command.writes() || Caches.asksForUse(command) || command.verb().equals(Verbs.VERSION);
     }
 
-    /* Other replicas may have acknowledged a write that waits in the shard. A holder announces a write before it
-     * releases the key. */
-    private @Nullable Reply readAtOnce(StorageState state, Requests.Execute request, Command command, CommandId id) {
-        if (request.holder() != 0
-                || needsShard(command)
-                || !(state.find(
-                                command.key(),
-                                request.placement(),
-                                Vote.needed(request.mode().isLocal()))
-                        instanceof StorageState.Found found)) {
+    /**
+     * Reads a small key from memory without a lock; null if the command has to go to the shard. It has to if a write of
+     * its key waits there, because other replicas may have acknowledged that write. A holder announces its write to the
+     * shard before it releases the key, so the holders are asked first.
+     */
+    private @Nullable Reply readAtOnce(StorageState.Found found, Requests.Execute request, Command command, CommandId id) {
+        if (request.holder() != 0 || needsShard(command)) {
             return null;
         }
-        CommandRunner runner = found.replica().commands();
-        long holds = countHolds(runner);
+        Holders holders = shared.programs().holders();
+        Holds holds = found.replica().holds();
+        Key key = command.key();
+        long version = holders.version(holds, Holders.Access.QUICK_READ);
         try {
-            Row row = runner.latches().blocks(command.key(), 0)
-                            || runner.claims().has(command.key())
-                            || shared.programs().undecided(command.key()) != null
-                            || found.shard().mayHaveWriteOf(command.key())
+            Row row = holders.blocker(holds, key, Holders.Access.QUICK_READ) != null || found.shard().mayHaveWriteOf(key)
                     ? null
-                    : found.replica().read(command.key(), true);
+                    : found.replica().read(key, true);
             return row == null
                             || row.leaves().size() > CommandRunner.SMALL_LEAVES
                             || LargeCollections.hasHead(row)
                             || found.replica().knowsNothing()
-                            || shared.programs().undecided(command.key()) != null
-                            || countHolds(runner) != holds
+                            || holders.blocker(holds, key, Holders.Access.QUICK_READ) != null
+                            || holders.version(holds, Holders.Access.QUICK_READ) != version
                     ? null
-                    : runner.read(
-                            command,
-                            row,
-                            id,
-                            CommandSteps.instantOf(
-                                    request, found.shard().clock().wallMillis(), 0));
+                    : found.replica().commands().read(command, row, id, CommandSteps.instantOf(request, found.shard().clock().wallMillis(), 0));
         } catch (DamagedRowException | EngineException e) {
             return null;
         }
     }
 
-    /**
-     * A number that grows when a latch or a claim is taken, and when a program is undone. If it grows during a read
-     * without a lock, the row may show what a holder hides, even if that holder has gone again.
-     */
-    private long countHolds(CommandRunner runner) {
-        return runner.latches().taken()
-                + runner.claims().taken()
-                + shared.programs().undone();
-    }
 }

@@ -1,11 +1,11 @@
 package io.dotkv.storage.collection.calls;
 
-import io.dotkv.commands.Claim;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
+import io.dotkv.commands.ConfirmRequest;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.ObjectVerbs;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -15,24 +15,28 @@ import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.cache.Caches;
-import io.dotkv.storage.collection.Claims;
 import io.dotkv.storage.collection.CommandRunner;
-import io.dotkv.storage.collection.Latches;
 import io.dotkv.storage.collection.NotServedException;
+import io.dotkv.storage.hold.Blocker;
+import io.dotkv.storage.hold.Holders;
+import io.dotkv.storage.hold.Holds;
+import io.dotkv.storage.hold.Latches;
 import io.dotkv.storage.program.StagedProgram;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.ExpiryIndex;
 import io.dotkv.storage.shard.Shard;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the commands of one {@link CommandTask} at their replicas, one at a time. The thread that runs the task. */
+/** Runs the requests of one {@link CommandTask} at their replicas, one at a time. The thread that runs the task. */
 final class CommandSteps {
     private final StorageState.Found first;
     private final Requests.Execute request;
     private final CommandTask.Shared shared;
     private final boolean mayAdd;
     private boolean awaitsBatch;
+ private @Nullable Blocker blocker;
 
     CommandSteps(StorageState.Found first, Requests.Execute request, CommandTask.Shared shared, boolean mayAdd) {
         this.first = first;
@@ -47,42 +51,33 @@ final class CommandSteps {
     }
 
     /**
-     * Runs the command with this index in the request. Null if it has to wait for its key.
+     * Runs the request with this index in the call. Null if it has to wait for its {@link #blocker}.
      *
-     * @throws NotServedException if the replica refuses it
+     * @throws NotServedException if the replica refuses the request
      */
     @Nullable
     Execution run(int index, StorageState.Found found, Actor own) {
-        Command command = request.commands().get(index);
-        if (command.isLatchOperation()) {
-            return onLatch(command, found.replica());
-        }
-        return command.verb().equals(Verbs.CONFIRM)
-                ? confirm(command, found.replica(), own)
-                : onKey(command, request.id().plus(index), found, own);
+        return switch (request.requests().get(index)) {
+            case Command command -> onKey(command, request.id().plus(index), found, own);
+            case LatchRequest latch -> onLatch(latch, found);
+            case ConfirmRequest confirm -> confirm(confirm.event(), found.replica(), own);
+        };
     }
 
-    /**
-     * Whether a command has to wait for the claims on its key. A write of a program waits for all of them. Otherwise
-     * the end of a claim, which changes the key, would wait for the program while that may wait for the claim.
-     */
-    boolean waitsForClaims(Command command, Claims claims) {
-        return isUndoable(command) ? claims.has(command.key()) : claims.block(command);
+    /** What the last request has to wait for. */
+    Blocker blocker() {
+        return Objects.requireNonNull(blocker);
     }
+
 
     private boolean isUndoable(Command command) {
         return request.mode().isUndoable() && command.verb().writes();
     }
 
-    @Nullable
-    StagedProgram blocking(Command command) {
-        boolean writes = command.verb().writes();
-        return shared.programs().blocking(command.key(), !writes || isUndoable(command) ? request.holder() : 0, writes);
-    }
 
     /**
      * When the commands take place. Expired values are kept for a grace period, and as long as their key is latched. A
-     * sender whose clock is wrong by more than that period must not end any.
+     * sender whose clock is wrong by more than that period must not end any value.
      */
     static long instantOf(Requests.Execute request, long wallMillis, long latchedMillis) {
         long wanted = request.instantMillis();
@@ -90,13 +85,9 @@ final class CommandSteps {
         return wanted != 0 && isKept && wanted <= wallMillis + ExpiryIndex.GRACE_MILLIS ? wanted : wallMillis;
     }
 
-    private @Nullable Execution onLatch(Command command, Replica replica) {
-        Reply reply = LatchCommands.run(
-                command,
-                request.holder(),
-                replica.commands().latches(),
-                first.shard().clock(),
-                first.state().shardCount());
+    private @Nullable Execution onLatch(LatchRequest latch, StorageState.Found found) {
+        Reply reply = LatchCalls.run(latch, request.holder(), found);
+        blocker = reply == null ? found.replica().holds().latches().blocker(latch.key()) : null;
         return reply == null ? null : Execution.unchanged(reply);
     }
 
@@ -104,9 +95,8 @@ final class CommandSteps {
      * Confirms a write only if this process has made it. For an earlier process the clock proves nothing, because it
      * also covers the lost events of a retired actor.
      */
-    private Execution confirm(Command command, Replica replica, Actor own) {
-        Dot dot = Execution.confirmedBy(command);
-        if (dot == null || !dot.actor().equals(own) || !replica.has(dot)) {
+    private Execution confirm(Dot dot, Replica replica, Actor own) {
+ if (!dot.actor().equals(own) || !replica.has(dot)) {
             return Execution.unchanged(Reply.NIL);
         }
         awaitsBatch |= !replica.reading().clock().contains(dot);
@@ -116,44 +106,37 @@ final class CommandSteps {
     private @Nullable Execution onKey(Command command, CommandId id, StorageState.Found found, Actor own) {
         Replica replica = found.replica();
         Shard shard = found.shard();
-        boolean isBlocked = blocking(command) != null;
         Key key = command.key();
         CommandRunner runner = replica.commands();
-        Latches latches = runner.latches();
-        Claims claims = runner.claims();
-        // An eviction never waits for a latch, because the holder may be waiting for the eviction.
+        Holders holders = shared.programs().holders();
+        Holds holds = replica.holds();
+        Latches latches = holds.latches();
         if (command.verb().equals(ObjectVerbs.EVICT)
-                && (isBlocked
-                        || latches.isHeld(key)
-                        || claims.has(key)
-                        || !shared.caches().isVictim(key))) {
+                && (holders.blocker(holds, key, Holders.Access.EVICTION) != null || !shared.caches().isVictim(key))) {
             return Execution.unchanged(Reply.of(false));
         }
-        // The end of a claim never waits for a latch either: the holder cannot have seen the claimed elements.
-        long heldNanos = request.holder() != 0
-                ? latches.take(key, request.holder(), shard.clock().monotonicNanos())
-                : latches.isHeld(key) && !Claim.isEndedBy(command) ? Latches.TAKEN : 0;
-        if (heldNanos == Latches.TAKEN || isBlocked || waitsForClaims(command, claims)) {
+        long nowNanos = request.holder() == 0 ? 0 : shard.clock().monotonicNanos();
+        blocker = holders.enter(holds, command, request.holder(), isUndoable(command), nowNanos);
+        if (blocker != null) {
             return null;
         }
+        long heldNanos = request.holder() == 0 ? 0 : latches.use(key, nowNanos);
         boolean defers = request.mode().isDeferred() && (!runner.isStaged(key) || latches.isWritten(key));
         try {
             Execution execution = execute(command, id, found, own, heldNanos);
-            if (execution.delta() != null
-                    && (request.holder() != 0
-                            || request.mode().isNamed()
+            // A read from memory must not miss a write that another node or client can know of before it is durable.
+ if (execution.delta() != null && (request.holder() != 0
+                            || request.mode().storesWriteIds()
                             || request.onStaged() != null
-                            || request.commands().size() > 1
-                            || claims.has(key))) {
-                shard.announce(key);
+                            || request.requests().size() > 1
+                            || holds.claims().has(key))) {
+ shard.announce(key);
             }
-            if (request.holder() != 0) {
-                latches.used(key);
-            }
+            
             if (execution.delta() != null && request.mode().isDeferred()) {
                 latches.written(key);
             }
-            claims.ran(command, execution.reply(), shard.clock().monotonicNanos());
+            holds.claims().ran(command, execution.reply(), shard.clock().monotonicNanos());
             return execution;
         } finally {
             if (runner.awaitsBatch(key) && defers && request.mode().isUndoable()) {
@@ -189,11 +172,11 @@ final class CommandSteps {
                 instantOf(request, wallMillis, TimeUnit.NANOSECONDS.toMillis(heldNanos)),
                 wallMillis,
                 mayAdd && shared.caches().admits(command.key()));
-        Command prepared = runner.claims().prepare(command);
+        Command prepared = replica.holds().claims().prepare(command);
         Execution execution =
                 isUndoable(command) ? runUndoably(found, prepared, attempt) : runInCache(runner, prepared, attempt);
-        execution = execution.replying(runner.claims().corrected(command, execution.reply()));
-        if (execution.delta() != null && request.mode().isRemembered()) {
+        execution = execution.replying(replica.holds().claims().corrected(command, execution.reply()));
+        if (execution.delta() != null && request.mode().keepsReplies()) {
             shared.recent().add(id, command, new RecentExecutions.Remembered(execution, digest));
         }
         return execution;

@@ -1,9 +1,9 @@
 package io.dotkv.storage.collection.calls;
 
-import io.dotkv.commands.Allowance;
-import io.dotkv.commands.Claim;
-import io.dotkv.commands.Command;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.ConfirmRequest;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
+import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
@@ -18,10 +18,8 @@ import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.cache.Caches;
-import io.dotkv.storage.collection.CommandRunner;
-import io.dotkv.storage.collection.Latches;
 import io.dotkv.storage.collection.NotServedException;
-import io.dotkv.storage.program.StagedProgram;
+import io.dotkv.storage.hold.Blocker;
 import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
@@ -39,11 +37,11 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shard task for commands. It runs the first ones of a request, up to one that cannot run. If they belong to
- * several shards, it runs in a {@linkplain JointRounds joint round}, so they take effect together. If the very first
- * waits for a latch, the task is queued again when that may be free.
+ * The shard task for a call of commands. It runs the first requests of the call, up to one that cannot run. If they
+ * belong to several shards, the task runs in a {@linkplain JointRounds joint round}, so they take effect together. If
+ * the very first request has to wait for a holder of its key, the task is queued again when that may have gone.
  *
- * <p>It answers when all that the commands have seen and done is durable. A deferred request does not wait for the
+ * <p>The task answers when all that the commands have seen and done is durable. A deferred request does not wait for the
  * changes of its own holder.
  */
 final class CommandTask implements Task {
@@ -60,8 +58,8 @@ final class CommandTask implements Task {
     private final List<Execution> done = new ArrayList<>();
     private final List<Replica> replicas = new ArrayList<>();
 
-    /** Those of the replica at which the next command waits for its key. */
-    private @Nullable Latches awaited;
+    /** What the first request waits for, until the task has its next turn. */
+    private @Nullable Blocker awaited;
 
     /** What all tasks of a storage use. */
     record Shared(
@@ -75,15 +73,20 @@ final class CommandTask implements Task {
         this.shards = shardsOfCommands();
     }
 
+    /** The replica of a key, if it has the vote that a call of commands needs. */
+    static StorageState.Lookup find(StorageState state, Requests.Execute request, Key key) {
+        return state.find(key, request.placement(), Vote.needed(request.mode().has(Requests.Execute.Option.LOCAL)));
+    }
+
     /** A long command stays with its own shard, where it lets other tasks pass. */
     private Collection<Shard> shardsOfCommands() {
-        if (request.commands().size() == 1 || first.state().shardCount() == 1 || isLong()) {
+        if (request.requests().size() == 1 || first.state().shardCount() == 1 || isLong()) {
             return List.of(first.shard());
         }
         Set<Shard> used = new LinkedHashSet<>();
         used.add(first.shard());
-        for (Command command : request.commands()) {
-            if (!command.isLatchOperation()
+        for (KeyRequest command : request.requests()) {
+ if (!(command instanceof LatchRequest)
                     && first.state().find(first.state().partitionOf(command.key()))
                             instanceof StorageState.Found found) {
                 used.add(found.shard());
@@ -111,7 +114,7 @@ final class CommandTask implements Task {
 
     @Override
     public List<PartitionId> partitions() {
-        return request.commands().stream()
+        return request.requests().stream()
                 .map(command -> first.state().partitionOf(command.key()))
                 .toList();
     }
@@ -124,8 +127,8 @@ final class CommandTask implements Task {
 
     @Override
     public boolean isLong() {
-        for (Command command : request.commands()) {
-            if (command.arguments().size() >= MANY_ELEMENTS) {
+        for (KeyRequest command : request.requests()) {
+ if (command.argumentCount() >= MANY_ELEMENTS) {
                 return true;
             }
         }
@@ -158,14 +161,10 @@ final class CommandTask implements Task {
         Refusal refusal = null;
         long bytes = 0;
         int work = 0;
-        while (done.size() < request.commands().size() && bytes < ANSWER_BYTES && work < Requests.Execute.STEPS) {
-            Command command = request.commands().get(done.size());
-            if (!(state.find(
-                                    command.key(),
-                                    request.placement(),
-                                    Vote.needed(request.mode().isLocal()))
-                            instanceof StorageState.Found found)
-                    || !(command.isLatchOperation() || shards.contains(found.shard()))) {
+        while (done.size() < request.requests().size() && bytes < ANSWER_BYTES && work < Requests.Execute.STEPS) {
+            KeyRequest command = request.requests().get(done.size());
+            if (!(find(state, request, command.key()) instanceof StorageState.Found found)
+                    || !(command instanceof LatchRequest || shards.contains(found.shard()))) {
                 refusal = state.stale(request.placement());
                 break;
             }
@@ -174,7 +173,7 @@ final class CommandTask implements Task {
             if (done.size() == before) {
                 break;
             }
-            if (Allowance.isExceededBy(done.getLast().reply())) {
+            if (done.getLast().reply().hasCause(Reply.Cause.TOO_LONG)) {
                 // The Redis port runs that command in steps, and the next commands must not overtake it.
                 break;
             }
@@ -184,26 +183,14 @@ final class CommandTask implements Task {
         if (done.isEmpty() && refusal != null) {
             answer.complete(Outcome.refused(refusal));
         } else if (done.isEmpty()) {
-            awaitKeyOf(request.commands().getFirst());
+            awaited = steps.blocker();
+ awaited.await(this::resume);
         } else if (!steps.awaitsBatch()) {
             answerDone();
         }
         return steps.awaitsBatch() ? first.replica() : null;
     }
 
-    private void awaitKeyOf(Command command) {
-        CommandRunner runner = first.replica().commands();
-        Key key = command.key();
-        StagedProgram program = command.isLatchOperation() ? null : steps.blocking(command);
-        if (!command.isLatchOperation() && steps.waitsForClaims(command, runner.claims())) {
-            runner.claims().await(key, this::resume);
-        } else if (program != null && (!runner.latches().blocks(key, request.holder()) || Claim.isEndedBy(command))) {
-            program.await(this::resume);
-        } else {
-            awaited = runner.latches();
-            awaited.await(key, this::resume);
-        }
-    }
 
     private void endWait() {
         if (awaited != null) {
@@ -212,14 +199,14 @@ final class CommandTask implements Task {
         }
     }
 
-    private static int stepsOf(Command command, Execution execution) {
+    private static int stepsOf(KeyRequest command, Execution execution) {
         Delta delta = execution.delta();
-        return command.arguments().size() + (delta == null ? 0 : delta.parts().size());
+        return command.argumentCount() + (delta == null ? 0 : delta.parts().size());
     }
 
     /**
-     * Adds the execution of the next command to those that are done, unless the command is refused or waits for a
-     * latch.
+     * Adds the execution of the next command to those that are done, unless the command is refused or has to
+ * wait.
      */
     private @Nullable Refusal run(StorageState.Found found, Actor own) {
         Replica replica = found.replica();
@@ -248,7 +235,7 @@ final class CommandTask implements Task {
 
     /**
      * A change that carries other leaves or a share leaves only when it is durable. Those may hold additions whose
-     * names a crash would lose, so that their retries would count twice.
+ * write ids a crash would lose, so that their retries would count twice.
      */
     @Override
     public boolean tellsWhenStaged() {
@@ -286,7 +273,7 @@ final class CommandTask implements Task {
     private void answerDone() {
         for (int index = 0; index < done.size() && !request.mode().isDeferred(); index++) {
             if (done.get(index).delta() != null
-                    || request.commands().get(index).verb().equals(Verbs.CONFIRM)) {
+                    || request.requests().get(index)instanceof ConfirmRequest) {
                 done.set(index, done.get(index).durable(replicas.get(index).fence()));
             }
         }

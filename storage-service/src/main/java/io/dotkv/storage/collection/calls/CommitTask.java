@@ -1,11 +1,9 @@
 package io.dotkv.storage.collection.calls;
 
-import io.dotkv.commands.Reply;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
-import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.program.StagedProgram;
 import io.dotkv.storage.program.StagedPrograms;
@@ -22,16 +20,16 @@ import org.jspecify.annotations.Nullable;
 /** The task that commits a program at all its replicas, in one batch. */
 final class CommitTask implements Task {
     private static final long TASK_BYTES = 256;
-    private static final Outcome<List<Execution>> UNDONE = Outcome.done(List.of(Execution.unchanged(Reply.NIL)));
+    private static final Outcome<HomeCall.Verdict> UNDONE = Outcome.done(new HomeCall.Verdict.Undone());
 
     private final StorageState state;
-    private final Requests.Execute request;
+    private final HomeCall.Commit request;
     private final StagedPrograms programs;
     private final StagedProgram program;
     private final SequencedMap<Replica, Shard> replicas;
-    private final CompletableFuture<Outcome<List<Execution>>> answer = new CompletableFuture<>();
+    private final CompletableFuture<Outcome<HomeCall.Verdict>> answer = new CompletableFuture<>();
 
-    private CommitTask(StorageState state, Requests.Execute request, StagedPrograms programs, StagedProgram program) {
+    private CommitTask(StorageState state, HomeCall.Commit request, StagedPrograms programs, StagedProgram program) {
         this.state = state;
         this.request = request;
         this.programs = programs;
@@ -39,10 +37,12 @@ final class CommitTask implements Task {
         this.replicas = program.replicas();
     }
 
-    static CompletionStage<Outcome<List<Execution>>> start(
-            StorageState state, Requests.Execute request, CommandTask.Shared shared) {
-        StagedProgram program = shared.programs().find(request.holder());
-        if (program == null) {
+    static CompletionStage<Outcome<HomeCall.Verdict>> start(
+            StorageState state, HomeCall.Commit request, CommandTask.Shared shared) {
+        StagedProgram program = shared.programs().renew(request.holder());
+ if (shared.drain().refuses(state, request)) {
+ return CompletableFuture.completedFuture(Outcome.refused(state.homeMoves()));
+ } else if (program == null) {
             return CompletableFuture.completedFuture(UNDONE);
         }
         CommitTask task = new CommitTask(state, request, shared.programs(), program);
@@ -73,7 +73,7 @@ final class CommitTask implements Task {
     @Override
     public @Nullable Replica stage() {
         Refusal refusal = refusal();
-        if (refusal == null && programs.stageCommit(program, request.commands().getFirst())) {
+        if (refusal == null && programs.stageCommit(program, request)) {
             return replicas.firstEntry().getKey();
         }
         answer.complete(refusal == null ? UNDONE : Outcome.refused(refusal));
@@ -96,7 +96,7 @@ final class CommitTask implements Task {
             fence = Math.max(fence, replica.fence());
         }
         programs.committed(program);
-        answer.complete(Outcome.done(List.of(Execution.unchanged(Reply.OK).durable(fence))));
+        answer.complete(Outcome.done(new HomeCall.Verdict.Committed(fence)));
     }
 
     @Override

@@ -2,7 +2,9 @@ package io.dotkv.storage.collection.calls;
 
 import io.dotkv.commands.Claim;
 import io.dotkv.commands.Command;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.ports.Clock;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.assigned.ShardCall;
@@ -37,33 +39,38 @@ final class HomeDrain {
         this.clock = clock;
     }
 
-    /** Whether a request is to be refused as stale. */
+    /** Whether a call of commands is to be refused as stale. Latches can always be renewed and released. */
     boolean refuses(StorageState state, Requests.Execute request) {
+        return latest.get() != null
+                && !request.requests().stream().allMatch(LatchRequest::keepsOrReleases)
+                && refuses(
+                        state,
+                        request.placement(),
+                        request.holder(),
+                        request.requests().getFirst() instanceof Command first && Claim.isEndedBy(first));
+    }
+
+    /** Whether a commit is to be refused as stale. */
+    boolean refuses(StorageState state, HomeCall.Commit commit) {
+        return refuses(state, commit.placement(), commit.holder(), false);
+    }
+
+    private boolean refuses(StorageState state, long placement, long holder, boolean endsClaim) {
         Drain drain = latest.get();
-        if (drain == null || request.placement() > drain.placement || onlyKeepsOrReleases(request)) {
+        if (drain == null || placement > drain.placement) {
             return false;
         }
         return state.placement() > drain.placement
-                || (isLeased(drain) && (drain.isDrained || !goesOnWithWork(state, request)));
+                || (isLeased(drain) && (drain.isDrained || !(endsClaim || hasLatch(state, holder))));
     }
 
     private boolean isLeased(Drain drain) {
         return clock.monotonicNanos() - drain.untilNanos < 0;
     }
 
-    private static boolean onlyKeepsOrReleases(Requests.Execute request) {
-        return request.commands().stream()
-                .allMatch(command ->
-                        command.isLatchOperation() && !command.verb().latching().takes());
-    }
 
-    private static boolean goesOnWithWork(StorageState state, Requests.Execute request) {
-        Command first = request.commands().getFirst();
-        return Claim.isEndedBy(first)
-                || (request.holder() != 0
-                        && state.held().stream()
-                                .anyMatch(
-                                        replica -> replica.commands().latches().isAnyHeldBy(request.holder())));
+    private static boolean hasLatch(StorageState state, long holder) {
+        return holder != 0 && state.held().stream().anyMatch(replica -> replica.holds().latches().isAnyHeldBy(holder));
     }
 
     /**
@@ -73,7 +80,7 @@ final class HomeDrain {
     CompletionStage<Boolean> drain(StorageState state, long placement) {
         lease(placement, false);
         return afterAllShards(state).thenCompose(isFlushed -> {
-            if (!isFlushed || !state.held().stream().allMatch(HomeDrain::isIdle)) {
+            if (!isFlushed || !state.held().stream().allMatch(replica -> replica.holds().areNone())) {
                 return CompletableFuture.completedFuture(false);
             }
             lease(placement, true);
@@ -95,10 +102,6 @@ final class HomeDrain {
                                         && isLeased(before))));
     }
 
-    private static boolean isIdle(Replica replica) {
-        return !replica.commands().latches().isAnyHeld()
-                && replica.commands().claims().isEmpty();
-    }
 
     /** Completes with true when all that the shards have staged so far is durable. */
     private static CompletionStage<Boolean> afterAllShards(StorageState state) {

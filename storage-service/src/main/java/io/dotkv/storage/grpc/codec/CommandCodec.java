@@ -1,30 +1,41 @@
 package io.dotkv.storage.grpc.codec;
 
-import com.google.common.base.Enums;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
+import io.dotkv.commands.ConfirmRequest;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
+import io.dotkv.commands.LatchRequest.Action;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.encoding.ByteReader;
+import io.dotkv.kernel.encoding.ByteWriter;
+import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.proto.storage.v1.CommandReply;
 import io.dotkv.proto.storage.v1.ExecuteRequest;
 import io.dotkv.proto.storage.v1.ExecuteResponse;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Requests.Execute.Durability;
+import io.dotkv.storage.api.Requests.Execute.Mode;
+import io.dotkv.storage.api.Requests.Execute.Option;
 import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Converts commands and their executions to messages and back. */
+/** Converts calls of commands and their executions to messages and back. On the wire, a request on a latch and a confirmation have the form of a command, whose verb begins with a dot. */
 public final class CommandCodec {
 
-    private CommandCodec() {}
+    private static final String CONFIRM = ".confirm";
+
+ private CommandCodec() {}
 
     public static ExecuteRequest encode(Requests.Execute request, long nowNanos) {
         ExecuteRequest.Builder message = ExecuteRequest.newBuilder()
@@ -34,20 +45,15 @@ public final class CommandCodec {
                 .setHolder(request.holder())
                 .setInstantMillis(request.instantMillis())
                 .setMayBeRetry(request.mode().mayBeRetry())
-                .setAcceptsLag(request.mode().acceptsLag())
+                .setAcceptsLag(request.mode().has(Requests.Execute.Option.ACCEPTS_LAG))
                 .setDeferred(request.mode().isDeferred())
-                .setLocal(request.mode().isLocal())
-                .setHasAsked(request.mode().hasAsked())
-                .setDoubtsDeadlines(request.mode().doubtsDeadlines())
+                .setLocal(request.mode().has(Requests.Execute.Option.LOCAL))
+                .setHasAsked(request.mode().has(Requests.Execute.Option.HAS_ASKED))
+                .setDoubtsDeadlines(request.mode().has(Requests.Execute.Option.MAY_LACK_EXPIRY))
                 .setUndoable(request.mode().isUndoable())
                 .setTakesPayloadArguments(true)
                 .setTimeoutMicros(TimeLimits.microsLeft(request.deadlineNanos(), nowNanos));
-        for (Command command : request.commands()) {
-            var encoded = message.addCommandsBuilder()
-                    .setVerb(command.verb().name())
-                    .setKey(AlgebraCodec.encode(command.key().bytes()));
-            command.arguments().forEach(argument -> encoded.addArguments(AlgebraCodec.encode(argument)));
-        }
+        request.requests().forEach(each -> message.addCommands(encode(each)));
         return message.build();
     }
 
@@ -61,35 +67,91 @@ public final class CommandCodec {
                 new CommandId(request.getIdHigh(), request.getIdLow()),
                 request.getHolder(),
                 AlgebraCodec.millis(request.getInstantMillis()),
-                new Requests.Execute.Mode(
-                        request.getMayBeRetry() ? Requests.Execute.Retries.THIS_ONE : Requests.Execute.Retries.ANYWHERE,
-                        request.getAcceptsLag(),
-                        request.getDeferred(),
-                        request.getLocal(),
-                        request.getHasAsked(),
-                        request.getDoubtsDeadlines(),
-                        request.getUndoable()),
+                modeOf(request),
                 deadlineNanos);
     }
 
-    private static Command decode(io.dotkv.proto.storage.v1.Command command) throws MalformedException {
-        Verb verb = Verbs.find(command.getVerb());
-        Key key = AlgebraCodec.decodeKey(command.getKey());
-        if (verb == null || !ElementRows.mayOwn(key)) {
-            throw new MalformedException("a command with an unknown verb, or with a key that commands cannot have");
-        }
-        return new Command(verb, key, AlgebraCodec.decodeAll(command.getArgumentsList(), AlgebraCodec::decode));
+    private static Mode modeOf(ExecuteRequest request) {
+        Durability deferred = request.getUndoable() ? Durability.UNDOABLE : Durability.DEFERRED;
+        return new Mode(
+                        request.getMayBeRetry() ? Requests.Execute.Retries.THIS_ONE : Requests.Execute.Retries.ANYWHERE,
+                        request.getDeferred() ? deferred : Durability.AT_ONCE)
+                .withIf(request.getAcceptsLag(), Option.ACCEPTS_LAG)
+                .withIf(request.getLocal(), Option.LOCAL)
+                .withIf(request.getHasAsked(), Option.HAS_ASKED)
+                .withIf(request.getDoubtsDeadlines(), Option.MAY_LACK_EXPIRY);
     }
 
-    /** @param known the commands, if their sender can take payloads from their arguments; otherwise empty */
-    public static ExecuteResponse encode(List<Execution> executions, List<Command> known) {
+    private static io.dotkv.proto.storage.v1.Command encode(KeyRequest request) {
+        return switch (request) {
+            case Command command -> message(command.verb().name(), command.key(), command.arguments());
+            case LatchRequest latch ->
+                message(verbOf(latch.action()), latch.key(), latch.note().isEmpty() ? List.of() : List.of(latch.note()));
+            case ConfirmRequest confirm -> message(CONFIRM, confirm.key(), List.of(encode(confirm.event())));
+        };
+    }
+
+    static io.dotkv.proto.storage.v1.Command message(String verb, Key key, List<Bytes> arguments) {
+        var message = io.dotkv.proto.storage.v1.Command.newBuilder().setVerb(verb).setKey(AlgebraCodec.encode(key.bytes()));
+        arguments.forEach(argument -> message.addArguments(AlgebraCodec.encode(argument)));
+        return message.build();
+    }
+
+    private static String verbOf(Action action) {
+        return switch (action) {
+            case ACQUIRE -> ".hold";
+            case TRY_ACQUIRE -> ".tryhold";
+            case RENEW -> ".renew";
+            case RELEASE -> ".release";
+        };
+    }
+
+    static Bytes encode(Dot event) {
+        ByteWriter dot = new ByteWriter(16);
+        Encoding.writeDot(dot, event);
+        return Bytes.wrap(dot.toByteArray());
+    }
+
+    static Dot decodeDot(Bytes word) throws MalformedException {
+        return Encoding.readDot(new ByteReader(word.array()));
+    }
+
+    private static KeyRequest decode(io.dotkv.proto.storage.v1.Command command) throws MalformedException {
+        Key key = AlgebraCodec.decodeKey(command.getKey());
+        if (!ElementRows.mayOwn(key)) {
+            throw new MalformedException("a command with a key that commands cannot have");
+        }
+        List<Bytes> arguments = AlgebraCodec.decodeAll(command.getArgumentsList(), AlgebraCodec::decode);
+        Verb verb = Verbs.find(command.getVerb());
+        if (verb != null) {
+            return new Command(verb, key, arguments);
+        }
+        Bytes first = arguments.isEmpty() ? Bytes.EMPTY : arguments.getFirst();
+        for (Action action : Action.values()) {
+            if (command.getVerb().equals(verbOf(action))) {
+                Bytes note = first.length() > LatchRequest.MAX_NOTE_BYTES ? Bytes.EMPTY : first;
+                return new LatchRequest(action, LatchRequest.Target.KEY, key, note);
+            }
+        }
+        if (!command.getVerb().equals(CONFIRM)) {
+            throw new MalformedException("a command with an unknown verb");
+        }
+        return new ConfirmRequest(key, decodeDot(first));
+    }
+
+    private static List<Bytes> argumentsOf(KeyRequest request) {
+        return request instanceof Command command ? command.arguments() : List.of();
+    }
+
+    /** @param known the requests, if their sender can take payloads from their arguments; otherwise empty */
+    public static ExecuteResponse encode(List<Execution> executions, List<? extends KeyRequest> known) {
         ExecuteResponse.Builder message = ExecuteResponse.newBuilder();
         for (Execution execution : executions) {
             List<Bytes> arguments = known.isEmpty()
                     ? List.of()
-                    : known.get(message.getExecutionsCount()).arguments();
+                    : argumentsOf(known.get(message.getExecutionsCount()));
             var encoded = message.addExecutionsBuilder()
-                    .setReply(encode(execution.reply()))
+                    .setReply(ReplyCodec.encode(execution.reply()))
                     .setFence(execution.fence());
             if (execution.delta() != null) {
                 encoded.setDelta(AlgebraCodec.encode(
@@ -104,24 +166,24 @@ public final class CommandCodec {
 
     public static List<Execution> decode(ExecuteResponse response, Requests.Execute request) throws MalformedException {
         if (response.getExecutionsCount() == 0
-                || response.getExecutionsCount() > request.commands().size()) {
+                || response.getExecutionsCount() > request.requests().size()) {
             throw new MalformedException("it has " + response.getExecutionsCount() + " executions");
         }
         List<Execution> executions = new ArrayList<>(response.getExecutionsCount());
         for (var execution : response.getExecutionsList()) {
-            executions.add(decode(execution, request.commands().get(executions.size())));
+            executions.add(decode(execution, request.requests().get(executions.size())));
         }
         return executions;
     }
 
-    private static Execution decode(io.dotkv.proto.storage.v1.Execution execution, Command command)
+    private static Execution decode(io.dotkv.proto.storage.v1.Execution execution, KeyRequest request)
             throws MalformedException {
-        Reply reply = decode(execution.getReply());
+        Reply reply = ReplyCodec.decode(execution.getReply());
         if (!execution.hasDelta()) {
             return Execution.unchanged(reply).durable(execution.getFence());
         }
         Delta delta = PayloadArguments.restore(
-                AlgebraCodec.decode(execution.getDelta()), command.arguments(), execution.getPayloadArgumentsList());
+                AlgebraCodec.decode(execution.getDelta()), argumentsOf(request), execution.getPayloadArgumentsList());
         if (delta.events().isEmpty()) {
             throw new MalformedException("the change of a command has no event");
         }
@@ -133,38 +195,5 @@ public final class CommandCodec {
                 execution.getRequestId(),
                 execution.getFence(),
                 Math.clamp(execution.getUndoBytes(), 0, Integer.MAX_VALUE));
-    }
-
-    private static CommandReply encode(Reply reply) {
-        CommandReply.Builder message = CommandReply.newBuilder();
-        switch (reply) {
-            case Reply.Status(String text) -> message.setStatus(text);
-            case Reply.Failed(String text) -> message.setError(text);
-            case Reply.Int(long value) -> message.setInteger(value);
-            case Reply.Real(double value) -> message.setReal(value);
-            case Reply.Bulk(Bytes bytes) -> message.setBulk(AlgebraCodec.encode(bytes));
-            case Reply.Nil(boolean isArray) -> message.setNilArray(isArray);
-            case Reply.Items(Reply.Shape shape, List<Reply> items) -> {
-                message.setShape(shape.name());
-                items.forEach(item -> message.addItems(encode(item)));
-            }
-        }
-        return message.build();
-    }
-
-    private static Reply decode(CommandReply reply) throws MalformedException {
-        return switch (reply.getValueCase()) {
-            case STATUS -> new Reply.Status(reply.getStatus());
-            case ERROR -> new Reply.Failed(reply.getError());
-            case INTEGER -> new Reply.Int(reply.getInteger());
-            case REAL -> new Reply.Real(reply.getReal());
-            case BULK -> new Reply.Bulk(AlgebraCodec.decode(reply.getBulk()));
-            case NIL_ARRAY -> new Reply.Nil(reply.getNilArray());
-            case SHAPE ->
-                new Reply.Items(
-                        Enums.getIfPresent(Reply.Shape.class, reply.getShape()).or(Reply.Shape.ARRAY),
-                        AlgebraCodec.decodeAll(reply.getItemsList(), CommandCodec::decode));
-            case VALUE_NOT_SET -> throw new MalformedException("a reply without a value");
-        };
     }
 }

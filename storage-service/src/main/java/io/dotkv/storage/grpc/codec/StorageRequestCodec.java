@@ -72,7 +72,7 @@ public final class StorageRequestCodec {
                 .setKey(AlgebraCodec.encode(request.key().bytes()))
                 .setRequestId(request.requestId())
                 .setTimeoutMicros(TimeLimits.microsLeft(request.deadlineNanos(), nowNanos));
-        message.setHasAsked(request.ranking().hasAsked()).setDoubtsDeadlines(request.doubtsDeadlines());
+        message.setHasAsked(request.ranking().hasAsked()).setDoubtsDeadlines(request.mayLackExpiry());
         request.ranking().readTime().ifPresent(time -> message.setReadTime(time.packed()));
         switch (request.mutation()) {
             case Mutation.Typed<DotSet>(Update update) -> message.setUpdate(StorageUpdateCodec.encode(update));

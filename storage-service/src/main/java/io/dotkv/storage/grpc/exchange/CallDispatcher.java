@@ -1,14 +1,18 @@
 package io.dotkv.storage.grpc.exchange;
 
-import io.dotkv.commands.Command;
+import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.trace.Span;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.kernel.trace.Tracer;
 import io.dotkv.proto.storage.v1.Call;
+import io.dotkv.proto.storage.v1.ExecuteRequest;
+import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.grpc.codec.CommandCodec;
+import io.dotkv.storage.grpc.codec.HomeCallCodec;
 import io.dotkv.storage.grpc.codec.PaxosCodec;
 import io.dotkv.storage.grpc.codec.StorageRequestCodec;
 import io.dotkv.storage.grpc.codec.TimeLimits;
@@ -19,6 +23,7 @@ import io.dotkv.storage.grpc.packed.PackedRecord;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -94,13 +99,7 @@ final class CallDispatcher {
                     if (lateNanos > Requests.Execute.LATE_NANOS) {
                         answer.late(lateNanos);
                     } else {
-                        Requests.Execute execute = CommandCodec.decode(
-                                call.getExecute(),
-                                limits.deadline(call.getExecute().getTimeoutMicros(), now));
-                        List<Command> known =
-                                call.getExecute().getTakesPayloadArguments() ? execute.commands() : List.of();
-                        storage.call(execute)
-                                .whenComplete((outcome, failure) -> answer.ofExecute(known, outcome, failure));
+                        execute(call.getExecute(), limits.deadline(call.getExecute().getTimeoutMicros(), now), answer);
                     }
                 }
                 case MUTATE -> {
@@ -122,6 +121,18 @@ final class CallDispatcher {
         } catch (RuntimeException e) {
             answer.failed(e);
         }
+    }
+
+    private void execute(ExecuteRequest request, long deadlineNanos, ExchangeReply answer) throws MalformedException {
+        CompletionStage<Outcome<Execution>> ofHome = HomeCallCodec.serve(request, deadlineNanos, storage);
+        if (ofHome != null) {
+            ofHome.thenApply(outcome -> outcome.map(List::of))
+                    .whenComplete((outcome, failure) -> answer.ofExecute(List.of(), outcome, failure));
+            return;
+        }
+        Requests.Execute execute = CommandCodec.decode(request, deadlineNanos);
+        List<? extends KeyRequest> known = request.getTakesPayloadArguments() ? execute.requests() : List.of();
+        storage.call(execute).whenComplete((outcome, failure) -> answer.ofExecute(known, outcome, failure));
     }
 
     /** Nobody waits for this mutation any more. */

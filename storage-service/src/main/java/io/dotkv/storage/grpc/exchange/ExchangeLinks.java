@@ -1,6 +1,6 @@
 package io.dotkv.storage.grpc.exchange;
 
-import io.dotkv.commands.Command;
+import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.Key;
 import io.dotkv.storage.api.Partitioning;
 import java.time.Duration;
@@ -72,7 +72,7 @@ public final class ExchangeLinks {
     }
 
     /** Sends a call that brings these commands, and returns it. */
-    public <C extends PendingCall> C sendCommands(List<Command> commands, C call) {
+    public <C extends PendingCall> C sendCommands(List<? extends KeyRequest> commands, C call) {
         int stream = streamOf(commands.getFirst().key());
         List<CompletableFuture<?>> ahead = links.size() > 1 ? deltasBeside(stream, commands) : List.of();
         if (ahead.isEmpty()) {
@@ -92,9 +92,9 @@ public final class ExchangeLinks {
         return call;
     }
 
-    private List<CompletableFuture<?>> deltasBeside(int stream, List<Command> commands) {
+    private List<CompletableFuture<?>> deltasBeside(int stream, List<? extends KeyRequest> commands) {
         List<CompletableFuture<?>> found = new ArrayList<>();
-        for (Command command : commands.subList(1, commands.size())) {
+        for (KeyRequest command : commands.subList(1, commands.size())) {
             int other = streamOf(command.key());
             CompletableFuture<?> answer = other == stream ? null : unanswered.get(slotOf(other, command.key()));
             if (answer != null) {

@@ -1,6 +1,6 @@
 package io.dotkv.storage.grpc.exchange;
 
-import io.dotkv.commands.Command;
+import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.trace.Span;
@@ -70,7 +70,7 @@ final class ExchangeReply {
                         reply.orLost(reply().setPaxos(PaxosCodec.encode(step)).build()));
     }
 
-    void ofExecute(List<Command> known, @Nullable Outcome<List<Execution>> outcome, @Nullable Throwable failure) {
+    void ofExecute(List<? extends KeyRequest> known, @Nullable Outcome<List<Execution>> outcome, @Nullable Throwable failure) {
         answer(
                 outcome,
                 failure,

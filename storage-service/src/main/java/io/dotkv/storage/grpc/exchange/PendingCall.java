@@ -6,6 +6,7 @@ import io.dotkv.kernel.trace.Span;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.proto.storage.v1.Call;
 import io.dotkv.proto.storage.v1.ExchangeRequest;
+import io.dotkv.proto.storage.v1.ExecuteRequest;
 import io.dotkv.proto.storage.v1.Reply;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Execution;
@@ -16,8 +17,10 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.PaxosReply;
+import io.dotkv.storage.grpc.codec.HomeCallCodec;
 import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
 import io.dotkv.storage.grpc.codec.StorageRequestCodec;
+import io.dotkv.storage.grpc.codec.TimeLimits;
 import io.dotkv.storage.grpc.packed.PackedRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +80,17 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
 
     public static SingleCall<?, List<Execution>> execute(Requests.Execute request) {
         return new SingleCall<>(CallForm.EXECUTE, request, request.deadlineNanos());
+    }
+
+    /** A {@link HomeCall}, which its codec has given the form of a call of commands. */
+    public static <T> SingleCall<?, T> home(ExecuteRequest request, HomeCallCodec.Answer<T> answer, long deadlineNanos) {
+        CallForm<ExecuteRequest, T> form = new CallForm<>(
+                (call, sent, now) -> call.setExecute(sent.toBuilder().setTimeoutMicros(TimeLimits.microsLeft(deadlineNanos, now))),
+                Reply.AnswerCase.EXECUTED,
+                (reply, _) -> answer.decode(reply.getExecuted()),
+                _ -> false,
+                null);
+        return new SingleCall<>(form, request, deadlineNanos);
     }
 
     final long deadlineNanos() {

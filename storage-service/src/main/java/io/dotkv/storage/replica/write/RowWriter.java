@@ -14,6 +14,7 @@ import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.feed.history.HistorySweep;
+import io.dotkv.storage.hold.Holds;
 import io.dotkv.storage.replica.pull.FullAnswers;
 import io.dotkv.storage.replica.pull.PullTaker;
 import io.dotkv.storage.replica.retry.WriteIdTable;
@@ -49,6 +50,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     private final SiblingCount siblings = new SiblingCount();
     private final HotRows hot;
     private final Staging staging;
+ private final Holds holds;
     private final ResidualSweep residuals;
     private final WriteIdTable writes;
     private final WriteIds writeIds;
@@ -68,7 +70,8 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     public RowWriter(Engine engine, PartitionStore store, EventLog log, RetiredActors retired, HotRows hot) {
         this.hot = hot;
         this.staging = new Staging(recent, siblings, hot);
-        this.engine = engine;
+        this.holds = new Holds(staging.rollbackLog()::covers);
+ this.engine = engine;
         this.store = store;
         this.log = log;
         this.retired = retired;
@@ -100,7 +103,12 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         return answers;
     }
 
-    public Staging staging() {
+    /** What holds the keys of the replica. */
+ public Holds holds() {
+ return holds;
+ }
+
+ public Staging staging() {
         return staging;
     }
 

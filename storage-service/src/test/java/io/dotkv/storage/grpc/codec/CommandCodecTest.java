@@ -34,7 +34,7 @@ class CommandCodecTest {
             new CommandId(1, 2),
             3,
             4,
-            new Requests.Execute.Mode(Requests.Execute.Retries.ANYWHERE, false, true),
+            new Requests.Execute.Mode(Requests.Execute.Retries.ANYWHERE, Requests.Execute.Durability.DEFERRED),
             1_000_000);
     private static final List<Execution> DONE = List.of(new Execution(
             Reply.OK,
@@ -56,7 +56,7 @@ class CommandCodecTest {
 
     @Test
     void theValuesOfACommandDoNotTravelBack() throws Exception {
-        ExecuteResponse response = CommandCodec.encode(DONE, REQUEST.commands());
+        ExecuteResponse response = CommandCodec.encode(DONE, REQUEST.requests());
 
         assertThat(response.getSerializedSize()).isLessThan(300);
         assertThat(CommandCodec.decode(response, REQUEST)).isEqualTo(DONE);
@@ -72,7 +72,7 @@ class CommandCodecTest {
 
     @Test
     void aPayloadThatNamesNoArgumentIsMalformed() {
-        ExecuteResponse.Builder response = CommandCodec.encode(DONE, REQUEST.commands()).toBuilder();
+        ExecuteResponse.Builder response = CommandCodec.encode(DONE, REQUEST.requests()).toBuilder();
         response.getExecutionsBuilder(0).setPayloadArguments(0, 3);
 
         assertThatThrownBy(() -> CommandCodec.decode(response.build(), REQUEST)).isInstanceOf(MalformedException.class);

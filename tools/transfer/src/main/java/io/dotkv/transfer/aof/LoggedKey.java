@@ -113,8 +113,8 @@ public final class LoggedKey {
                         new CommandId(random.nextLong(), random.nextLong()),
                         Allowance.MAX_BYTES)
                 .reply();
-        if (reply instanceof Reply.Failed(String error)) {
-            throw new CommandException(error);
+        if (reply instanceof Reply.Failed error) {
+ throw new CommandException(error);
         }
         return reply;
     }

@@ -1,0 +1,60 @@
+package io.dotkv.commands;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+
+/**
+ * Acquires, renews or releases a latch. A latch is a lock in the memory of a replica, by which a script or transaction
+ * keeps other commands away from a key.
+ *
+ * @param key the roles of the user are checked for this key, and the name of the latch follows from it
+ * @param note what a renewal leaves on the latch for the detection of deadlocks; otherwise empty
+ */
+public record LatchRequest(Action action, Target target, Key key, Bytes note) implements KeyRequest {
+    public static final int MAX_NOTE_BYTES = 128;
+
+    /** What is done to the latch, and what the replica replies. */
+    public enum Action {
+        /** Waits until the latch is free, and takes it. The reply is the wall time of the replica. */
+        ACQUIRE,
+        /** Takes the latch if it is free. The reply is the storage's number of shards then, and otherwise nil. */
+        TRY_ACQUIRE,
+        /** Extends the lease of the latch, and never waits. If another holder has the latch, the reply is its note. */
+        RENEW,
+        RELEASE;
+
+        /** Whether the action can give its holder a further latch. */
+        public boolean acquires() {
+            return this == ACQUIRE || this == TRY_ACQUIRE;
+        }
+    }
+
+    /** Which latch is meant. The coordinator resolves this, so a replica gets only {@link #KEY}. */
+    public enum Target {
+        KEY,
+        /** The latch of the key's {@code {tag}}, or of the key if it has no tag. */
+        TAG,
+        /** The one latch that scripts share to avoid deadlocks. */
+        COMMON
+    }
+
+    /** A request without a note. */
+    public LatchRequest(Action action, Target target, Key key) {
+        this(action, target, key, Bytes.EMPTY);
+    }
+
+    /** A request for the latch of the key itself. */
+    public LatchRequest(Action action, Key key) {
+        this(action, Target.KEY, key);
+    }
+
+    /** Whether a request of any kind is this action on a latch. */
+    public static boolean is(Action action, KeyRequest request) {
+        return request instanceof LatchRequest latch && latch.action == action;
+    }
+
+    /** Whether a request of any kind only renews or releases a latch. */
+    public static boolean keepsOrReleases(KeyRequest request) {
+        return request instanceof LatchRequest latch && !latch.action.acquires();
+    }
+}

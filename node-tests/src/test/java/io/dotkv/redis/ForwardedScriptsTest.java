@@ -1,0 +1,128 @@
+package io.dotkv.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.hash.Hashing;
+import io.dotkv.kernel.testkit.Until;
+import io.dotkv.launcher.RespClient;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Each test runs at two of three nodes, of which at least one is not the home. A client cannot tell them apart. */
+@Tag("integration")
+final class ForwardedScriptsTest {
+
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private final RedisNodes nodes = RedisNodes.shared();
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    @SuppressWarnings("deprecation") // The protocol names scripts by their SHA-1.
+    void onlyTheNodeOfAClientKeepsItsScripts(int node) {
+        String text = "return redis.call('incr', KEYS[1]) -- at " + node;
+        String sha = Hashing.sha1().hashString(text, StandardCharsets.UTF_8).toString();
+        String key = "travel:cached:" + node;
+        try (RespClient client = nodes.client(node);
+                RespClient other = nodes.client(1 - node)) {
+            assertThat(client.call("EVAL", text, 1, key)).isEqualTo(1L);
+            assertThat(client.call("EVALSHA", sha, 1, key)).isEqualTo(2L);
+            client.call("MULTI");
+            client.call("EVALSHA", sha, 1, key);
+            assertThat(client.call("EXEC")).isEqualTo(List.of(3L));
+
+            assertThat(other.text("EVALSHA", sha, 1, key)).startsWith("-NOSCRIPT");
+            client.call("SCRIPT", "FLUSH");
+            assertThat(client.text("EVALSHA", sha, 1, key)).startsWith("-NOSCRIPT");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aScriptThatMeetsALimitIsUndone(int node) {
+        String text =
+                "redis.call('rpop', KEYS[1]) local t = {} while true do t[#t + 1] = string.rep('x', 65536) .. #t end";
+        String key = "travel:limited:" + node;
+        try (RespClient client = nodes.client(node)) {
+            client.call("RPUSH", key, "job");
+
+            assertThat(client.text("EVAL", text, 1, key)).startsWith("-OOM the script");
+            assertThat(client.call("LLEN", key)).isEqualTo(1L);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aScriptIsKilledThroughTheNodeOfItsClient(int node) {
+        try (RespClient client = nodes.client(node);
+                RespClient killer = nodes.client(node);
+                RespClient other = nodes.client(1 - node)) {
+            client.send("EVAL", "while true do end", 1, "travel:killed");
+
+            Until.isTrue(PATIENCE, "the script is killed", () -> {
+                assertThat(other.text("SCRIPT", "KILL")).startsWith("-NOTBUSY");
+                return killer.text("SCRIPT", "KILL").equals("OK");
+            });
+            assertThat(client.read()).asString().contains("SCRIPT KILL");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void theNodeOfAClientCountsAndLogsTheCallsOfItsScript(int node) {
+        String text = "for _ = 1, 200 do redis.call('hlen', KEYS[1]) end redis.call('slowlog', 'len')"
+                + " redis.pcall('hincrby', KEYS[1], 'f', 'x') return redis.call('command', 'count') > 0";
+        try (RespClient client = nodes.client(node)) {
+            client.call("CONFIG", "RESETSTAT");
+            client.call("CONFIG", "SET", "slowlog-log-slower-than", 0);
+            Object reply = client.call("EVAL", text, 1, "travel:counted");
+            String log = client.text("SLOWLOG", "GET", 3);
+            client.call("CONFIG", "SET", "slowlog-log-slower-than", 10_000);
+
+            assertThat(reply).isEqualTo(1L);
+            assertThat(log).containsSubsequence("[EVAL, ", "[command, count]", "[hincrby, travel:counted, f, x]");
+            assertThat(client.text("INFO", "all"))
+                    .contains("cmdstat_hlen:calls=200,", "keyspace_misses:200\r", "errorstat_ERR:count=1\r");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void eventsAndMessagesOfAScriptComeOnceAndInOrder(int node) {
+        String key = "travel:told:" + node;
+        String channel = "__keyspace@0__:" + key;
+        try (RespClient client = nodes.client(node);
+                RespClient subscriber = nodes.client(2)) {
+            client.call("CONFIG", "SET", "notify-keyspace-events", "KA");
+            subscriber.call("SUBSCRIBE", channel);
+            client.call("SET", key, 1);
+            client.call("EVAL", "redis.call('incr', KEYS[1]) redis.call('publish', ARGV[1], 'own')", 1, key, channel);
+            client.call("DEL", key);
+            client.call("CONFIG", "SET", "notify-keyspace-events", "");
+
+            assertThat(Stream.generate(subscriber::read).limit(4).map(message -> ((List<?>) message).getLast()))
+                    .map(String::valueOf)
+                    .containsExactly("set", "incrby", "own", "del");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aKeyThatAScriptHasReadIsTracked(int node) {
+        String key = "travel:tracked:" + node;
+        try (RespClient client = nodes.client(node);
+                RespClient writer = nodes.client(2)) {
+            client.call("HELLO", 3);
+            assertThat(client.call("CLIENT", "TRACKING", "ON")).isEqualTo("OK");
+            client.call("EVAL", "return redis.call('exists', KEYS[1])", 1, key);
+            writer.call("SET", key, 1);
+
+            assertThat(client.read()).asString().contains("invalidate", key);
+        }
+    }
+}

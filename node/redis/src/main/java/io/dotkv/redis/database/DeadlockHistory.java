@@ -1,0 +1,51 @@
+package io.dotkv.redis.database;
+
+import io.dotkv.kernel.Bytes;
+import java.util.LinkedHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The scripts that have lately written and then waited for a program that was waiting itself, and when a program last
+ * gave way in a deadlock. Any thread.
+ */
+final class DeadlockHistory {
+
+    private static final long MEMORY_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final int MAX_SCRIPTS = 1_024;
+
+    /** By the hash of a script. A collision only makes another script take turns too. */
+    private final LinkedHashMap<Integer, Long> sinceNanos = new LinkedHashMap<>();
+
+    private volatile boolean hasAny;
+    private volatile @Nullable Long gaveWayNanos;
+
+    void gaveWay(long nowNanos) {
+        gaveWayNanos = nowNanos;
+    }
+
+    boolean hasRecentDeadlock(long nowNanos) {
+        Long last = gaveWayNanos;
+        return last != null && nowNanos - last < RECENT_NANOS;
+    }
+
+    synchronized void add(Bytes script, long nowNanos) {
+        sinceNanos.putLast(script.hashCode(), nowNanos);
+        if (sinceNanos.size() > MAX_SCRIPTS) {
+            sinceNanos.pollFirstEntry();
+        }
+        hasAny = true;
+    }
+
+    boolean contains(Bytes script, long nowNanos) {
+        if (!hasAny) {
+            return false;
+        }
+        int hash = script.hashCode();
+        synchronized (this) {
+            Long since = sinceNanos.get(hash);
+            return since != null && nowNanos - since < MEMORY_NANOS;
+        }
+    }
+}

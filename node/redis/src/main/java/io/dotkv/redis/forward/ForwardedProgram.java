@@ -1,0 +1,44 @@
+package io.dotkv.redis.forward;
+
+import io.dotkv.bus.Bus;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.database.DatabaseSettings;
+import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.session.ClientProgram;
+import io.dotkv.security.Voucher;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A program with all that it needs of its client and of that client's node.
+ *
+ * @param scripts the texts that its requests name by their SHA-1; empty unless the home has asked for them
+ */
+public record ForwardedProgram(ClientProgram program, Terms terms, Client client, List<Bytes> scripts) {
+
+    /** The settings of a node on which the result of a program depends. A home runs it only under the same ones. */
+    public record Terms(String level, long timeoutNanos, int maxValueBytes, int strictDatabase, String eventLetters) {
+
+        static Terms of(Databases databases, @Nullable Bus bus) {
+            DatabaseSettings settings = databases.settings();
+            return new Terms(
+                    settings.level().toString(),
+                    settings.timeoutNanos(),
+                    settings.maxValueBytes(),
+                    databases.strictNumber(),
+                    bus == null ? "" : bus.eventLetters());
+        }
+    }
+
+    /**
+     * Who has sent a program.
+     *
+     * @param copies how many replicas have confirmed its last change
+     * @param slowMicros the threshold of {@code SLOWLOG} at its node; negative if that logs nothing
+     */
+    public record Client(Voucher user, String address, int copies, long slowMicros) {}
+
+    ForwardedProgram with(List<Bytes> texts) {
+        return new ForwardedProgram(program, terms, client, texts);
+    }
+}

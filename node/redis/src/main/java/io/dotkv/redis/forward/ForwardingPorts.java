@@ -1,0 +1,29 @@
+package io.dotkv.redis.forward;
+
+import io.dotkv.bus.Bus;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.api.CommandHome;
+import io.dotkv.security.Vouchers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What travelling programs use of their node.
+ *
+ * @param timers watches the lines to homes
+ * @param bus null for a node on which nothing can be published
+ */
+public record ForwardingPorts(
+        NodeId self,
+        CommandHome home,
+        ProgramStreams streams,
+        Scheduler timers,
+        Vouchers users,
+        ForwardedScripts scripts,
+        @Nullable Bus bus) {
+
+    /** Of a node without users and Lua. */
+    public ForwardingPorts(NodeId self, CommandHome home, ProgramStreams streams, Scheduler timers, @Nullable Bus bus) {
+        this(self, home, streams, timers, Vouchers.NONE, ForwardedScripts.BUILT_IN, bus);
+    }
+}

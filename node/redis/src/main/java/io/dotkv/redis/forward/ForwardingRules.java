@@ -1,0 +1,64 @@
+package io.dotkv.redis.forward;
+
+import io.dotkv.commands.Argument;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.session.ClientProgram;
+import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.CommandSpec.Flag;
+import io.dotkv.redis.session.CommandTable;
+import io.dotkv.redis.session.ReadListener;
+import io.dotkv.redis.session.Session;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Which programs can run at another node than that of their client. */
+final class ForwardingRules {
+
+    /** A larger program would hold up all others on its stream. */
+    private static final long MAX_BYTES = 4 << 20;
+
+    /** The commands without keys that do the same at any node. */
+    private static final Set<String> ANYWHERE = Set.of("select", "ping", "echo", "time", "unwatch", "wait");
+
+    private ForwardingRules() {}
+
+    /** Whether a connection takes part in its programs, because it gets their messages or tracks their keys. */
+    static boolean holdsPrograms(Session session) {
+        ReadListener reads = session.reads();
+        return session.isSubscribed() || session.isMonitor() || (reads != null && reads.followsCalls());
+    }
+
+    /** The requests that run a script or function. Null if the program cannot travel. */
+    static @Nullable List<Request> scriptsOf(ClientProgram program, CommandTable table) {
+        if (program.sizeBytes() > MAX_BYTES
+                || (!program.isTransaction() && program.requests().size() != 1)) {
+            return null;
+        }
+        List<Request> scripts = new ArrayList<>();
+        for (Request request : program.requests()) {
+            CommandSpec command = table.find(request.words().getFirst());
+            if (command == null || !command.takes(request.words().size())) {
+                return null;
+            } else if (command.has(Flag.SCRIPT)) {
+                scripts.add(request);
+            } else if (!(program.isTransaction() ? runsAnywhere(command) : kills(command, request))) {
+                return null;
+            }
+        }
+        return scripts;
+    }
+
+    private static boolean runsAnywhere(CommandSpec command) {
+        return command.has(Flag.WRITE)
+                || command.has(Flag.READONLY)
+                || command.has(Flag.EFFECT)
+                || ANYWHERE.contains(command.name());
+    }
+
+    private static boolean kills(CommandSpec command, Request request) {
+        return (command.name().equals("script") || command.name().equals("function"))
+                && Argument.option(request.words().get(1)).equals("kill");
+    }
+}

@@ -1,0 +1,269 @@
+package io.dotkv.redis.forward;
+
+import io.dotkv.bus.Bus;
+import io.dotkv.bus.Topic;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.redis.session.EndedCall;
+import io.dotkv.redis.forward.ProgramStreams.Sender;
+import io.dotkv.redis.forward.ProgramOutcome.NotBegun;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One stream to a home, and the programs that are under way on it. While it is in use, it pings the home and looks
+ * whether that responds. When it breaks, all programs that were sent are lost.
+ *
+ * <p>A program is sent only shortly after a pong, and may begin only until the home's clock is a second past that pong.
+ * So few programs are sent to a home that hangs, and none begins there after this node has found the home silent.
+ *
+ * <p>Any thread. Nothing is sent or completed under the lock.
+ */
+final class HomeStream implements ProgramStreams.Receiver<FromHome> {
+
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * After this many ticks without an answer, programs stop waiting for a pong. No ticks pass while this process is
+     * paused.
+     */
+    private static final int DOUBT_TICKS = 10;
+
+    /** After this many ticks without an answer, the stream is given up, even if the home's storage responds. */
+    private static final int LOST_TICKS = 30;
+
+    /** The time for which a broken stream is not replaced. */
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final NodeId home;
+    private final ForwardingPorts ports;
+    private final Clock clock;
+    private final LinkedHashMap<Long, PendingProgram> sent = new LinkedHashMap<>();
+    private final List<PendingProgram> unsent = new ArrayList<>();
+    private volatile @Nullable Sender<ToHome> sender;
+    private long lastId;
+
+    /** The last pong: the home's clock in it, and until when programs are sent under it. */
+    private long homeNanos;
+
+    private long freshUntilNanos;
+
+    private boolean isPinging;
+    private int silentTicks;
+    private boolean isTicking;
+    private boolean wasUsed;
+    private boolean isBroken;
+    private long brokenNanos;
+
+    private static final class PendingProgram {
+        final ForwardedProgram program;
+        final Consumer<EndedCall> onCall;
+        final CompletableFuture<ProgramOutcome> outcome = new CompletableFuture<>();
+
+        /** Ends when the bus has room after the program's messages. Null if it has published none. */
+        @Nullable
+        CompletableFuture<?> room;
+
+        PendingProgram(ForwardedProgram program, Consumer<EndedCall> onCall) {
+            this.program = program;
+            this.onCall = onCall;
+        }
+    }
+
+    private HomeStream(NodeId home, ForwardingPorts ports, Clock clock) {
+        this.home = home;
+        this.ports = ports;
+        this.clock = clock;
+        this.freshUntilNanos = clock.monotonicNanos();
+    }
+
+    static HomeStream open(NodeId home, ForwardingPorts ports, Clock clock) {
+        HomeStream stream = new HomeStream(home, ports, clock);
+        stream.sender = ports.streams().open(home, stream);
+        if (stream.sender == null) {
+            stream.broken();
+        }
+        return stream;
+    }
+
+    /** Whether another stream is to take its place. */
+    synchronized boolean isOver() {
+        return isBroken && clock.monotonicNanos() - brokenNanos >= PAUSE_NANOS;
+    }
+
+    /**
+     * The future completes on any thread, and never fails.
+     *
+     * @param onCall is told of the commands of the program before that, on any thread
+     */
+    CompletableFuture<ProgramOutcome> send(ForwardedProgram program, Consumer<EndedCall> onCall) {
+        PendingProgram pending = new PendingProgram(program, onCall);
+        boolean isBehind = sender != null && sender.isBehind();
+        ToHome message;
+        synchronized (this) {
+            boolean isFresh = clock.monotonicNanos() - freshUntilNanos < 0;
+            if (isBroken || silentTicks >= DOUBT_TICKS || (isFresh && isBehind)) {
+                return CompletableFuture.completedFuture(NotBegun.UNABLE);
+            } else if (isFresh) {
+                message = depart(pending);
+            } else {
+                unsent.add(pending);
+                message = ping();
+            }
+            wasUsed = true;
+            if (!isTicking) {
+                tickLater();
+            }
+        }
+        transmit(message);
+        return pending.outcome;
+    }
+
+    private ToHome depart(PendingProgram pending) {
+        sent.put(++lastId, pending);
+        return new ToHome.Run(lastId, homeNanos + LATE_NANOS, pending.program);
+    }
+
+    /** The ping to send. Null if a ping is already under way. */
+    private @Nullable ToHome ping() {
+        ToHome ping = isPinging ? null : new ToHome.Ping();
+        isPinging = true;
+        return ping;
+    }
+
+    private void transmit(@Nullable ToHome message) {
+        if (message != null) {
+            Objects.requireNonNull(sender).send(message);
+        }
+    }
+
+    private void tickLater() {
+        isTicking = true;
+        var _ = ports.timers().schedule(this::tick, TICK_NANOS);
+    }
+
+    private void tick() {
+        boolean isLost = !ports.home().responds(home);
+        List<PendingProgram> givenUp;
+        ToHome ping;
+        synchronized (this) {
+            isTicking = false;
+            if (isBroken || !(wasUsed || isPinging || !sent.isEmpty())) {
+                return;
+            }
+            wasUsed = false;
+            silentTicks = isPinging ? silentTicks + 1 : 0;
+            isLost |= silentTicks >= LOST_TICKS;
+            givenUp = silentTicks >= DOUBT_TICKS ? takeUnsent() : List.of();
+            ping = ping();
+            tickLater();
+        }
+        givenUp.forEach(pending -> pending.outcome.complete(NotBegun.UNABLE));
+        if (isLost) {
+            broken();
+            Objects.requireNonNull(sender).close();
+        } else {
+            transmit(ping);
+        }
+    }
+
+    private List<PendingProgram> takeUnsent() {
+        List<PendingProgram> taken = List.copyOf(unsent);
+        unsent.clear();
+        return taken;
+    }
+
+    @Override
+    public void received(FromHome message) {
+        switch (message) {
+            case FromHome.Pong(long nanos) -> ponged(nanos).forEach(this::transmit);
+            case FromHome.Relayed relayed -> relay(relayed);
+            case FromHome.Calls(long id, List<EndedCall> calls) -> {
+                PendingProgram pending = heardOf(id);
+                if (pending != null) {
+                    calls.forEach(pending.onCall);
+                }
+            }
+            case FromHome.Ended ended -> end(ended);
+        }
+    }
+
+    private synchronized List<ToHome> ponged(long nanos) {
+        homeNanos = nanos;
+        freshUntilNanos = clock.monotonicNanos() + FRESH_NANOS;
+        isPinging = false;
+        silentTicks = 0;
+        List<ToHome> runs = new ArrayList<>();
+        takeUnsent().forEach(pending -> runs.add(depart(pending)));
+        return runs;
+    }
+
+    private synchronized @Nullable PendingProgram heardOf(long id) {
+        silentTicks = 0;
+        return sent.get(id);
+    }
+
+    private void relay(FromHome.Relayed message) {
+        PendingProgram pending = heardOf(message.id());
+        Bus bus = ports.bus();
+        if (pending == null || bus == null) {
+            return;
+        }
+        if (message.topic().equals(Topic.MONITOR)) {
+            bus.stream(message.topic(), message.payload());
+        } else if (message.kind() == FromHome.Relayed.Kind.NOTIFICATION) {
+            var _ = bus.publish(message.topic(), message.payload());
+        } else {
+            CompletableFuture<?> room =
+                    bus.publishAccepted(message.topic(), message.payload()).room();
+            pending.room = pending.room == null || pending.room.isDone() ? room : CompletableFuture.allOf(pending.room, room);
+            if (message.kind() == FromHome.Relayed.Kind.AWAITED) {
+                var _ = pending.room.thenRun(() -> transmit(new ToHome.Proceed(message.id())));
+            }
+        }
+    }
+
+    private void end(FromHome.Ended ended) {
+        PendingProgram pending;
+        synchronized (this) {
+            silentTicks = 0;
+            pending = sent.remove(ended.id());
+            freshUntilNanos = ended.outcome() == NotBegun.LATE ? clock.monotonicNanos() : freshUntilNanos;
+        }
+        if (pending == null) {
+            return;
+        }
+        try {
+            ended.calls().forEach(pending.onCall);
+        } finally {
+            if (pending.room == null) {
+                pending.outcome.complete(ended.outcome());
+            } else {
+                var _ = pending.room.thenRun(() -> pending.outcome.complete(ended.outcome()));
+            }
+        }
+    }
+
+    @Override
+    public void broken() {
+        List<PendingProgram> lost;
+        List<PendingProgram> kept;
+        synchronized (this) {
+            brokenNanos = isBroken ? brokenNanos : clock.monotonicNanos();
+            isBroken = true;
+            lost = List.copyOf(sent.sequencedValues());
+            sent.clear();
+            kept = takeUnsent();
+        }
+        lost.forEach(pending -> pending.outcome.complete(new ProgramOutcome.Lost()));
+        kept.forEach(pending -> pending.outcome.complete(NotBegun.UNABLE));
+    }
+}

@@ -1,0 +1,130 @@
+package io.dotkv.redis.forward;
+
+import io.dotkv.bus.Topic;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.redis.session.EndedCall;
+import io.dotkv.redis.session.RemoteClient;
+import io.dotkv.redis.forward.FromHome.Relayed;
+import io.dotkv.redis.forward.ProgramStreams.Sender;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One program of another node's client at the home, and the way back to that node. What cannot wait for room on the
+ * line is dropped. Any thread.
+ */
+final class HostedProgram implements RemoteClient {
+
+    /** After so many bytes of messages, the program waits until the bus of its client's node has room. */
+    private static final long WINDOW_BYTES = 256 << 10;
+
+    private static final long MESSAGE_OVERHEAD_BYTES = 128;
+
+    /**
+     * The program holds its latches meanwhile. If the line is behind after that time, its further messages are dropped.
+     */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final int CALLS_OF_MESSAGE = 128;
+
+    private final long id;
+    private final String node;
+    private final long slowMicros;
+    private final Sender<FromHome> line;
+    private final Scheduler scheduler;
+    private List<EndedCall> calls = new ArrayList<>();
+    private CompletableFuture<Boolean> hasRoom = CompletableFuture.completedFuture(true);
+    private long windowBytes;
+    private volatile boolean hasMonitorGap;
+
+    HostedProgram(long id, String node, long slowMicros, Sender<FromHome> line, Scheduler scheduler) {
+        this.id = id;
+        this.node = node;
+        this.slowMicros = slowMicros;
+        this.line = line;
+        this.scheduler = scheduler;
+    }
+
+    @Override
+    public String node() {
+        return node;
+    }
+
+    @Override
+    public boolean isSlow(long micros) {
+        return slowMicros >= 0 && micros >= slowMicros;
+    }
+
+    @Override
+    public CompletionStage<?> publish(Topic topic, Bytes payload) {
+        CompletableFuture<Boolean> room;
+        boolean waits;
+        synchronized (this) {
+            if (!hasRoom.getNow(true)) {
+                return hasRoom;
+            }
+            windowBytes += MESSAGE_OVERHEAD_BYTES + topic.name().length() + payload.length();
+            waits = windowBytes >= WINDOW_BYTES;
+            if (waits) {
+                windowBytes = 0;
+                hasRoom = new CompletableFuture<>();
+            }
+            room = hasRoom;
+        }
+        if (waits) {
+            Scheduler.Cancellable patience = scheduler.schedule(() -> room.complete(!line.isBehind()), PATIENCE_NANOS);
+            var _ = room.thenRun(patience::cancel);
+        }
+        line.send(new Relayed(id, topic, payload, waits ? Relayed.Kind.AWAITED : Relayed.Kind.PUBLISHED));
+        return room;
+    }
+
+    /** Ends the wait for room. */
+    void proceed(boolean isThereRoom) {
+        CompletableFuture<Boolean> room;
+        synchronized (this) {
+            room = hasRoom;
+        }
+        room.complete(isThereRoom);
+    }
+
+    /** An empty line tells monitors that some are missing. */
+    @Override
+    public void offer(Topic topic, Bytes payload) {
+        if (!line.isBehind()) {
+            line.send(new Relayed(id, topic, payload, Relayed.Kind.NOTIFICATION));
+        } else if (topic.equals(Topic.MONITOR) && !hasMonitorGap) {
+            hasMonitorGap = true;
+            line.send(new Relayed(id, topic, Bytes.EMPTY, Relayed.Kind.NOTIFICATION));
+        }
+    }
+
+    @Override
+    public void ended(EndedCall call) {
+        List<EndedCall> full;
+        synchronized (this) {
+            calls.add(call);
+            if (calls.size() < CALLS_OF_MESSAGE) {
+                return;
+            }
+            full = takeCalls();
+        }
+        if (!line.isBehind()) {
+            line.send(new FromHome.Calls(id, full));
+        }
+    }
+
+    private synchronized List<EndedCall> takeCalls() {
+        List<EndedCall> taken = calls;
+        calls = new ArrayList<>();
+        return taken;
+    }
+
+    void end(ProgramOutcome outcome) {
+        line.send(new FromHome.Ended(id, takeCalls(), outcome));
+    }
+}

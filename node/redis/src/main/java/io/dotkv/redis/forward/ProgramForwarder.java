@@ -1,0 +1,147 @@
+package io.dotkv.redis.forward;
+
+import io.dotkv.bus.Bus;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.session.ClientProgram;
+import io.dotkv.redis.session.ProgramRoute;
+import io.dotkv.redis.session.Session;
+import io.dotkv.redis.forward.ProgramOutcome.NotBegun;
+import io.dotkv.security.Voucher;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the programs of this node's clients to the home. One that has surely not begun there goes to the next home, or
+ * runs at this node. One that may have changed something is never sent again. Any thread.
+ */
+public final class ProgramForwarder implements ProgramRoute {
+
+    /** How often a program is given to a stream at most. That allows one more attempt for each kind of refusal. */
+    private static final int MAX_ATTEMPTS = 4;
+
+    private final ForwardingPorts ports;
+    private final Databases databases;
+    private final ConcurrentHashMap<NodeId, HomeStream> streams = new ConcurrentHashMap<>();
+
+    public ProgramForwarder(ForwardingPorts ports, Databases databases) {
+        this.ports = ports;
+        this.databases = databases;
+    }
+
+    @Override
+    public CompletionStage<Reply> run(
+            Session session, ClientProgram program, boolean writes, Supplier<CompletionStage<Reply>> here) {
+        ports.home().countProgram();
+        NodeId home = otherHome();
+        Bus bus = ports.bus();
+        if (home == null || ForwardingRules.holdsPrograms(session) || (bus != null && bus.isOverloaded())) {
+            return here.get();
+        }
+        List<Request> scripts = ForwardingRules.scriptsOf(program, session.commands());
+        List<Bytes> texts = scripts == null || scripts.isEmpty()
+                ? List.of()
+                : ports.scripts().textsOf(session, scripts);
+        ForwardedProgram packed = pack(session, program);
+        return scripts == null || texts == null || packed == null
+                ? here.get()
+                : new Forwarding(this, session, scripts, texts, writes, here).send(packed, home, 1);
+    }
+
+    /** Null if programs run at this node. */
+    private @Nullable NodeId otherHome() {
+        NodeId home = ports.home().current(databases.settings().level()).orElse(null);
+        return ports.self().equals(home) ? null : home;
+    }
+
+    /** Null if this node cannot vouch for the client. */
+    private @Nullable ForwardedProgram pack(Session session, ClientProgram program) {
+        Voucher user = ports.users().vouchFor(session.context().caller());
+        if (user == null) {
+            return null;
+        }
+        ForwardedProgram.Client client = new ForwardedProgram.Client(
+                user, session.context().peer().get(), session.caller().copies(), session.slowMicros());
+        return new ForwardedProgram(program, ForwardedProgram.Terms.of(databases, ports.bus()), client, List.of());
+    }
+
+    /** The stage completes on the session's scheduler. */
+    private CompletionStage<ProgramOutcome> send(Session session, ForwardedProgram program, NodeId home) {
+        HomeStream stream = streams.get(home);
+        if (stream == null || stream.isOver()) {
+            stream = streams.compute(
+                    home,
+                    (_, old) -> old == null || old.isOver() ? HomeStream.open(home, ports, databases.clock()) : old);
+        }
+        return session.caller().onScheduler(stream.send(program, session::endedAtHome));
+    }
+
+    private CompletionStage<Reply> kill(Session session, Request request, NodeId home) {
+        Reply unreached = Reply.Failed.notApplied("The script runs at node " + home + ", which has not answered.");
+        ForwardedProgram packed = pack(session, new ClientProgram(0, request));
+        return packed == null
+                ? CompletableFuture.completedFuture(unreached)
+                : send(session, packed, home)
+                        .thenApply(outcome -> outcome instanceof ProgramOutcome.Done done ? done.reply() : unreached);
+    }
+
+    /**
+     * The attempts of one program, on the scheduler of its session.
+     *
+     * @param scripts its requests that run a script or function
+     * @param texts those that these requests name by their SHA-1
+     */
+    private record Forwarding(
+            ProgramForwarder forwarder,
+            Session session,
+            List<Request> scripts,
+            List<Bytes> texts,
+            boolean writes,
+            Supplier<CompletionStage<Reply>> here) {
+
+        CompletionStage<Reply> send(ForwardedProgram program, NodeId home, int attempt) {
+            Runnable back = scripts.isEmpty()
+                    ? () -> {}
+                    : forwarder.ports
+                            .scripts()
+                            .left(session, scripts, (killer, request) -> forwarder.kill(killer, request, home));
+            return forwarder.send(session, program, home).thenCompose(outcome -> {
+                back.run();
+                return switch (outcome) {
+                    case ProgramOutcome.Done done -> CompletableFuture.completedFuture(take(done));
+                    case ProgramOutcome.Lost _ when writes -> CompletableFuture.completedFuture(lostAt(home));
+                    case ProgramOutcome.Lost _ -> again(program, home, NotBegun.UNABLE, attempt);
+                    case NotBegun why -> again(program, home, why, attempt);
+                };
+            });
+        }
+
+        private Reply take(ProgramOutcome.Done done) {
+            session.caller().adopt(done.footprint());
+            if (!done.compiled().isEmpty()) {
+                forwarder.ports.scripts().returned(session, scripts, done.compiled());
+            }
+            return done.reply();
+        }
+
+        private CompletionStage<Reply> again(ForwardedProgram program, NodeId tried, NotBegun why, int attempt) {
+            NodeId home = forwarder.otherHome();
+            if (home == null || attempt == MAX_ATTEMPTS || (why == NotBegun.UNABLE && home.equals(tried))) {
+                return here.get();
+            }
+            return send(why == NotBegun.LACKS_SCRIPT ? program.with(texts) : program, home, attempt + 1);
+        }
+
+        private static Reply lostAt(NodeId home) {
+            return Reply.Failed.unknown("The outcome is unknown. The script or transaction was sent"
+                    + " to node " + home + ", which has not answered.");
+        }
+    }
+}

@@ -1,0 +1,202 @@
+package io.dotkv.redis.forward;
+
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.kernel.trace.TraceContext;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.session.ClientProgram;
+import io.dotkv.redis.session.Session;
+import io.dotkv.redis.session.Sessions;
+import io.dotkv.redis.transaction.TransactionCommands;
+import io.dotkv.redis.forward.ProgramStreams.Receiver;
+import io.dotkv.redis.forward.ProgramStreams.Sender;
+import io.dotkv.redis.forward.ProgramOutcome.NotBegun;
+import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.api.RequestContext;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the programs that other nodes send, each in a session of its own and in the name of its user. It does so even if
+ * this node takes another one for the home, and never sends a program on. Any thread.
+ */
+public final class ProgramHost {
+
+    private static final String RPC = "redis";
+
+    /** The memory that a program takes in addition to its requests. */
+    private static final long PROGRAM_BYTES = 4 << 10;
+
+    private final Sessions sessions;
+    private final Databases databases;
+    private final ForwardingPorts ports;
+    private final BooleanSupplier isServing;
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
+    private int running;
+    private boolean isFinishing;
+
+    public ProgramHost(Sessions sessions, ForwardingPorts ports, BooleanSupplier isServing) {
+        this.sessions = sessions;
+        this.databases = sessions.databases();
+        this.ports = ports;
+        this.isServing = isServing;
+    }
+
+    /**
+     * Takes a stream that another node has opened.
+     *
+     * @param node the name of that node
+     * @param peer the caller, as the transport has authenticated it
+     * @param scheduler on which the sessions of the stream's programs run
+     */
+    public Receiver<ToHome> accept(String node, Principal peer, Scheduler scheduler, Sender<FromHome> answers) {
+        return new IncomingStream(node, peer, scheduler, answers);
+    }
+
+    /** Refuses further programs. The future completes when those that have begun are answered. */
+    public CompletableFuture<Void> finish() {
+        synchronized (this) {
+            isFinishing = true;
+            running++;
+        }
+        leave(0);
+        return finished;
+    }
+
+    private synchronized boolean enter(long bytes) {
+        ByteBudget room = databases.room();
+        if (isFinishing || !room.tryTake(bytes)) {
+            return false;
+        }
+        running++;
+        return true;
+    }
+
+    private void leave(long bytes) {
+        databases.room().release(bytes);
+        synchronized (this) {
+            if (--running > 0 || !isFinishing) {
+                return;
+            }
+        }
+        finished.complete(null);
+    }
+
+    /** The programs of one stream. They go on if it breaks. */
+    private final class IncomingStream implements Receiver<ToHome> {
+
+        private final String node;
+        private final Principal peer;
+        private final Scheduler scheduler;
+        private final Sender<FromHome> answers;
+
+        /** On the scheduler. */
+        private final LinkedHashMap<Long, HostedProgram> hostedPrograms = new LinkedHashMap<>();
+
+        private volatile boolean isBroken;
+
+        /** Whether this node served at the last ping. A ping comes shortly before each program. */
+        private volatile boolean wasServing = isServing.getAsBoolean();
+
+        IncomingStream(String node, Principal peer, Scheduler scheduler, Sender<FromHome> answers) {
+            this.node = node;
+            this.peer = peer;
+            this.scheduler = scheduler;
+            this.answers = answers;
+        }
+
+        @Override
+        public void received(ToHome message) {
+            switch (message) {
+                case ToHome.Ping _ -> {
+                    wasServing = isServing.getAsBoolean();
+                    answers.send(new FromHome.Pong(databases.clock().monotonicNanos()));
+                }
+                case ToHome.Run run -> scheduler.execute(() -> begin(run));
+                case ToHome.Proceed(long id) ->
+                    scheduler.execute(() -> {
+                        HostedProgram hostedProgram = hostedPrograms.get(id);
+                        if (hostedProgram != null) {
+                            hostedProgram.proceed(true);
+                        }
+                    });
+            }
+        }
+
+        @Override
+        public void broken() {
+            isBroken = true;
+            scheduler.execute(() -> List.copyOf(hostedPrograms.sequencedValues()).forEach(hostedProgram -> hostedProgram.proceed(false)));
+        }
+
+        private void begin(ToHome.Run run) {
+            ForwardedProgram forwarded = run.program();
+            HostedProgram hostedProgram = new HostedProgram(run.id(), node, forwarded.client().slowMicros(), answers, scheduler);
+            if (databases.clock().monotonicNanos() - run.latestNanos() > 0) {
+                hostedProgram.end(NotBegun.LATE);
+                return;
+            }
+            ClientProgram program = forwarded.program();
+            List<Request> scripts = ForwardingRules.scriptsOf(program, sessions.commands());
+            Session session = scripts == null ? null : sessionFor(forwarded, hostedProgram);
+            if (scripts == null || session == null) {
+                hostedProgram.end(NotBegun.UNABLE);
+                return;
+            }
+            NotBegun refusal = scripts.isEmpty() ? null : ports.scripts().admit(session, scripts, forwarded.scripts());
+            long bytes = PROGRAM_BYTES + program.sizeBytes();
+            if (refusal != null || !enter(bytes)) {
+                hostedProgram.end(Objects.requireNonNullElse(refusal, NotBegun.UNABLE));
+                return;
+            }
+            hostedPrograms.put(run.id(), hostedProgram);
+            var _ = session.caller().guard(() -> run(session, program)).thenAccept(reply -> {
+                hostedPrograms.remove(run.id());
+                hostedProgram.end(new ProgramOutcome.Done(
+                        reply, session.caller().footprint(), ports.scripts().compiledFor(session)));
+                leave(bytes);
+            });
+        }
+
+        /** Null if this node cannot run a program as the node of its client would. */
+        private @Nullable Session sessionFor(ForwardedProgram forwarded, HostedProgram hostedProgram) {
+            int database = forwarded.program().database();
+            if (isBroken
+                    || answers.isBehind()
+                    || !wasServing
+                    || database < 0
+                    || database >= databases.count()
+                    || !forwarded.terms().equals(ForwardedProgram.Terms.of(databases, ports.bus()))) {
+                return null;
+            }
+            ForwardedProgram.Client client = forwarded.client();
+            Principal user = ports.users().admit(peer, client.user());
+            if (user == null) {
+                return null;
+            }
+            Session session = sessions.openFor(
+                    hostedProgram, scheduler, new RequestContext(user, client::address, RPC, RPC, TraceContext.NONE));
+            session.select(database);
+            session.caller().copies(client.copies());
+            return session;
+        }
+
+        private static CompletionStage<Reply> run(Session session, ClientProgram program) {
+            if (program.isTransaction()) {
+                return TransactionCommands.runForwarded(session, program);
+            }
+            Request request = program.requests().getFirst();
+            return session.run(
+                    Objects.requireNonNull(
+                            session.commands().find(request.words().getFirst())),
+                    request);
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.dotkv.redis.forward;
+
+import io.dotkv.kernel.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/** Opens lines to the {@link ProgramHost} of other nodes. A stream delivers its messages in order, or breaks. */
+@FunctionalInterface
+public interface ProgramStreams {
+
+    /** Null if the member takes no programs of this node, as one of another region. Any thread. */
+    @Nullable
+    Sender<ToHome> open(NodeId home, Receiver<FromHome> answers);
+
+    /** The sending end of a stream. Any thread. */
+    interface Sender<T> {
+
+        /** Does nothing if the stream has broken. */
+        void send(T message);
+
+        /** Whether many bytes wait to be sent. */
+        boolean isBehind();
+
+        /** Breaks the stream. */
+        void close();
+    }
+
+    /** The receiving end of a stream. It is called on one thread at a time, and must not block. */
+    interface Receiver<T> {
+
+        void received(T message);
+
+        void broken();
+    }
+}

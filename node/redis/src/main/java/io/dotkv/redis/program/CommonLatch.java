@@ -1,0 +1,61 @@
+package io.dotkv.redis.program;
+
+import io.dotkv.commands.LatchRequest;
+import io.dotkv.commands.LatchRequest.Action;
+import io.dotkv.commands.LatchRequest.Target;
+import io.dotkv.kernel.Key;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The turn of one script among those that may deadlock over keys that they do not name. They all take one common latch
+ * before any other. The turn only makes deadlocks rare, so a script does not wait long for it, and does not renew it.
+ */
+final class CommonLatch {
+
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Key key;
+    private long patienceNanos;
+    private boolean isHeld;
+    private boolean isOver;
+
+    /** @param key any that the script's user may use */
+    CommonLatch(Key key, long nowNanos) {
+        this.key = key;
+        this.patienceNanos = nowNanos + PATIENCE_NANOS;
+    }
+
+    ProgramEffect take() {
+        return new ProgramEffect.AcquireCommonLatch(new LatchRequest(Action.ACQUIRE, Target.COMMON, key));
+    }
+
+    /** When the script goes on without its turn. */
+    long alarmNanos() {
+        return patienceNanos;
+    }
+
+    /** Returns whether the script has waited until now. */
+    boolean stopWaiting() {
+        boolean hasWaited = patienceNanos != ProgramRun.NEVER;
+        patienceNanos = ProgramRun.NEVER;
+        return hasWaited;
+    }
+
+    List<ProgramEffect> taken() {
+        isHeld = true;
+        return releaseIfDue();
+    }
+
+    /** The script takes no further latches. */
+    List<ProgramEffect> end() {
+        isOver = true;
+        return releaseIfDue();
+    }
+
+    private List<ProgramEffect> releaseIfDue() {
+        return isHeld && isOver
+                ? List.of(new ProgramEffect.Release(List.of(new LatchRequest(Action.RELEASE, Target.COMMON, key))))
+                : List.of();
+    }
+}

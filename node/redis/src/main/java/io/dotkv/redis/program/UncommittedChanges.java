@@ -1,0 +1,123 @@
+package io.dotkv.redis.program;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Removal;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Key;
+import io.dotkv.replication.api.CommitMode;
+import io.dotkv.replication.api.StagedWrites;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The changes of a program that are not durable yet, and the announcements that wait for them. */
+final class UncommittedChanges {
+
+    private static final long MAX_HELD_BYTES = 1 << 20;
+
+    private final CommitMode mode;
+
+    /** The keys with staged changes other than postponed removals. */
+    private final Set<Key> written = new HashSet<>();
+
+    private final List<Planned> planned = new ArrayList<>();
+    private List<Announcement> announcements = new ArrayList<>();
+    private StagedWrites staged;
+    private long heldBytes;
+    private int copies = Integer.MAX_VALUE;
+
+    /** A postponed removal, and the index of its announcement. */
+    private record Planned(int index, Key key, Removal removal) {}
+
+    UncommittedChanges(CommitMode mode) {
+        this.mode = mode;
+        this.staged = new StagedWrites(mode);
+    }
+
+
+    StagedWrites staged() {
+        return staged;
+    }
+
+    boolean hasRoomForAnnouncements() {
+        return heldBytes < (staged.isAtomic() ? StagedWrites.MAX_ATOMIC_BYTES : MAX_HELD_BYTES);
+    }
+
+    /** Whether a change of one of these keys could survive a fault without the staged change of another key. */
+    boolean canBeOvertakenBy(List<Command> commands) {
+        if (!staged.isOrdered()) {
+            for (Command command : commands) {
+                if (written.size() > (written.contains(command.key()) ? 1 : 0)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    void holdBack(Announcement announcement, long sizeBytes) {
+        announcements.add(announcement);
+        heldBytes += sizeBytes;
+    }
+
+    /** Holds back what listeners and blocked clients hear of a command. */
+    void executed(Command command, Executed executed, @Nullable String origin) {
+        if (executed.effect() != Executed.Effect.NONE) {
+            written.add(command.key());
+            // A change that was not staged has its copies already.
+            copies = executed.copies() == 0 ? copies : Math.min(copies, executed.copies());
+            holdBack(command, executed, origin);
+        }
+    }
+
+    /** The same for a postponed removal. */
+    void planned(Command command, Removal removal, @Nullable String origin) {
+        planned.add(new Planned(announcements.size(), command.key(), removal));
+        holdBack(command, removal.executed(), origin);
+    }
+
+    private void holdBack(Command command, Executed executed, @Nullable String origin) {
+        holdBack(
+                new Announcement.Change(command, executed, origin),
+                command.sizeBytes() + Reply.weightBytes(executed.reply()));
+    }
+
+    /** Takes out the staged changes, and keeps their announcements. Null if there are no changes. */
+    @Nullable
+    ProgramEffect commit(long instantMillis) {
+        written.clear();
+        if (staged.all().isEmpty()) {
+            return null;
+        }
+        ProgramEffect commit = new ProgramEffect.Commit(staged, instantMillis);
+        staged = new StagedWrites(mode);
+        return commit;
+    }
+
+    void committed(int confirmedCopies) {
+        copies = Math.min(copies, confirmedCopies);
+    }
+
+    /**
+     * Takes out the announcements, after the commit. Null if there are none.
+     *
+     * @param givenUp the removals that were not carried out, of which nobody hears
+     */
+    @Nullable
+    ProgramEffect announce(PostponedRemovals givenUp) {
+        for (Planned each : planned.reversed()) {
+            if (givenUp.has(each.key, each.removal)) {
+                announcements.remove(each.index);
+            }
+        }
+        ProgramEffect announce = announcements.isEmpty() ? null : new ProgramEffect.Announce(announcements, copies);
+        planned.clear();
+        announcements = new ArrayList<>();
+        heldBytes = 0;
+        copies = Integer.MAX_VALUE;
+        return announce;
+    }
+}

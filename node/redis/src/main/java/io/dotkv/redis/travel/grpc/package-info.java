@@ -1,5 +1,0 @@
-/** The lines of travelling programs, as streams of {@code ProgramService}. */
-@NullMarked
-package io.dotkv.redis.travel.grpc;
-
-import org.jspecify.annotations.NullMarked;

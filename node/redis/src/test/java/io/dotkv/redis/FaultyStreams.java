@@ -1,0 +1,121 @@
+package io.dotkv.redis;
+
+import io.dotkv.kernel.NodeId;
+import io.dotkv.redis.forward.FromHome;
+import io.dotkv.redis.forward.ProgramStreams;
+import io.dotkv.redis.forward.ToHome;
+import io.dotkv.replication.api.CommandHome;
+import io.dotkv.replication.api.Consistency;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The way of one node's programs to their homes. It notes what it carries, and fails as a test tells it to. */
+public final class FaultyStreams implements ProgramStreams, CommandHome {
+
+    private final ProgramStreams lines;
+    private final CommandHome home;
+    private final List<String> sentTo = new ArrayList<>();
+    private final List<Runnable> held = new ArrayList<>();
+    private final List<Runnable> breaks = new ArrayList<>();
+    private Predicate<Object> isHeld = _ -> false;
+    private @Nullable NodeId next;
+    private int counted;
+
+    FaultyStreams(ProgramStreams lines, CommandHome home) {
+        this.lines = lines;
+        this.home = home;
+    }
+
+    /** The home of each program that was sent. */
+    public List<String> sentTo() {
+        return sentTo;
+    }
+
+    /** How many programs count for the choice of the home. */
+    public int counted() {
+        return counted;
+    }
+
+    /** From now on, the chosen messages of both directions wait for {@link #release}. */
+    public void hold(Predicate<Object> chosen) {
+        isHeld = chosen;
+    }
+
+    public void release() {
+        isHeld = _ -> false;
+        List.copyOf(held).forEach(Runnable::run);
+        held.clear();
+    }
+
+    public void breakAll() {
+        breaks.forEach(Runnable::run);
+        breaks.clear();
+    }
+
+    /** From now on the node finds all other members silent, and takes this one for the home. */
+    public void passOverTo(String member) {
+        next = new NodeId(member);
+    }
+
+    @Override
+    public Sender<ToHome> open(NodeId member, Receiver<FromHome> answers) {
+        Sender<ToHome> outlet = Objects.requireNonNull(lines.open(member, new Receiver<>() {
+            @Override
+            public void received(FromHome message) {
+                pass(message, () -> answers.received(message));
+            }
+
+            @Override
+            public void broken() {
+                answers.broken();
+            }
+        }));
+        breaks.add(outlet::close);
+        return new Sender<>() {
+            @Override
+            public void send(ToHome message) {
+                if (message instanceof ToHome.Run) {
+                    sentTo.add(member.name());
+                }
+                pass(message, () -> outlet.send(message));
+            }
+
+            @Override
+            public boolean isBehind() {
+                return outlet.isBehind();
+            }
+
+            @Override
+            public void close() {
+                outlet.close();
+            }
+        };
+    }
+
+    private void pass(Object message, Runnable delivery) {
+        if (isHeld.test(message)) {
+            held.add(delivery);
+        } else {
+            delivery.run();
+        }
+    }
+
+    @Override
+    public Optional<NodeId> current(Consistency level) {
+        return next == null ? home.current(level) : Optional.of(next);
+    }
+
+    @Override
+    public boolean responds(NodeId member) {
+        return next == null ? home.responds(member) : member.equals(next);
+    }
+
+    @Override
+    public void countProgram() {
+        counted++;
+    }
+}

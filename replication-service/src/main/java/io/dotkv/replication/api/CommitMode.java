@@ -1,0 +1,13 @@
+package io.dotkv.replication.api;
+
+/** When the changes of a program become durable, and what a fault leaves of them. */
+public enum CommitMode {
+    /** Each step waits for its own changes. A fault can leave the first steps. */
+    EACH_STEP,
+    /** All changes are committed at the end, each by its replica. A fault can leave any of them. */
+    TRANSACTION,
+    /** As {@link #TRANSACTION}, but removals come after all other changes, so a fault loses no element that is moved. */
+    SCRIPT,
+    /** The home commits all changes in one batch. A fault before that undoes them. */
+    ATOMIC
+}

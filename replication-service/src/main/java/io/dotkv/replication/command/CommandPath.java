@@ -1,0 +1,117 @@
+package io.dotkv.replication.command;
+
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.RunCommands;
+import io.dotkv.replication.api.StagedWrites;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.storage.api.Requests;
+import java.util.List;
+
+/**
+ * The way that a {@link RunCommands} takes to its replicas, and the way that its changes take from there to the other
+ * replicas. Both are chosen only here. {@code docs/internals/commands.md} describes all paths.
+ */
+sealed interface CommandPath {
+    /** One call to the storage in this process, by a {@link DirectStep}. */
+    record Direct() implements CommandPath {}
+
+    /**
+     * One call after the other, by a {@link CommandCoordination}.
+     *
+     * @param required as for a {@link CommandSequence}
+     */
+    record Sequence(int required) implements CommandPath {}
+
+    /**
+     * Several shards side by side, by a {@link SplitPipeline}.
+     *
+     * @param shards where each of the first commands runs
+     */
+    record Split(List<TopologyTargets.Shard> shards) implements CommandPath {}
+
+    /** Requests that wait for their latches, replica by replica in an order that all nodes share. */
+    record LatchesInOrder() implements CommandPath {}
+
+    /** Requests on latches that never wait, at all their replicas side by side. */
+    record LatchesSideBySide() implements CommandPath {}
+
+    /** How the changes that one call has made reach the other replicas. */
+    enum Delivery {
+        /** Not yet. They wait in their {@link StagedWrites} for the commit of their program. */
+        AT_COMMIT,
+        /** Not at all, because the cluster has one node. */
+        NONE,
+        /** By an {@link EarlySpread}, while the own replica makes the one change durable. */
+        EARLY,
+        /** In one call to each replica, when they are durable. */
+        PACKED,
+        /** Each by itself, when it is durable. */
+        EACH
+    }
+
+    /** @param maySkipAdmission whether the operation is of a program that is admitted, and has no stray latches */
+    static CommandPath of(RunCommands operation, TopologyTargets targets, boolean maySkipAdmission) {
+        List<? extends KeyRequest> requests = operation.requests();
+        if (maySkipAdmission && isDirect(operation, targets)) {
+            return new Direct();
+        } else if (requests.size() == 1) {
+            return new Sequence(1);
+        } else if (requests.getFirst() instanceof LatchRequest first) {
+            if (targets.isSingleNode() || targets.hasHome()) {
+                return new Sequence(requests.size());
+            }
+            return first.action() == LatchRequest.Action.ACQUIRE ? new LatchesInOrder() : new LatchesSideBySide();
+        } else if (targets.hasHome() || targets.isSingleShard() || operation.mayBeRetry()) {
+            return new Sequence(1);
+        }
+        // The latches of a split cost a round trip, which two commands do not win back.
+        List<TopologyTargets.Shard> shards = CommandSplit.placesOfFirst(requests, targets::shardOf);
+        return shards.size() > 2 && !shards.stream().allMatch(shards.getFirst()::equals)
+                ? new Split(shards)
+                : new Sequence(1);
+    }
+
+    /** Whether the requests stage atomic writes or keep latches, and the own storage can run them at once. */
+    private static boolean isDirect(RunCommands operation, TopologyTargets targets) {
+        List<ReplicaClient> order = targets.topology().homeOrder(operation.level());
+        if (order.isEmpty()
+                || !order.getFirst().isOwn()
+                || !order.getFirst().storage().isInProcess()) {
+            return false;
+        }
+        NodeId own = order.getFirst().node();
+        StagedWrites staged = operation.staged();
+        if (staged == null) {
+            return operation.requests().getFirst() instanceof LatchRequest && operation.isFollowUp();
+        }
+        NodeId origin = staged.onlyOrigin();
+        if (!staged.isAtomic() || !(origin == null ? targets.takesPrograms(own) : origin.equals(own))) {
+            return false;
+        }
+        for (KeyRequest command : operation.requests()) {
+            PartitionId partition = targets.partitionOf(command.key());
+            if (targets.tooFew(partition, command) != null || targets.mayLag(partition, own)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The changes of a pipeline wait for the own disk, so that a crash leaves no later command without an earlier one. */
+    static Delivery deliveryOf(CommandSequence sequence, CommandEffect.Execute call, CommandTargets targets) {
+        RunCommands operation = sequence.operation();
+        if (sequence.isDeferred()) {
+            return Delivery.AT_COMMIT;
+        } else if (targets.isSingleNode()) {
+            return Delivery.NONE;
+        } else if (operation.requests().size() == 1
+                && operation.holder() == 0
+                && call.mode().retries() == Requests.Execute.Retries.NONE) {
+            return Delivery.EARLY;
+        }
+        return targets.hasHome() ? Delivery.PACKED : Delivery.EACH;
+    }
+}

@@ -1,0 +1,695 @@
+package io.dotkv.simulation.scenario;
+
+import static io.dotkv.simulation.SimulatedCluster.MILLI;
+import static io.dotkv.simulation.SimulatedCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Lists;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.kernel.trace.TraceContext;
+import io.dotkv.redis.database.Database;
+import io.dotkv.redis.database.DatabaseSettings;
+import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.database.KeyProgram;
+import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.Requester;
+import io.dotkv.redis.database.Scope;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.StagedWrites;
+import io.dotkv.replication.local.LocalClientApi;
+import io.dotkv.simulation.ScriptedNode;
+import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.TamperedStorage;
+import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.simulation.machine.SimulatedDisk;
+import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.PullMessage;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.StorageCall;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.ForwardingEngine;
+import io.dotkv.storage.local.StorageSettings;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Scripts and pipelines where commands have a home, which is n1. Each of the four partitions has its own shard. */
+@Tag("simulation")
+class AtomicProgramsTest {
+    private static final List<String> KEYS = List.of("a", "b", "c", "d", "e", "f", "g", "h");
+
+    /** The kind of engine key under which the rollback log lies. */
+    private static final byte ROLLBACK_KIND = 21;
+
+    /** A rule that is broken, which the test of that rule has to notice. */
+    enum Planted {
+        NOTHING,
+        /** The entries of the rollback log do not reach the disk. */
+        NO_ROLLBACK_LOG,
+        /** The home does not hold a program back until a second replica has it. */
+        NO_HOLDING_BACK,
+        /** A replica gets the writes of a program one by one. */
+        NOT_PACKED,
+        /** The joined deltas of a program no longer name the values that they replace. */
+        JOIN_LOSES_CONTEXTS,
+        /** Odd and even partitions have a journal each. */
+        TWO_JOURNALS
+    }
+
+    private Planted planted = Planted.NOTHING;
+    private boolean losesPackedCalls;
+    private boolean homeLacksElements;
+
+    /** How many more syncs reach a disk. */
+    private int syncsLeft = Integer.MAX_VALUE;
+
+    /** Pulls and single writes of n1 reach others only for this partition, if there is one. */
+    private @Nullable PartitionId onlyPartition;
+
+    private int syncs;
+    private int applies;
+    private int deltas;
+    private int remoteCalls;
+
+    @SuppressWarnings("NullAway.Init") // Each test starts its own.
+    private SimulatedCluster c;
+
+    private void start(SimulatedCluster.Setup setup) {
+        c = SimulatedCluster.of(setup.with(StorageSettings.defaults(StorageSettings.Durability.SYNC, 16))
+                .with(new FaultHooks() {
+                    @Override
+                    public Engine engine(NodeId node, Engine real) {
+                        return counting(real);
+                    }
+
+                    @Override
+                    public Storage client(NodeId caller, NodeId node, Storage real) {
+                        return caller.equals(node) ? own(real) : remote(node, real);
+                    }
+                }));
+        KEYS.forEach(c::commanded);
+        c.pass(35 * SECOND);
+    }
+
+    private Engine counting(Engine real) {
+        return new ForwardingEngine(real) {
+            @Override
+            public void write(Batch batch, boolean sync) {
+                syncs += sync ? 1 : 0;
+                List<Batch> parts = switch (planted) {
+                    case NO_ROLLBACK_LOG -> List.of(putting(batch, key -> key[2] != ROLLBACK_KIND));
+                    case TWO_JOURNALS ->
+                        List.of(putting(batch, key -> key[1] % 2 == 0), putting(batch, key -> key[1] % 2 != 0));
+                    default -> List.of(batch);
+                };
+                for (Batch part : parts) {
+                    if (syncsLeft > 0) {
+                        syncsLeft -= sync ? 1 : 0;
+                        super.write(part, sync);
+                    }
+                }
+            }
+        };
+    }
+
+    private static Engine.Batch putting(Engine.Batch batch, Predicate<byte[]> keys) {
+        Engine.Batch rest = new Engine.Batch();
+        batch.applyTo(new Engine.Changes() {
+            @Override
+            public void put(byte[] key, byte[] value) {
+                if (keys.test(key)) {
+                    rest.put(key, value);
+                }
+            }
+
+            @Override
+            public void delete(byte[] key) {
+                rest.delete(key);
+            }
+
+            @Override
+            public void deleteRange(byte[] from, byte[] to) {
+                rest.deleteRange(from, to);
+            }
+        });
+        return rest;
+    }
+
+        private Storage own(Storage real) {
+            return new TamperedStorage(real)
+                    .on(Requests.Execute.class, call -> {
+                        KeyRequest first = call.requests().getFirst();
+                        return homeLacksElements && first.writes() && first.key().equals(Key.of("h"))
+                                ? CompletableFuture.completedFuture(
+                                        Outcome.refused(new Refusal(Refusal.Reason.NOT_VOTING, 0, "it lacks elements")
+                                                .because(Refusal.Cause.MAY_LACK_ELEMENTS)))
+                                : real.call(call);
+                    })
+                    .on(HomeCall.Commit.class, call -> real.call(new HomeCall.Commit(
+                            call.placement(), call.holder(), call.program(), call.writes(),
+                            call.holdsBack() && planted != Planted.NO_HOLDING_BACK, call.deadlineNanos())));
+        }
+
+    private Storage remote(NodeId node, Storage real) {
+        return new TamperedStorage(real) {
+            @Override
+            public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
+                remoteCalls += call instanceof Requests.Apply
+                                || call instanceof Requests.ApplyAll
+                                || call instanceof Requests.Execute
+ || call instanceof HomeCall
+                        ? 1
+                        : 0;
+                if (call instanceof Requests.ApplyAll packed) {
+                    return packed.answeredBy(applyAll(packed, real));
+                }
+                applies += call instanceof Requests.Apply ? 1 : 0;
+                return real.call(call);
+            }
+
+            @Override
+            public CompletionStage<Outcome<Integer>> pull(
+                    Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
+                return real.pull(
+                        request,
+                        message -> !node.name().equals("n1")
+                                        || onlyPartition == null
+                                        || message.partition().equals(onlyPartition)
+                                ? taker.apply(message)
+                                : CompletableFuture.completedFuture(true));
+            }
+        };
+    }
+
+    private CompletionStage<Outcome<Confirmation>> applyAll(Requests.ApplyAll call, Storage real) {
+        applies++;
+        deltas += call.writes().all().size();
+        if (planted == Planted.NOT_PACKED) {
+            var _ = real.call(
+                    new Requests.Apply(call.placement(), call.writes().first().delta(), "", call.deadlineNanos()));
+        }
+        if (planted == Planted.JOIN_LOSES_CONTEXTS) {
+            List<PackedWrites.Write> bare = call.writes().all().stream()
+                    .map(PackedWrites.Write::delta)
+                    .map(delta -> new Delta(delta.key(), delta.leaves(), DotSet.of(delta.events()), delta.events()))
+                    .map(delta -> new PackedWrites.Write(delta, ""))
+                    .toList();
+            return real.call(new Requests.ApplyAll(call.placement(), new PackedWrites(bare), call.deadlineNanos()));
+        }
+        return losesPackedCalls ? CompletableFuture.completedFuture(Outcome.unknown("it was lost")) : real.call(call);
+    }
+
+    @Test
+    void aJobCostsOneCallToEachReplicaAndOneSyncOfEachDiskForEachScript() {
+        start(SimulatedCluster.Setup.of(3));
+        runJob();
+
+        assertThat(applies).isEqualTo(4);
+        assertThat(deltas / 2).isLessThanOrEqualTo(15);
+        assertThat(2 * remoteCalls).as("messages").isLessThanOrEqualTo(12);
+        assertThat(syncs).isEqualTo(6);
+    }
+
+    @Test
+    void aJobCostsASingleNodeTwoSyncs() {
+        start(SimulatedCluster.Setup.of(1));
+        runJob();
+
+        assertThat(syncs).isEqualTo(2);
+    }
+
+    /** Two scripts with 31 calls and 19 writes, as BullMQ has them. Their steps must not need the node's admission. */
+    private void runJob() {
+        List<String> adding = List.of(
+                "incr id",
+                "hget meta size",
+                "exists job",
+                "hset job data d",
+                "xadd events * event added",
+                "hmget meta paused limit",
+                "lpush wait job",
+                "zadd marker 0 0",
+                "xadd events * event waiting",
+                "set lock token",
+                "rpop wait",
+                "lpush active job");
+        List<String> finishing = List.of(
+                "exists job",
+                "get lock",
+                "del lock",
+                "srem stalled job",
+                "hmget job parent key",
+                "lrem active -1 job",
+                "hincrby job attempts 1",
+                "zadd done 1 job",
+                "hset job result r",
+                "hset job finished 1",
+                "xadd events * event completed",
+                "zadd marker 0 1",
+                "hget meta size",
+                "zrange delayed 0 0",
+                "llen active",
+                "zpopmin marker",
+                "hincrby meta count 1",
+                "llen wait",
+                "xadd events * event drained");
+        c.commanded("id", "meta", "job", "events", "wait", "active", "marker", "lock", "done");
+        Client client = new Client("n1");
+        syncs = applies = deltas = remoteCalls = 0;
+        for (List<String> lines : List.of(adding, finishing)) {
+            Reply reply = c.await(client.script(List.of("wait", "active", "events"), keyspace -> {
+                c.node("n1").replication().limitRequests(0);
+                return call(keyspace, lines);
+            }));
+            assertThat(reply).isNotInstanceOf(Reply.Failed.class);
+            c.node("n1").replication().limitRequests(100);
+        }
+        c.pass(5 * MILLI);
+    }
+
+    @Test
+    void aPipelineOfAnotherNodeIsOneCallToTheHomeAndOneToTheThirdReplica() {
+        start(SimulatedCluster.Setup.of(3));
+        Client client = new Client("n2");
+        syncs = remoteCalls = 0;
+
+        List<Reply> replies = c.await(client.pipeline(Stream.of(List.of("get a"), each("incr KEY"), each("get KEY"))
+                .flatMap(List::stream)
+                .toList()));
+        c.pass(5 * MILLI);
+
+        assertThat(replies.subList(1 + KEYS.size(), replies.size())).containsOnly(Reply.text("1"));
+        assertThat(remoteCalls).isEqualTo(2);
+        assertThat(syncs).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "NO_ROLLBACK_LOG"})
+    void aCrashUndoesTheWritesOfAnOpenScriptThatOtherBatchesHaveTakenToTheDisk(Planted fault) {
+        start(SimulatedCluster.Setup.of(3));
+        planted = fault;
+        run("n1", each("set KEY old"));
+        var _ = paused("n1", each("set KEY new").subList(0, 4));
+        c.node("n1").kill();
+        c.node("n1").start();
+        c.settle();
+
+        assertThat(Set.copyOf(run("n2", each("get KEY")))).hasSize(fault == Planted.NOTHING ? 1 : 2);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "JOIN_LOSES_CONTEXTS"})
+    void theJoinedDeltasOfAScriptDoWhatItsWritesDid(Planted fault) {
+        start(SimulatedCluster.Setup.of(3));
+        run("n1", each("set KEY old"));
+        planted = fault;
+
+        c.await(new Client("n1")
+                .script(KEYS, keyspace -> call(keyspace, List.of("set a 1", "set a 2", "set b 1", "del b"))));
+
+        c.pass(5 * MILLI);
+        ScriptedNode replica = c.node("n3");
+        assertThat(replica.has("a").equals(List.of("2")) && replica.has("b").isEmpty())
+                .isEqualTo(fault == Planted.NOTHING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NOTHING, true", "NOTHING, false", "TWO_JOURNALS, true", "TWO_JOURNALS, false"})
+    void aCrashAfterOneSyncLeavesAllOfAScriptOrPipeline(Planted fault, boolean isScript) {
+        start(SimulatedCluster.Setup.of(1).withDataLoss());
+        run("n1", each("set KEY old"));
+        planted = fault;
+        syncsLeft = 1;
+        Client client = new Client("n1");
+
+        c.await(
+                isScript
+                        ? client.script(KEYS, keyspace -> call(keyspace, each("set KEY new")))
+                                .thenApply(List::of)
+                        : client.pipeline(each("set KEY new")));
+        c.node("n1").restart(_ -> syncsLeft = Integer.MAX_VALUE);
+
+        assertThat(Set.copyOf(run("n1", each("get KEY")))).hasSize(fault == Planted.NOTHING ? 1 : 2);
+    }
+
+    @Test
+    void aReadAtTheHomeWaitsForAWriteThatOtherReplicasShowAlready() {
+        start(SimulatedCluster.Setup.of(3));
+        run("n1", List.of("set a old"));
+        c.node("n1").machine().disk().slowDown(500 * MILLI);
+        CompletableFuture<?> write =
+                new Client("n1").pipeline(List.of("set a new")).toCompletableFuture();
+        c.pass(20 * MILLI);
+        assertThat(c.node("n2").has("a")).containsExactly("new");
+        assertThat(write).isNotDone();
+
+        assertThat(run("n1", List.of("get a"))).containsExactly(Reply.text("new"));
+    }
+
+    /** The delete lies behind the gap that the undone events leave in the clock, and only n1 has it. */
+    @Test
+    void aDeleteStaysWhenACrashUndoesAnEarlierScriptInItsPartition() {
+        start(SimulatedCluster.Setup.of(3));
+        var _ = paused("n1", each("set KEY new"));
+        c.node("n1").put("deleted", "v");
+        c.cut("n1", "n2", "n3");
+        c.node("n1").at(Consistency.ONE).delete("deleted");
+        c.node("n1").kill();
+        c.heal();
+        c.node("n1").start();
+        c.settle();
+
+        c.assertEverywhere("deleted");
+        c.close();
+    }
+
+    @Test
+    void aDiskThatHasLostTheCommitGetsTheWholeScriptBack() {
+        start(SimulatedCluster.Setup.of(3).withDataLoss());
+        run("n1", each("set KEY old"));
+        Paused script = paused("n1", each("set KEY new"));
+        SimulatedDisk.Copy copy = c.node("n1").machine().disk().copy();
+        assertThat(script.finish()).isEqualTo(Reply.OK);
+
+        c.node("n1").restart(disk -> disk.putBack(copy));
+        c.settle();
+
+        KEYS.forEach(key -> c.assertEverywhere(key, "new"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2"})
+    void largeCollectionsAreAsBeforeWhenTheCoordinatorOfTheirScriptDies(String coordinator) {
+        start(SimulatedCluster.Setup.of(3));
+        String many = IntStream.range(0, 300).mapToObj(Integer::toString).collect(Collectors.joining(" "));
+        run(
+                "n1",
+                List.of(
+                        "rpush a " + many,
+                        "sadd b " + many,
+                        "zadd c " + many,
+                        "hset d " + many,
+                        "incr e",
+                        "xadd f 1-1 x y"));
+        List<String> reads = List.of(
+                "lrange a 0 -1",
+                "llen a",
+                "scard b",
+                "sismember b 7",
+                "zrange c 0 -1",
+                "zrank c 9",
+                "hlen d",
+                "pttl d",
+                "get e",
+                "xrange f - +",
+                "exists g");
+        List<Reply> before = run("n1", reads);
+        var _ = paused(
+                coordinator,
+                List.of(
+                        "lpop a 20",
+                        "lpush a x",
+                        "del b",
+                        "sadd b 7 x",
+                        "zrem c 1 3",
+                        "zadd c -1 299",
+                        "pexpire d 9000",
+                        "hdel d 0",
+                        "incr e",
+                        "xadd f 2-1 x z",
+                        "sadd g " + many));
+        c.node(coordinator).kill();
+        c.node(coordinator).start();
+        c.pass(10 * SECOND);
+        c.settle();
+
+        assertThat(run("n1", reads)).isEqualTo(before);
+        assertThat(run("n1", List.of("xadd f 1-2 x y"))).containsExactly(Reply.text("1-2"));
+        c.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "NO_HOLDING_BACK", "NOT_PACKED"})
+    void noPartOfAScriptLeavesTheHomeBeforeASecondReplicaHasAllOfIt(Planted fault) {
+        start(SimulatedCluster.Setup.of(3).withDataLoss());
+        run("n1", each("set KEY 0"));
+        planted = fault;
+        losesPackedCalls = true;
+        onlyPartition = c.partitionOf("a");
+        assertThat(paused("n1", each("incr KEY")).finish()).asString().contains("UNKNOWN");
+        var _ = new Client("n1").pipeline(List.of("incr b"));
+        var _ = c.node("n1")
+                .replication()
+                .read(new Operation.Read(
+                        Key.of("c"), Consistency.ALL, c.node("n1").deadlineNanos()));
+        c.pass(20 * SECOND);
+        c.node("n1").restart(_ -> {});
+        c.pass(20 * SECOND);
+
+        onlyPartition = null;
+        c.node("n1").restart(SimulatedDisk::lose);
+        c.settle();
+
+        assertThat(Set.copyOf(run("n2", each("get KEY"))).equals(Set.of(Reply.text("0"))))
+                .isEqualTo(fault == Planted.NOTHING);
+    }
+
+    @Test
+    void aHomeThatRestartsSendsItsLastScriptAgain() {
+        start(SimulatedCluster.Setup.of(3).withDataLoss());
+        losesPackedCalls = true;
+        assertThat(paused("n1", each("set KEY new")).finish()).asString().contains("UNKNOWN");
+        c.node("n1").kill();
+        losesPackedCalls = false;
+        onlyPartition = c.partitionOf("a");
+        c.node("n1").start();
+        c.pass(5 * SECOND);
+
+        KEYS.forEach(key -> c.assertEverywhere(key, "new"));
+    }
+
+    @Test
+    void aSlowScriptHoldsUpOnlyThoseWhoUseItsKeysAndSurvivesAPause() {
+        start(SimulatedCluster.Setup.of(3));
+        Paused script = paused("n1", each("set KEY new").subList(0, 4));
+        CompletableFuture<?> read = c.node("n1")
+                .replication()
+                .read(new Operation.Read(
+                        Key.of("a"), Consistency.ALL, c.node("n1").deadlineNanos()))
+                .toCompletableFuture();
+
+        assertThat(paused("n2", each("set KEY new").subList(4, 8)).finish()).isEqualTo(Reply.OK);
+        c.node("n1").put("other", "v");
+        assertThat(read).isNotDone();
+        c.node("n1").pause(4 * SECOND);
+        c.pass(8 * SECOND);
+
+        assertThat(script.finish()).isEqualTo(Reply.OK);
+        c.settle();
+        KEYS.forEach(key -> c.assertEverywhere(key, "new"));
+    }
+
+    @Test
+    void aScriptThatLosesItsQuorumInTheMiddleIsUndone() {
+        start(SimulatedCluster.Setup.of(3));
+        Paused script = paused("n1", each("set KEY new"));
+        c.node("n2").kill();
+        c.node("n3").kill();
+        c.pass(SECOND);
+
+        assertThat(script.finish()).asString().contains("TRYAGAIN");
+        c.nodes().forEach(ScriptedNode::start);
+        c.settle();
+        KEYS.forEach(key -> c.assertEverywhere(key));
+    }
+
+    @Test
+    void ofTwoWritersInADeadlockOneIsUndoneAndRunsAgain() {
+        start(SimulatedCluster.Setup.of(3));
+        List<CompletionStage<Reply>> scripts = List.of(
+                new Client("n2").script(List.of("a"), keyspace -> call(keyspace, each("incr KEY"))),
+                new Client("n3")
+                        .script(
+                                List.of("h"),
+                                keyspace -> call(keyspace, each("incr KEY").reversed())));
+
+        assertThat(scripts.stream().map(c::await)).containsExactlyInAnyOrder(Reply.of(1), Reply.of(2));
+        assertThat(run("n1", each("get KEY"))).containsOnly(Reply.text("2"));
+        c.close();
+    }
+
+    @Test
+    void aScriptThatItsReplicaCannotFinishRunsAgainAtAnother() {
+        start(SimulatedCluster.Setup.of(3));
+        homeLacksElements = true;
+
+        assertThat(c.await(new Client("n1").script(KEYS, keyspace -> call(keyspace, each("incr KEY")))))
+                .isEqualTo(Reply.of(1));
+        c.settle();
+        assertThat(run("n1", each("get KEY"))).containsOnly(Reply.text("1"));
+        c.close();
+    }
+
+    @Test
+    void aScriptBeyondTheLimitIsCommittedInPartsInTheirOrder() {
+        start(SimulatedCluster.Setup.of(1));
+        String half = "v".repeat(1 << 19);
+        List<String> lines = new ArrayList<>(List.of("set a first"));
+        lines.addAll(Collections.nCopies((int) (StagedWrites.MAX_ATOMIC_BYTES / half.length() / 2), "set b " + half));
+        lines.add("set c last");
+        var _ = paused("n1", lines);
+        c.node("n1").restart(_ -> {});
+
+        assertThat(run("n1", List.of("get a", "get c"))).containsExactly(Reply.text("first"), Reply.NIL);
+    }
+
+    /** The record of the first script is obsolete but still on the disk, and the last script has its first key. */
+    @Test
+    void scriptsThatACrashLeavesWithACommonKeyAllEnd() {
+        start(SimulatedCluster.Setup.of(3));
+        Paused first = new Paused("n1", List.of("set a 1", "set b 1"));
+        c.pass(MILLI);
+        Paused other = new Paused("n1", List.of("set g 1", "set h 1"));
+        c.pass(MILLI);
+        Paused third = new Paused("n1", List.of("set e 1", "set f 1"));
+        c.pass(100 * MILLI);
+        List.of(first, other, third).forEach(script -> script.computed.complete(Reply.OK));
+        assertThat(List.of(first, other, third)).map(Paused::finish).containsOnly(Reply.OK);
+        c.pass(5 * MILLI);
+        new Paused("n1", List.of("set a 2", "set g 2", "set e 2", "set c 2")).finish();
+
+        c.node("n1").kill();
+        c.node("n1").start();
+        c.pass(10 * SECOND);
+
+        assertThat(run("n1", each("set KEY new"))).containsOnly(Reply.OK);
+    }
+
+    private static List<String> each(String line) {
+        return KEYS.stream().map(key -> line.replace("KEY", key)).toList();
+    }
+
+    private List<Reply> run(String node, List<String> lines) {
+        return c.await(new Client(node).pipeline(lines));
+    }
+
+    /** A script that has called its commands, and waits. */
+    private final class Paused {
+        final CompletableFuture<Reply> computed = new CompletableFuture<>();
+        final CompletionStage<Reply> reply;
+        boolean hasCalled;
+
+        Paused(String node, List<String> lines) {
+            reply = new Client(node)
+                    .script(
+                            List.of(lines.getFirst().split(" ", -1)[1]),
+                            keyspace -> call(keyspace, lines).thenCompose(_ -> {
+                                hasCalled = true;
+                                return computed;
+                            }));
+        }
+
+        Reply finish() {
+            computed.complete(Reply.OK);
+            return c.await(reply);
+        }
+    }
+
+    /** Returns when the upkeep has written the changes of the script. */
+    private Paused paused(String node, List<String> lines) {
+        Paused script = new Paused(node, lines);
+        c.passUntil(() -> script.hasCalled);
+        c.pass(1_100 * MILLI);
+        return script;
+    }
+
+    /** Gives the last reply. An error ends the script. */
+    private static CompletionStage<Reply> call(Keyspace keyspace, List<String> lines) {
+        CompletionStage<Reply> last = CompletableFuture.completedFuture(Reply.NIL);
+        for (String line : lines) {
+            last = last.thenCompose(_ -> keyspace.require(commandOf(line)));
+        }
+        return last;
+    }
+
+    private static Command commandOf(String line) {
+        List<String> words = List.of(line.split(" ", -1));
+        return new Command(
+                Verbs.named(words.getFirst()),
+                Key.of(words.get(1)),
+                words.stream().skip(2).map(Bytes::utf8).toList());
+    }
+
+    /** Its scripts run on its own node. */
+    private final class Client {
+        private final Database database;
+        private final Requester caller;
+
+        Client(String name) {
+            ScriptedNode node = c.node(name);
+            Clock clock = node.machine().clock();
+            Databases databases = new Databases(
+                    new LocalClientApi(node.replication(), clock),
+                    clock,
+                    new SeededRandom(c.nowNanos() + name.hashCode()),
+                    new DatabaseSettings(Consistency.QUORUM, 5 * SECOND, 1 << 20, Long.MAX_VALUE),
+                    Databases.Listeners.NONE);
+            databases.home(node.replication().home());
+            this.database = databases.get(0);
+            this.caller = databases.newRequester(node.machine().endpoint().scheduler());
+            caller.context(
+                    new RequestContext(Principal.ANONYMOUS, () -> "client", "redis", "redis", TraceContext.NONE));
+        }
+
+        CompletionStage<Reply> script(List<String> keys, KeyProgram program) {
+            return database.run(
+                    caller,
+                    new Scope(keys.stream().map(Bytes::utf8).toList(), false, true).ofScript(Bytes.utf8("script")),
+                    program);
+        }
+
+        CompletionStage<List<Reply>> pipeline(List<String> lines) {
+            List<Command> commands = Lists.transform(lines, AtomicProgramsTest::commandOf);
+            List<Reply> replies = new ArrayList<>();
+            return Requester.repeat(() -> database.run(
+                                    caller, List.copyOf(commands.subList(replies.size(), commands.size())))
+                            .thenApply(some -> {
+                                some.forEach(each -> replies.add(each.reply()));
+                                return replies.size() < commands.size();
+                            }))
+                    .thenApply(_ -> replies);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.dotkv.storage.api;
+
+import java.util.List;
+
+/**
+ * A call to the storage of a home that runs no command. It ends an atomic program, or helps to move the home.
+ *
+ * @param <R> what the storage answers
+ */
+public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
+    /** The version of the layout under which the call was made. */
+    long placement();
+
+    /**
+     * Commits the {@linkplain Requests.Execute.Durability#UNDOABLE undoable} writes of a holder, all in one batch.
+     *
+     * @param writes how many the coordinator has seen. If the storage has other writes, it undoes them
+     * @param holdsBack whether the storage passes on no part of the program until it is {@link Replicated}
+     */
+    record Commit(long placement, long holder, ProgramId program, int writes, boolean holdsBack, long deadlineNanos)
+            implements HomeCall<Verdict> {}
+
+    /** The answer to a {@link Commit}. */
+    sealed interface Verdict {
+        /** @param fence as that of a {@link Confirmation} */
+        record Committed(long fence) implements Verdict {}
+
+        /** The writes were undone, and never take effect. */
+        record Undone() implements Verdict {}
+    }
+
+    /** Tells the storage that has committed a program that another replica has all of it. The answer is true. */
+    record Replicated(long placement, ProgramId program, long deadlineNanos) implements HomeCall<Boolean> {}
+
+    /** Asks for the writes of some committed programs that wait for a second replica. */
+    record ListUnreplicated(long placement, long deadlineNanos) implements HomeCall<List<PackedWrites>> {}
+
+    /**
+     * Has the storage refuse new commands for a moment, so that the home can move. The answer is whether all programs
+     * there have ended, and their changes are durable.
+     */
+    record Drain(long placement, long deadlineNanos) implements HomeCall<Boolean> {}
+
+    /**
+     * Tells the home how many commands a member has lately received from its clients. The answer is the highest count
+     * among the other members.
+     *
+     * @param member the number of the member
+     */
+    record ReportLoad(long placement, long member, long commands, long deadlineNanos) implements HomeCall<Long> {}
+}

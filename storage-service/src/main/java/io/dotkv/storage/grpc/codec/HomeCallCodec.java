@@ -1,0 +1,169 @@
+package io.dotkv.storage.grpc.codec;
+
+import com.google.common.primitives.Ints;
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.proto.storage.v1.ExecuteRequest;
+import io.dotkv.proto.storage.v1.ExecuteResponse;
+import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.HomeCall;
+import io.dotkv.storage.api.HomeCall.Verdict;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.ProgramId;
+import io.dotkv.storage.api.Storage;
+import io.dotkv.wire.AlgebraCodec;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts each {@link HomeCall} and its answer to messages and back. On the wire, such a call is an {@code
+ * ExecuteRequest} with one command, whose verb begins with a dot, and its answer is the reply of that command.
+ */
+public final class HomeCallCodec {
+    private static final String COMMIT = ".commit";
+    private static final String REPLICATED = ".replicated";
+    private static final String UNREPLICATED = ".unreplicated";
+    private static final String DRAIN = ".drain";
+    private static final String REPORT_LOAD = ".reportload";
+    private static final Bytes HOLD_BACK = Bytes.utf8("hold");
+
+    /** A command on the wire needs a key. This one stands in for the calls that concern none. */
+    private static final Key NO_KEY = Key.of("home");
+
+    private HomeCallCodec() {}
+
+    /** Sends a call on the stream that its key selects, and converts the answer. */
+    public interface Transport {
+        <T> CompletionStage<Outcome<T>> send(Key key, ExecuteRequest request, Answer<T> answer);
+    }
+
+    /** Converts the answer to one kind of call. */
+    public interface Answer<T> {
+        T decode(Reply reply, long fence) throws MalformedException;
+
+        default T decode(ExecuteResponse response) throws MalformedException {
+            if (response.getExecutionsCount() != 1) {
+                throw new MalformedException("it has " + response.getExecutionsCount() + " executions");
+            }
+            var execution = response.getExecutions(0);
+            return decode(ReplyCodec.decode(execution.getReply()), execution.getFence());
+        }
+    }
+
+    /** The side of the client. The transport adds the timeout. */
+    public static <R> CompletionStage<Outcome<R>> send(HomeCall<R> call, Transport transport) {
+        return switch (call) {
+            case HomeCall.Commit it -> {
+                Key key = it.program().key();
+                Bytes event = CommandCodec.encode(it.program().event());
+                yield it.answeredBy(transport.send(
+                        key,
+                        request(it, COMMIT, key, event, Argument.of(it.writes()), it.holdsBack() ? HOLD_BACK : Bytes.EMPTY)
+                                .setHolder(it.holder())
+                                .build(),
+                        (reply, fence) -> reply.equals(Reply.OK) ? new Verdict.Committed(fence) : new Verdict.Undone()));
+            }
+            case HomeCall.Replicated it -> {
+                Key key = it.program().key();
+                Bytes event = CommandCodec.encode(it.program().event());
+                yield it.answeredBy(transport.send(key, request(it, REPLICATED, key, event).build(), (_, _) -> true));
+            }
+            case HomeCall.ListUnreplicated it ->
+                it.answeredBy(transport.send(NO_KEY, request(it, UNREPLICATED, NO_KEY).build(), (reply, _) -> programsIn(reply)));
+            case HomeCall.Drain it ->
+                it.answeredBy(transport.send(NO_KEY, request(it, DRAIN, NO_KEY).build(), (reply, _) -> numberIn(reply) == 1));
+            case HomeCall.ReportLoad it ->
+                it.answeredBy(transport.send(
+                        NO_KEY,
+                        request(it, REPORT_LOAD, NO_KEY, Argument.of(it.member()), Argument.of(it.commands())).build(),
+                        (reply, _) -> numberIn(reply)));
+        };
+    }
+
+    private static ExecuteRequest.Builder request(HomeCall<?> call, String verb, Key key, Bytes... words) {
+        return ExecuteRequest.newBuilder()
+                .setPlacement(call.placement())
+                .addCommands(CommandCodec.message(verb, key, List.of(words)));
+    }
+
+    private static long numberIn(Reply reply) throws MalformedException {
+        if (reply instanceof Reply.Int(long number)) {
+            return number;
+        }
+        throw new MalformedException("the reply is no number");
+    }
+
+    private static List<PackedWrites> programsIn(Reply reply) throws MalformedException {
+        if (!(reply instanceof Reply.Items listed)) {
+            throw new MalformedException("the reply is no list");
+        }
+        return AlgebraCodec.decodeAll(
+                listed.items(), each -> PackedWrites.decode(each instanceof Reply.Bulk(Bytes writes) ? writes : Bytes.EMPTY));
+    }
+
+    /** The side of the server: gives the call in a request to a storage. Null if the request has ordinary commands. */
+    public static @Nullable CompletionStage<Outcome<Execution>> serve(ExecuteRequest request, long deadlineNanos, Storage storage)
+            throws MalformedException {
+        if (request.getCommandsCount() != 1) {
+            return null;
+        }
+        var command = request.getCommands(0);
+        long placement = StorageRequestCodec.placement(request.getPlacement());
+        return switch (command.getVerb()) {
+            case COMMIT ->
+                answer(
+                        storage.call(new HomeCall.Commit(
+                                placement,
+                                request.getHolder(),
+                                programIn(command),
+                                Ints.saturatedCast(number(command, 1)),
+                                word(command, 2).equals(HOLD_BACK),
+                                deadlineNanos)),
+                        verdict -> verdict instanceof Verdict.Committed(long fence)
+                                ? Execution.unchanged(Reply.OK).durable(fence)
+                                : Execution.unchanged(Reply.NIL));
+            case REPLICATED ->
+                reply(storage.call(new HomeCall.Replicated(placement, programIn(command), deadlineNanos)), _ -> Reply.OK);
+            case UNREPLICATED ->
+                reply(
+                        storage.call(new HomeCall.ListUnreplicated(placement, deadlineNanos)),
+                        programs -> Reply.array(programs.stream().map(writes -> Reply.of(writes.encode())).toList()));
+            case DRAIN -> reply(storage.call(new HomeCall.Drain(placement, deadlineNanos)), Reply::of);
+            case REPORT_LOAD ->
+                reply(
+                        storage.call(new HomeCall.ReportLoad(placement, number(command, 0), number(command, 1), deadlineNanos)),
+                        Reply::of);
+            default -> null;
+        };
+    }
+
+    private static <T> CompletionStage<Outcome<Execution>> reply(CompletionStage<Outcome<T>> call, Function<T, Reply> encode) {
+        return answer(call, encode.andThen(Execution::unchanged));
+    }
+
+    private static <T> CompletionStage<Outcome<Execution>> answer(CompletionStage<Outcome<T>> call, Function<T, Execution> encode) {
+        return call.thenApply(outcome -> outcome.map(encode));
+    }
+
+    private static ProgramId programIn(io.dotkv.proto.storage.v1.Command command) throws MalformedException {
+        return new ProgramId(AlgebraCodec.decodeKey(command.getKey()), CommandCodec.decodeDot(word(command, 0)));
+    }
+
+    private static long number(io.dotkv.proto.storage.v1.Command command, int index) throws MalformedException {
+        return Argument.asInteger(word(command, index))
+                .orElseThrow(() -> new MalformedException("an argument of " + command.getVerb() + " is no number"));
+    }
+
+    private static Bytes word(io.dotkv.proto.storage.v1.Command command, int index) throws MalformedException {
+        if (index >= command.getArgumentsCount()) {
+            throw new MalformedException(command.getVerb() + " has too few arguments");
+        }
+        return AlgebraCodec.decode(command.getArguments(index));
+    }
+}

@@ -1,0 +1,14 @@
+package io.dotkv.storage.hold;
+
+/** The one thing that an access to a key waits for. */
+@FunctionalInterface
+public interface Blocker {
+    /**
+     * Runs a task on any thread when the access may be able to go on, and within a second at the latest. The task has
+     * to ask {@link Holders} again, and watches its own deadline.
+     */
+    void await(Runnable task);
+
+    /** The task that has waited has its turn, or has ended without one. */
+    default void resumed() {}
+}

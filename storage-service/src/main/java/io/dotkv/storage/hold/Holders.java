@@ -1,0 +1,164 @@
+package io.dotkv.storage.hold;
+
+import io.dotkv.commands.Claim;
+import io.dotkv.commands.Command;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.collections.ElementRows;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers whether an access to a key may go on, or what it waits for. Four kinds of holders can be in its way:
+ *
+ * <ul>
+ *   <li>a <i>latch</i> of another script or transaction;
+ *   <li>a <i>claim</i> of a blocking pop on some elements;
+ *   <li>an <i>undecided</i> atomic program, which has written the key and may still be undone;
+ *   <li>an <i>unreplicated</i> atomic program, which is committed, but which no second replica is known to have.
+ * </ul>
+ *
+ * <pre>
+ *                     latch     claim     undecided  unreplicated
+ * reading command     waits     waits(1)  waits(2)   goes
+ * writing command     waits     waits(1)  waits      waits
+ * undoable write      waits     waits     waits(2)   waits
+ * end of a claim      goes      goes      waits      waits
+ * QUICK_READ          waits     waits     waits      goes
+ * EVICTION            waits     waits     waits      waits
+ * PUT                 goes      goes      waits      waits
+ * DELTA               goes      goes      waits      goes
+ * FAR_DELTA           waits(3)  goes      waits      goes
+ * EXPORT              goes      goes      waits(4)   waits(4)
+ * rewrite by a sweep  goes      goes      waits      goes
+ * expiry              waits     goes      waits      goes
+ *
+ * (1) unless the command commutes with the claims
+ * (2) unless the program is the open one of the command's own holder
+ * (3) once the holder has run a command on the key
+ * (4) once readers of the engine can see changes of the program
+ * </pre>
+ *
+ * <p>Three cells prevent deadlocks. An undoable write waits for all claims, because otherwise the end of a claim would
+ * wait for the program while the program may wait for the claim. The end of a claim passes a latch, whose holder may be
+ * waiting for that claim. And an eviction skips a key instead of waiting, because a holder may be waiting for room.
+ *
+ * <p>Any thread, except where a method names the thread of the shard.
+ */
+public final class Holders {
+    private final Programs programs;
+
+    /** An access that is no command in the queue of a shard. */
+    public enum Access {
+        /** A command that reads from memory on the thread of its caller. It waits by going to the shard instead. */
+        QUICK_READ,
+        EVICTION,
+        /** A put, delete or update that begins at this replica. */
+        PUT,
+        /** A change from another replica. */
+        DELTA,
+        /**
+         * A change with news of another region. A transaction that reads a counter and then resets it would otherwise
+         * take away increments that it has not read.
+         */
+        FAR_DELTA,
+        /** A read of a row that may go on to another replica, which must never get a part of a program. */
+        EXPORT
+    }
+
+    /** The atomic programs of a storage. */
+    public interface Programs {
+        /** The program that has written a row or another row of its key, unless that is undone or replicated. */
+        @Nullable
+        Program writerOf(Key row);
+
+        /** How many programs were undone so far. */
+        long undone();
+    }
+
+    /** An atomic program that has written a key. */
+    public interface Program extends Blocker {
+        /** Whether the program is of this holder, and still takes writes. */
+        boolean isOpenFor(long holder);
+
+        /** Whether the program may still be undone. */
+        boolean isUndecided();
+
+        /** Whether readers of the engine may see some changes of the program. */
+        boolean isShown();
+    }
+
+    public Holders(Programs programs) {
+        this.programs = programs;
+    }
+
+    /** What an access to a row has to wait for; null if it may go on. */
+    public @Nullable Blocker blocker(Holds holds, Key row, Access access) {
+        Program program = programs.writerOf(row);
+        Program undecided = program != null && program.isUndecided() ? program : null;
+        return switch (access) {
+            case QUICK_READ -> undecided != null ? undecided : latchOrClaim(holds, row);
+            case EVICTION -> program != null ? program : latchOrClaim(holds, row);
+            case PUT -> program;
+            case DELTA -> undecided;
+            case FAR_DELTA -> undecided != null ? undecided : holds.latches().ifUsed(Objects.requireNonNullElse(ElementRows.ownerOf(row), row));
+            case EXPORT -> program != null && program.isShown() ? program : null;
+        };
+    }
+
+    private static @Nullable Blocker latchOrClaim(Holds holds, Key key) {
+        if (holds.latches().isHeld(key)) {
+            return holds.latches().blocker(key);
+        }
+        return holds.claims().has(key) ? holds.claims().blocker(key) : null;
+    }
+
+    /**
+     * Takes the latch of a command's key if the command has a holder, and tells what the command has to wait for; null
+     * if it may run. On the thread of the shard.
+     *
+     * @param holder 0 outside of scripts and transactions
+     * @param isUndoable whether the command is a write of an atomic program
+     */
+    public @Nullable Blocker enter(Holds holds, Command command, long holder, boolean isUndoable, long nowNanos) {
+        Key key = command.key();
+        boolean endsClaim = Claim.isEndedBy(command);
+        boolean isLatched = holder != 0
+                ? !holds.latches().take(key, holder, nowNanos)
+                : !endsClaim && holds.latches().isHeld(key);
+        if (isUndoable ? holds.claims().has(key) : holds.claims().block(command)) {
+            return holds.claims().blocker(key);
+        } else if (isLatched) {
+            return holds.latches().blocker(key);
+        }
+        Program program = programs.writerOf(key);
+        if (program == null || ((isUndoable || !command.writes()) && program.isOpenFor(holder))) {
+            return null;
+        }
+        return command.writes() || program.isUndecided() ? program : null;
+    }
+
+    /**
+     * Whether a background job may change a row now. If not, the job tries again later. Such a job runs inside its
+     * replica, so the rollback log tells it of undecided programs. On the thread of the shard.
+     */
+    public static boolean mayRewrite(Holds holds, Key row) {
+        return !holds.isUndoable().test(row);
+    }
+
+    /**
+     * Whether the values of a key that have expired may be removed now. The holder of a latch still reads them, because
+     * all its commands take place at one instant. On the thread of the shard.
+     */
+    public static boolean mayExpire(Holds holds, Key key) {
+        return mayRewrite(holds, key) && !holds.latches().isHeld(key);
+    }
+
+    /**
+     * A number for a reader that takes no lock. If it is another after the read than before, the row may show what a
+     * holder has hidden from this access, although that holder has gone again.
+     */
+    public long version(Holds holds, Access access) {
+        long undone = programs.undone();
+        return access == Access.EXPORT ? undone : undone + holds.latches().taken() + holds.claims().taken();
+    }
+}

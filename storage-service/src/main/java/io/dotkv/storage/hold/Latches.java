@@ -1,0 +1,230 @@
+package io.dotkv.storage.hold;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.collection.NotServedException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of a replica that transactions hold, and the commands that wait for them. They are only in memory. A latch
+ * ends when its holder releases it, or has not touched it for {@value Requests.Execute#LATCH_MILLIS} ms.
+ *
+ * <p>Any thread.
+ */
+public final class Latches {
+
+
+    private static final int MAX_LATCHES = 16_384;
+    private static final long LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(Requests.Execute.LATCH_MILLIS);
+
+    private static final class Latch {
+
+        final long holder;
+        final List<Runnable> waiting = new ArrayList<>(0);
+        final List<Runnable> farWrites = new ArrayList<>(0);
+        final long takenNanos;
+        long untilNanos;
+        boolean isUsed;
+        boolean isWritten;
+        Bytes note = Bytes.EMPTY;
+
+        Latch(long holder, long takenNanos) {
+            this.holder = holder;
+            this.takenNanos = takenNanos;
+        }
+
+        List<Runnable> wake() {
+            List<Runnable> woken = farWrites.isEmpty() && waiting.isEmpty()
+                    ? List.of()
+                    : Stream.concat(farWrites.stream(), waiting.stream()).toList();
+            farWrites.clear();
+            waiting.clear();
+            return woken;
+        }
+    }
+
+    private final LinkedHashMap<Key, Latch> held = new LinkedHashMap<>();
+    private volatile boolean isAnyHeld;
+    private volatile long taken;
+    private final AtomicInteger waiters = new AtomicInteger();
+
+    /** How many latches were taken so far. */
+    long taken() {
+        return taken;
+    }
+
+
+    /** Whether a transaction holds the key. A replica without latches answers without a lock. */
+    boolean isHeld(Key key) {
+        if (!isAnyHeld) {
+            return false;
+        }
+        synchronized (this) {
+            return held.containsKey(key);
+        }
+    }
+
+    /** Takes or renews the latch of a key. Returns false if another holder has it. */
+    public synchronized boolean take(Key key, long holder, long nowNanos) {
+        Latch latch = held.get(key);
+        if (latch == null) {
+            if (held.size() >= MAX_LATCHES) {
+                throw new NotServedException(Refusal.Reason.OVERLOADED, "transactions hold too many keys");
+            }
+            latch = new Latch(holder, nowNanos);
+            held.put(key, latch);
+            isAnyHeld = true;
+            taken = taken + 1;
+        } else if (latch.holder != holder) {
+            return false;
+        }
+        latch.untilNanos = nowNanos + LEASE_NANOS;
+        return true;
+    }
+
+    /** Notes that the holder of a key runs a command on it. Returns for how many nanoseconds it has held the key. */
+    public synchronized long use(Key key, long nowNanos) {
+        Latch latch = held.get(key);
+        if (latch == null) {
+            return 0;
+        }
+        latch.isUsed = true;
+        return nowNanos - latch.takenNanos;
+    }
+
+    /** Whether this holder has any key. */
+    public boolean isAnyHeldBy(long holder) {
+        if (!isAnyHeld) {
+            return false;
+        }
+        synchronized (this) {
+            return held.sequencedValues().stream().anyMatch(latch -> latch.holder == holder);
+        }
+    }
+
+    /** Whether any key is held. */
+    boolean isAnyHeld() {
+        return isAnyHeld;
+    }
+
+    /**
+     * The latch of a key as a write of another region waits for it; null unless its holder has used the key. Such a
+     * write is woken before all commands.
+     */
+    @Nullable
+    Blocker ifUsed(Key key) {
+        if (!isAnyHeld) {
+            return null;
+        }
+        synchronized (this) {
+            Latch latch = held.get(key);
+            return latch == null || !latch.isUsed ? null : task -> enqueue(key, task, each -> each.farWrites);
+        }
+    }
+
+    /** Renews the holder's latch of a key, and leaves a note on it. If another holder has the key, returns its note. */
+    public synchronized Bytes renew(Key key, long holder, Bytes note, long nowNanos) {
+        Latch latch = held.get(key);
+        if (latch == null || latch.holder != holder) {
+            return latch == null ? Bytes.EMPTY : latch.note;
+        }
+        latch.untilNanos = nowNanos + LEASE_NANOS;
+        latch.note = note;
+        return Bytes.EMPTY;
+    }
+
+    /** The holder of the key has written it. */
+    public synchronized void written(Key key) {
+        Latch latch = held.get(key);
+        if (latch != null) {
+            latch.isWritten = true;
+        }
+    }
+
+    /** Whether the present holder of the key has written it. */
+    public synchronized boolean isWritten(Key key) {
+        Latch latch = held.get(key);
+        return latch != null && latch.isWritten;
+    }
+
+    /** Whether a task waits for a latch, or was woken and has not {@linkplain Blocker#resumed resumed}. */
+    public boolean hasWaiters() {
+        return waiters.get() > 0;
+    }
+
+
+    /** The latch of a key as commands wait for it. They are woken at the next {@link #endDue} at the latest. */
+    public Blocker blocker(Key key) {
+        return new Blocker() {
+            @Override
+            public void await(Runnable task) {
+                waiters.incrementAndGet();
+                enqueue(key, task, latch -> latch.waiting);
+            }
+
+            @Override
+            public void resumed() {
+                waiters.decrementAndGet();
+            }
+        };
+    }
+
+    /** Runs the task at once if the latch has gone since the caller has seen it. */
+    private void enqueue(Key key, Runnable task, Function<Latch, List<Runnable>> queue) {
+        synchronized (this) {
+            Latch latch = held.get(key);
+            if (latch != null) {
+                queue.apply(latch).add(task);
+                return;
+            }
+        }
+        task.run();
+    }
+
+    public void release(Key key, long holder) {
+        List<Runnable> woken = List.of();
+        synchronized (this) {
+            Latch latch = held.get(key);
+            if (latch != null && latch.holder == holder) {
+                held.remove(key);
+                isAnyHeld = !held.isEmpty();
+                woken = latch.wake();
+            }
+        }
+        woken.forEach(Runnable::run);
+    }
+
+    /** Ends the latches whose time has passed, and wakes all waiting tasks, so that those see their own deadlines. */
+    void endDue(long nowNanos) {
+        end(latch -> nowNanos - latch.untilNanos >= 0);
+    }
+
+    void endAll() {
+        end(_ -> true);
+    }
+
+    private void end(Predicate<Latch> isOver) {
+        if (!isAnyHeld) {
+            return;
+        }
+        List<Runnable> woken = new ArrayList<>();
+        synchronized (this) {
+            for (Latch latch : held.sequencedValues()) {
+                woken.addAll(latch.wake());
+            }
+            held.sequencedValues().removeIf(isOver);
+            isAnyHeld = !held.isEmpty();
+        }
+        woken.forEach(Runnable::run);
+    }
+}

@@ -1,0 +1,125 @@
+package io.dotkv.storage.grpc.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.dotkv.commands.LatchRequest.Action;
+import io.dotkv.commands.Reply;
+import io.dotkv.proto.storage.v1.ExecuteRequest;
+
+/** Latches, confirmations and calls to a home keep the verbs and words that nodes of the last release send and expect. */
+class CallsOnTheWireTest {
+    private static final Key KEY = Key.of("k");
+    private static final Dot EVENT = new Dot(new Actor(1, 2), 3);
+    private static final ProgramId PROGRAM = new ProgramId(KEY, EVENT);
+    private static final long DEADLINE = 99;
+
+    private final List<String> lines = new ArrayList<>();
+
+    private void note(ExecuteRequest request) {
+        request.getCommandsList()
+                .forEach(command -> lines.add(command.getVerb()
+                        + command.getArgumentsList().stream()
+                                .map(word -> " " + TextFormat.escapeBytes(word))
+                                .collect(Collectors.joining())));
+    }
+
+    @Test
+    void requestsOnLatchesAndConfirmationsCrossAsVerbs() throws MalformedException {
+        List<KeyRequest> requests = List.of(
+                new LatchRequest(Action.ACQUIRE, KEY),
+                new LatchRequest(Action.TRY_ACQUIRE, KEY),
+                new LatchRequest(Action.RENEW, LatchRequest.Target.KEY, KEY, Bytes.utf8("note")),
+                new LatchRequest(Action.RELEASE, KEY),
+                new ConfirmRequest(KEY, EVENT));
+        Requests.Execute.Mode mode = new Requests.Execute.Mode(Requests.Execute.Retries.ANYWHERE, Requests.Execute.Durability.UNDOABLE)
+                .with(Requests.Execute.Option.LOCAL);
+        Requests.Execute call = new Requests.Execute(1, requests, new CommandId(1, 1), 7, 0, mode, DEADLINE);
+
+        ExecuteRequest message = CommandCodec.encode(call, 0);
+        note(message);
+
+        assertThat(lines).containsExactly(".hold", ".tryhold", ".renew note", ".release", ".confirm \\001\\002\\003");
+        assertThat(List.of(message.getDeferred(), message.getUndoable(), message.getLocal())).containsOnly(true);
+        assertThat(CommandCodec.decode(message, DEADLINE)).isEqualTo(call);
+    }
+
+    @Test
+    void eachCallToAHomeAndItsAnswerCross() {
+        PackedWrites writes = new PackedWrites(List.of(new PackedWrites.Write(new Delta(KEY, List.of(), DotSet.of(List.of(EVENT)), List.of(EVENT)), "")));
+
+        cross(new HomeCall.Commit(1, 7, PROGRAM, 2, true, DEADLINE), new HomeCall.Verdict.Committed(5));
+        cross(new HomeCall.Commit(1, 7, PROGRAM, 2, false, DEADLINE), new HomeCall.Verdict.Undone());
+        cross(new HomeCall.Replicated(1, PROGRAM, DEADLINE), true);
+        cross(new HomeCall.ListUnreplicated(1, DEADLINE), List.of(writes));
+        cross(new HomeCall.Drain(1, DEADLINE), true);
+        cross(new HomeCall.Drain(1, DEADLINE), false);
+        cross(new HomeCall.ReportLoad(1, 2, 300, DEADLINE), 400L);
+
+        assertThat(lines)
+                .containsExactly(
+                        ".commit \\001\\002\\003 2 hold",
+                        ".commit \\001\\002\\003 2 ",
+                        ".replicated \\001\\002\\003",
+                        ".unreplicated",
+                        ".drain",
+                        ".drain",
+                        ".reportload 2 300");
+    }
+
+    @Test
+    void aCommitWithoutItsWordsIsMalformed() {
+        ExecuteRequest.Builder request = ExecuteRequest.newBuilder().setPlacement(1);
+        request.addCommandsBuilder().setVerb(".commit").setKey(ByteString.copyFromUtf8("k"));
+
+        assertThatThrownBy(() -> HomeCallCodec.serve(request.build(), DEADLINE, new FixedAnswer(null, true)))
+                .isInstanceOf(MalformedException.class);
+    }
+
+    /** The storage gets the call that was sent, and the sender gets the answer that the storage gave. */
+    private <R> void cross(HomeCall<R> call, R answer) {
+        CompletionStage<Outcome<R>> got = HomeCallCodec.send(call, new HomeCallCodec.Transport() {
+            @Override
+            public <T> CompletionStage<Outcome<T>> send(Key key, ExecuteRequest request, HomeCallCodec.Answer<T> decoder) {
+                note(request);
+                try {
+                    Outcome<Execution> served = Objects.requireNonNull(HomeCallCodec.serve(request, DEADLINE, new FixedAnswer(call, answer)))
+                            .toCompletableFuture()
+                            .join();
+                    List<Execution> executions = List.of(((Outcome.Done<Execution>) served).value());
+                    return CompletableFuture.completedFuture(Outcome.done(decoder.decode(CommandCodec.encode(executions, List.of()))));
+                } catch (MalformedException e) {
+                    throw new AssertionError(e);
+                }
+            }
+        });
+
+        assertThat(got.toCompletableFuture().join()).isEqualTo(Outcome.done(answer));
+    }
+
+    private record FixedAnswer(@Nullable HomeCall<?> expected, Object answer) implements Storage {
+        @Override
+        @SuppressWarnings("unchecked") // Each test gives the answer that fits its call.
+        public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
+            assertThat(call).isEqualTo(expected);
+            return CompletableFuture.completedFuture(Outcome.done((R) answer));
+        }
+
+        @Override
+        public void mutate(Requests.Mutate request, MutationListener listener) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletionStage<Outcome<Integer>> pull(Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean isReachable() {
+            return true;
+        }
+
+        @Override
+        public void close() {}
+    }
+}
