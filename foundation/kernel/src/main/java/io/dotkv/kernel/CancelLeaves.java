@@ -5,25 +5,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Recognises <i>cancels</i>: the leaves that take additions away from a counter. A cancel has the path of the
- * counter's shares, and a payload that begins like that of no share.
- */
+/** Finds the <i>cancels</i> among leaves, which take additions away from the shares at their path. */
 public final class CancelLeaves {
-    /** Begins a cancel, where a zero byte follows, and a share that tells its first addition. No amount begins so. */
+    /** Begins a cancel, where a zero follows, or a share with a span. No amount of several bytes begins with 127. */
     public static final byte ESCAPE = 0x7f;
 
     private CancelLeaves() {}
 
     public static boolean isCancel(Leaf leaf) {
-        byte[] path = leaf.path().array();
-        byte[] payload = leaf.payload().array();
-        return path.length > 0
-                && payload.length > 2
-                && payload[0] == ESCAPE
-                && payload[1] == 0
-                && (path[path.length - 1] == PlainLeaves.COUNTER.array()[0]
-                        || path[path.length - 1] == PlainLeaves.DECIMAL.array()[0]);
+        return LeafKind.of(leaf).isCancel();
     }
 
     public static boolean isAmong(List<Leaf> leaves) {
@@ -35,14 +25,13 @@ public final class CancelLeaves {
         return false;
     }
 
-    /** Whether it is the cancel that a reset has left of a share. */
     public static boolean isReset(Leaf leaf) {
-        return isCancel(leaf) && leaf.payload().array()[2] == 0;
+        return LeafKind.of(leaf) == LeafKind.RESET_CANCEL;
     }
 
     /**
-     * Lets each cancel live as long as the last share of its counter. One without a share is left out, because a cancel
-     * alone makes no key or element exist.
+     * Lets each cancel live as long as the last share of its counter. A cancel without a share is left out, because a
+     * cancel alone makes no key or element exist.
      */
     static List<Leaf> followingShares(List<Leaf> leaves) {
         if (!isAmong(leaves)) {

@@ -5,15 +5,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The leaves that say something about other leaves, and that no reader sees.
+ * Expiry marks and removal marks, which change how the other leaves of their row are read. No reader sees a mark.
  *
- * <pre>
- * 17               expiry mark: a command has given its key, or its field, the expiry of this leaf
- * 18, value path   removal mark: a value with the time of this leaf was removed, so older values at that path have
- *                  lost. The payload is the dot of that value: 4 bytes node, 4 bytes boot, 8 bytes counter
- * </pre>
- *
- * A removal mark expires when it is written, and has its effect for as long as it is stored.
+ * <p>The path of a removal mark is the byte 18 and the path of the removed value. The mark has the time of that value,
+ * and its payload is the dot of that value: 4 bytes node, 4 bytes boot, 8 bytes counter. A removal mark expires when it
+ * is written, so that the sweep frees it, and has its effect for as long as it is stored.
  */
 public final class Marks {
     /** The path of an expiry mark. */
@@ -25,20 +21,21 @@ public final class Marks {
     private Marks() {}
 
     public static boolean isMark(Leaf leaf) {
-        return isExpiry(leaf) || isRemoval(leaf);
+        LeafKind kind = LeafKind.of(leaf);
+        return kind.describesOthers() && !kind.isCancel();
     }
 
     public static boolean isExpiry(Leaf leaf) {
-        return leaf.path().length() == 1 && leaf.path().array()[0] == EXPIRY.array()[0];
+        return LeafKind.of(leaf) == LeafKind.EXPIRY_MARK;
     }
 
     public static boolean isRemoval(Leaf leaf) {
-        return !leaf.path().isEmpty() && leaf.path().array()[0] == REMOVAL.array()[0];
+        return LeafKind.of(leaf) == LeafKind.REMOVAL_MARK;
     }
 
-    /** Whether it is the record of a removal: a removal mark, or the cancel of a reset. */
+    /** Whether a leaf is the record of a removal: a removal mark, or the cancel of a reset. */
     public static boolean isRecord(Leaf leaf) {
-        return isRemoval(leaf) || CancelLeaves.isReset(leaf);
+        return LeafKind.of(leaf).isRecord();
     }
 
     /** The mark that stands for a removed value. */
@@ -54,7 +51,7 @@ public final class Marks {
         return Arrays.equals(marked, 1, marked.length, path, 0, path.length);
     }
 
-    /** Whether a command has written a leaf, and it has lost to the value that a removal mark stands for. */
+    /** Whether a command has written a value, and that value has lost to the one that a removal mark stands for. */
     public static boolean hides(Leaf mark, Leaf value) {
         if (value.role().isOwn() || !concerns(mark, value)) {
             return false;
@@ -67,12 +64,12 @@ public final class Marks {
                         && sortable(value.dot()).compareTo(mark.payload()) < 0);
     }
 
-    /** The header of a string in pages competes with the plain values. */
+    /** The path at which a value competes. The header of a string in pages competes with the plain values. */
     private static Bytes placeOf(Leaf value) {
         return PlainLeaves.isOfValue(value.path()) ? Bytes.EMPTY : value.path();
     }
 
-    /** Whether a leaf has lost to a newer value of a command among some leaves, or to one that they mark as removed. */
+    /** Whether the other leaves have a newer value of a command than this value, or the removal mark of one. */
     public static boolean hasLost(Leaf value, List<Leaf> others) {
         for (Leaf other : others) {
             if (isRemoval(other)

@@ -5,20 +5,20 @@ import java.util.List;
 
 /**
  * Turns the stored leaves of a row into those that readers see, whatever the time. Values that have lost to a removed
- * one are left out, and so are {@link Marks} and lone cancels. The others get the {@linkplain KeyExpiry expiry of their
- * key}. Rows are joined, stored and sent as they are, never in this form.
+ * value are left out, and so are {@link Marks} and cancels without a share. The remaining leaves get the {@linkplain
+ * KeyExpiry expiry of their key}. Rows are joined, stored and sent with all their leaves, never in this form.
  */
 public final class ShownLeaves {
     private static final byte VALUE = 2;
 
     private ShownLeaves() {}
 
-    /** Returns the same list if nothing is to change, as in most rows. */
+    /** Returns the given list itself if readers see it as stored, so that most reads allocate nothing here. */
     public static List<Leaf> of(List<Leaf> stored) {
         return of(stored, DotSet.EMPTY);
     }
 
-    /** @param cleared the leaves that a clear mark has deleted, if it is the row of an element */
+    /** @param cleared the dots that a clear mark has deleted, if the leaves are those of an element row */
     public static List<Leaf> of(List<Leaf> stored, DotSet cleared) {
         if (areAsStored(stored, cleared)) {
             return stored;
@@ -38,11 +38,11 @@ public final class ShownLeaves {
             present.removeIf(leaf -> Marks.hides(mark, leaf));
         }
         List<Leaf> shown = new ArrayList<>(KeyExpiry.applied(present));
-        shown.removeIf(Marks::isExpiry);
+        shown.removeIf(Marks::isMark);
         return CancelLeaves.followingShares(shown);
     }
 
-    /** Whether a clear mark deletes a leaf. It spares the records of earlier removals. */
+    /** Whether a clear mark deletes a leaf. Records of removals are spared, since late writes may still come. */
     public static boolean isDeleted(Leaf leaf, DotSet cleared) {
         return !cleared.isEmpty() && cleared.contains(leaf.dot()) && !Marks.isRecord(leaf);
     }
@@ -55,7 +55,7 @@ public final class ShownLeaves {
     private static boolean areAsStored(List<Leaf> stored, DotSet cleared) {
         for (int index = 0; index < stored.size(); index++) {
             Leaf leaf = stored.get(index);
-            if (Marks.isMark(leaf) || CancelLeaves.isCancel(leaf) || isDeleted(leaf, cleared)) {
+            if (LeafKind.of(leaf).describesOthers() || isDeleted(leaf, cleared)) {
                 return false;
             }
         }

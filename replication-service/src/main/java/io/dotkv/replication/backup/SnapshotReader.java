@@ -2,12 +2,11 @@ package io.dotkv.replication.backup;
 
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
-import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
-import io.dotkv.kernel.Marks;
+import io.dotkv.kernel.LeafKind;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
@@ -44,11 +43,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads one partition from the snapshot of a replica that has every acknowledged write.
  *
- * <p>It asks all reachable replicas for their clocks, and needs a majority of voters under the same placement. Their
- * union contains each write that was acknowledged at {@code QUORUM}. It then waits until one replica has the union, and
- * pulls all rows from it. The clock of the snapshot is checked again, because the replica can lose data in between.
+ * <p>The reader asks all reachable replicas for their clocks, and needs a majority of voters under the same placement.
+ * The union of their clocks contains each write that was acknowledged at {@code QUORUM}. The reader then waits until
+ * one replica has the union, and pulls all rows from that replica. The clock of the snapshot is checked again, because
+ * the replica can lose data in between.
  *
- * <p>With regions it needs a majority in each. Without that, it reads the own region alone, and the snapshot says so.
+ * <p>With regions the reader needs a majority in each. Otherwise it reads its own region, and the snapshot says so.
  *
  * <p>One step at a time; answers come on any thread.
  */
@@ -190,13 +190,13 @@ public final class SnapshotReader {
     }
 
     /**
-     * A cancel or a mark changes leaves under their old dots. So its own dot goes into the context, to make the row
-     * new.
+     * A cancel or a mark changes leaves under their old dots. So the dot of the cancel or mark goes into the context of
+     * the saved row, where it tells an incremental backup that the row has changed.
      */
     private static Row saved(Delta delta, DotSet base) {
         List<Leaf> leaves = SavedRows.isGroup(delta.key()) ? delta.leaves() : Cancels.applied(delta.leaves());
         DotSet cancels = Row.dotsOf(delta.leaves().stream()
-                .filter(leaf -> CancelLeaves.isCancel(leaf) || Marks.isMark(leaf))
+                .filter(leaf -> LeafKind.of(leaf).describesOthers())
                 .toList());
         return new Row(leaves, delta.context().minus(base).union(cancels).minus(Row.dotsOf(leaves)));
     }
@@ -222,7 +222,7 @@ public final class SnapshotReader {
         return taker.apply(saved);
     }
 
-    /** All but the history, the progress of restores and the pages of receipts. */
+    /** A backup has all rows except the history, the progress of restores and the pages of receipts. */
     private static boolean isBackedUp(Key key) {
         return !SavedRows.isGroup(key)
                 || (KeySpace.isGroup(key)

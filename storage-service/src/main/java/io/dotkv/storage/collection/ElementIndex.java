@@ -2,12 +2,11 @@ package io.dotkv.storage.collection;
 
 import com.google.common.primitives.Longs;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
-import io.dotkv.kernel.Marks;
+import io.dotkv.kernel.LeafKind;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ShownLeaves;
 import io.dotkv.kernel.collections.ElementRows;
@@ -27,13 +26,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The size and the order of the element rows of one collection. It is derived from the rows at each replica, and
- * changes in the same batch as they do, so it needs no merging and is exact after any concurrency.
+ * The size and the order of the element rows of one collection. Each replica derives the index from its rows,
+ * and changes it in the same batch as the rows, so the index needs no merging and is exact after any concurrency.
  *
- * <p>A clear mark that covers all elements empties it at once. After one that spares some, or after a damaged row, the
- * rows are counted again, a portion at a time.
+ * <p>A clear mark that covers all elements empties the index at once. After a mark that spares some elements, or after
+ * a damaged row, the rows are counted again, a portion at a time.
  *
- * <p>Once it has seen a clear mark, it also lists the digests of the elements, whose rows now lie among deleted ones.
+ * <p>After a clear mark the index also lists the digests of the elements, so that a walk can skip the deleted rows.
  */
 final class ElementIndex {
 
@@ -48,7 +47,7 @@ final class ElementIndex {
     private final DigestIndex digests;
     private final Overlay rows;
 
-    /** Only a stream has these. */
+    /** The records of consumer groups; null unless the collection is a stream. */
     private final @Nullable GroupRecords groups;
 
     /** Inline leaves whose elements are known to have no row as well. */
@@ -78,9 +77,7 @@ final class ElementIndex {
         return control;
     }
 
-    /**
-     * Each command needs the control row. One with a residual context is not kept: batches strip that without notice.
-     */
+    /** Keeps the control row for later commands, unless the row has a residual, which batches strip without notice. */
     Row controlRow(CollectionPorts ports) {
         Row row = controlRow != null ? controlRow : ports.row(control);
         controlRow = row.context().isEmpty() ? row : null;
@@ -104,7 +101,7 @@ final class ElementIndex {
         return header.expiring == 0 ? header.size : header.size - order.rankOf(engine, FieldExpiry.boundAt(millis));
     }
 
-    /** Whether that size is 0. The cost does not depend on how many fields have expired. */
+    /** Whether {@link #sizeAt} is 0. The cost does not depend on how many fields have expired. */
     boolean isEmptyAt(long millis) {
         if (header.size == 0 || header.size > header.expiring) {
             return header.size == 0;
@@ -118,7 +115,7 @@ final class ElementIndex {
         }
     }
 
-    /** Whether it is known to have elements, all of which have expired at a time. */
+    /** Whether the collection is known to have elements, all of which have expired at a time. */
     boolean hasOnlyExpired(long millis) {
         return isCounted() && size() > 0 && isEmptyAt(millis);
     }
@@ -132,12 +129,12 @@ final class ElementIndex {
         return header.countedUpTo == null;
     }
 
-    /** Whether it surely has no element rows, not even deleted ones. */
+    /** Whether the collection surely has no element rows, not even deleted ones. */
     boolean isVacant() {
         return isCounted() && header.rows == 0;
     }
 
-    /** Whether it lists the digests, and a walk over the rows could pass more deleted ones than elements. */
+    /** Whether the index lists the digests, and a walk over the rows could pass more deleted rows than elements. */
     boolean isSparse() {
         return hasDigests() && header.mostDeleted > header.size;
     }
@@ -168,7 +165,7 @@ final class ElementIndex {
         onlyInline = dots;
     }
 
-    /** Behind which digest rows may have deleted leaves; null if none has. */
+    /** The digest behind which the sweep may still find deleted leaves; null if no row has any. */
     @Nullable
     Bytes sweptUpTo() {
         return header.sweptUpTo;
@@ -191,13 +188,12 @@ final class ElementIndex {
         Row shown = new Row(undeleted(row), row.context());
         return row.leaves().stream()
                 .filter(leaf -> ShownLeaves.isDeleted(leaf, header.cleared)
-                        || !(Marks.isMark(leaf)
-                                || CancelLeaves.isCancel(leaf)
+                        || !(LeafKind.of(leaf).describesOthers()
                                 || shown.leaf(leaf.dot()).isPresent()))
                 .toList();
     }
 
-    /** Whether an element row has a leaf that a mark covers. */
+    /** Whether an element row has a leaf that a clear mark covers. */
     boolean hasDeleted(Row row) {
         for (Leaf leaf : row.leaves()) {
             if (ShownLeaves.isDeleted(leaf, header.cleared)) {
@@ -219,7 +215,7 @@ final class ElementIndex {
         return isLast ? null : Bytes.wrap(Longs.toByteArray(start + width));
     }
 
-    /** @param before null if it is not known */
+    /** @param before the element row before the change; null if that row is not known */
     void changed(Key key, @Nullable Row before, Row after) {
         if (after.leaves().isEmpty()) {
             rows.delete(places.row(key));
@@ -252,7 +248,7 @@ final class ElementIndex {
         header.cleared = cleared;
     }
 
-    /** Clear marks are taken back, and only these are left. */
+    /** Takes clear marks back. The argument has the dots that the remaining marks cover. */
     void unclear(DotSet marks) {
         recount();
         header.cleared = marks;
@@ -358,12 +354,12 @@ final class ElementIndex {
         return millis == 0 ? null : FieldExpiry.orderOf(millis, digest);
     }
 
-    /** The element rows from a digest on. Some of those without leaves may be among them. */
+    /** The element rows from a digest on. The walk may include rows without leaves. */
     Overlay.Walk walkRows(Bytes from) {
         return walkRows(from, null);
     }
 
-    /** The same to before a digest; null for the end. */
+    /** The element rows from one digest to before another, or to the end if the second digest is null. */
     Overlay.Walk walkRows(Bytes from, @Nullable Bytes to) {
         Bytes prefix = control.bytes();
         byte[] start = places.row(prefix.concat(from.isEmpty() ? Range.above(from) : from));
@@ -381,7 +377,7 @@ final class ElementIndex {
                 : PartitionStore.decode(keyOf(row), row.value().array());
     }
 
-    /** The listed digests from one on. */
+    /** The digests that the index lists, from a given digest on. */
     Overlay.Walk walkDigests(Bytes from) {
         return digests.walk(engine, from);
     }

@@ -1,7 +1,7 @@
 package io.dotkv.kernel.types;
 
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.LeafKind;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,8 +9,8 @@ import java.util.List;
  * The amount that an update added to one counter.
  *
  * @param path of the counter inside its key
- * @param step which step of the update it was, from 0
- * @param amount negative when it took away
+ * @param step the number of the step within the update, from 0
+ * @param amount negative for a subtraction
  */
 public record Addition(Bytes path, int step, long amount) {
     /** The additions of an update, in order. */
@@ -27,14 +27,6 @@ public record Addition(Bytes path, int step, long amount) {
 
     /** Whether the leaves at a path are the shares of a counter, of a score, or of decimal increments. */
     public static boolean isCounter(Bytes path) {
-        if (path.isEmpty() || path.array()[path.length() - 1] != DataType.COUNTER.code()) {
-            return ElementLeaves.isDecimal(path);
-        }
-        try {
-            DataType type = LeafPath.of(path).place().type();
-            return type == DataType.COUNTER || type == DataType.SORTED_SET;
-        } catch (MalformedException e) {
-            return false;
-        }
+        return LeafKind.isCounter(path.array());
     }
 }

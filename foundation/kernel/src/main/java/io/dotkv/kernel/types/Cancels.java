@@ -6,13 +6,10 @@ import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.LeafKind;
 import io.dotkv.kernel.PlainLeaves;
 import io.dotkv.kernel.ShownLeaves;
 import io.dotkv.kernel.collections.Kind;
-import io.dotkv.kernel.encoding.AttemptEncoding;
-import io.dotkv.kernel.encoding.ByteReader;
-import io.dotkv.kernel.encoding.ByteWriter;
-import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -29,17 +26,13 @@ import java.util.stream.Collectors;
  * cancels list it, and only while the {@linkplain Spans span} of a share has its dot. So any number of replicas can
  * cancel the same addition.
  *
- * <p>Many entries of one share become one entry for the range of their dots. A dot within such a range counts as
- * cancelled. If it was not, its addition stays, which is the smaller fault.
+ * <p>Many entries of one share become one entry for the range of their dots, so that a cancel stays small. Each dot
+ * within such a range counts as cancelled. A surplus addition that is found there later therefore stays, which is a
+ * smaller fault than subtracting an addition twice.
  *
- * <p>A <i>reset</i> cancel has one entry, for the whole span of the share that was removed. The furthest one counts,
- * and no other entry within it does. It expires when it is written, and has its effect for as long as it is stored.
- *
- * <pre>
- * reset   byte 127, byte 0, byte 0, one entry, byte 1
- * cancel  byte 127, byte 0, varint entries; for each: dot, varint length of its range, number;
- *         then the bytes 128 and 0 if the shares are increments of a value
- * </pre>
+ * <p>A <i>reset</i> cancel has one entry, for the whole span of the share that was removed. The reset that reaches
+ * furthest counts, and no other entry within its range does. A reset cancel expires when it is written, so that the
+ * sweep looks at it, and has its effect for as long as it is stored. {@link CancelEncoding} has the bytes.
  */
 public final class Cancels {
     private static final int MOST_ENTRIES_OF_SHARE = 128;
@@ -53,27 +46,19 @@ public final class Cancels {
     /** An addition to the counter at a path that is not to count. */
     public record Surplus(Bytes path, Dot dot, BigDecimal amount) {}
 
-    /** So much is taken from what an actor has added by the dots from the first to the last. */
-    private record Entry(Actor actor, long first, long last, BigDecimal amount, boolean isReset) {
-        Entry(Actor actor, long first, long last, BigDecimal amount) {
-            this(actor, first, last, amount, false);
-        }
-    }
+    /** An amount that is taken from what an actor has added by its dots from the first counter to the last. */
+    record Entry(Actor actor, long first, long last, BigDecimal amount, boolean isReset) {}
 
-    /** Whether it is the share of an actor in a counter, a score or a decimal. */
+    /** Whether a leaf is the share of an actor in a counter, a score or a decimal. */
     public static boolean isShare(Leaf leaf) {
-        return Addition.isCounter(leaf.path()) && !CancelLeaves.isCancel(leaf);
+        return LeafKind.of(leaf) == LeafKind.SHARE;
     }
 
     /** The cancel of all that a share holds. */
     public static Leaf resetOf(Leaf share, Dot dot, long wallMillis) {
-        ByteWriter writer = new ByteWriter(24);
-        writer.writeRaw(new byte[] {CancelLeaves.ESCAPE, 0, 0});
-        write(
-                writer,
-                new Entry(share.dot().actor(), Spans.since(share), share.dot().counter(), amountOf(share)));
-        writer.writeByte(1);
-        return new Leaf(dot, share.path(), share.time(), Bytes.wrap(writer.toByteArray()), wallMillis);
+        Dot last = share.dot();
+        Entry all = new Entry(last.actor(), Spans.since(share), last.counter(), amountOf(share), true);
+        return new Leaf(dot, share.path(), share.time(), CancelEncoding.encode(List.of(all), false), wallMillis);
     }
 
     private static BigDecimal amountOf(Leaf share) {
@@ -90,30 +75,30 @@ public final class Cancels {
         return ElementLeaves.isDecimal(share.path()) || ElementLeaves.kindOf(share) == Kind.SORTED_SET;
     }
 
-    /** The dot of the share that a reset cancel has taken away; its own if it cannot be decoded. */
+    /** The dot of the share that a reset cancel has taken away; the dot of the cancel if that cannot be decoded. */
     public static Dot shareOf(Leaf reset) {
-        return decode(reset.payload()).stream()
+        return CancelEncoding.decode(reset.payload()).stream()
                 .map(entry -> new Dot(entry.actor, entry.last))
                 .findAny()
                 .orElse(reset.dot());
     }
 
-    /** Whether a reset cancel takes something from a share among these leaves, and none of them takes more. */
+    /** Whether a reset cancel takes something from a share among these leaves, and no other reset takes more. */
     public static boolean isInForce(Leaf reset, List<Leaf> leaves) {
         List<Leaf> ofCounter = at(reset.path(), leaves);
-        List<Entry> own = decode(reset.payload());
+        List<Entry> own = CancelEncoding.decode(reset.payload());
         return ofCounter.stream().noneMatch(other -> CancelLeaves.isReset(other) && isWithin(reset, other))
                 && sharesIn(ofCounter).stream()
                         .anyMatch(share -> !inForce(share, own).isEmpty());
     }
 
-    /** Whether another reset cancel is of a later share of the same span, or is the same with a higher dot. */
+    /** Whether the other reset cancels a later share of the same span, or the same share under a higher dot. */
     static boolean isWithin(Leaf reset, Leaf other) {
         if (!reset.path().equals(other.path())) {
             return false;
         }
-        for (Entry mine : decode(reset.payload())) {
-            for (Entry theirs : decode(other.payload())) {
+        for (Entry mine : CancelEncoding.decode(reset.payload())) {
+            for (Entry theirs : CancelEncoding.decode(other.payload())) {
                 if (mine.actor.equals(theirs.actor) && mine.first == theirs.first) {
                     return mine.last < theirs.last
                             || (mine.last == theirs.last && reset.dot().compareTo(other.dot()) < 0);
@@ -123,7 +108,7 @@ public final class Cancels {
         return false;
     }
 
-    /** Whether one share is a later version of another, and so holds its amount too. */
+    /** Whether a leaf is a later version of a share, and so holds the amount of that share too. */
     public static boolean continues(Leaf later, Leaf share) {
         return later.path().equals(share.path())
                 && later.dot().actor().equals(share.dot().actor())
@@ -133,21 +118,15 @@ public final class Cancels {
     }
 
     private static boolean isSurplus(Leaf leaf) {
-        return CancelLeaves.isCancel(leaf) && !CancelLeaves.isReset(leaf);
-    }
-
-    private static void write(ByteWriter writer, Entry entry) {
-        Encoding.writeDot(writer, new Dot(entry.actor, entry.first));
-        writer.writeVarint(entry.last - entry.first);
-        AttemptEncoding.writeNumber(writer, entry.amount);
+        return LeafKind.of(leaf) == LeafKind.SURPLUS_CANCEL;
     }
 
     /**
-     * The leaves of a row with cancels for these additions. A new cancel replaces those of its counter, except resets.
+     * The leaves of a row with cancels for these additions. A new cancel replaces the surplus cancels at its path.
      * Nothing changes for an addition that is cancelled already, or that no share holds. A cancel that would expire
      * before its share is written again.
      *
-     * @param next the dot of the first new cancel; further ones take the dots after it
+     * @param next the dot of the first new cancel; further cancels take the following dots
      */
     public static List<Leaf> with(List<Leaf> leaves, List<Surplus> surplus, Dot next) {
         List<Leaf> after = new ArrayList<>(leaves);
@@ -169,12 +148,12 @@ public final class Cancels {
         return after;
     }
 
-    /** The entries of a new cancel; none if it would take no more away than the present ones do, and for no longer. */
+    /** The entries of a new cancel; none if the present cancels take as much away already, and for as long. */
     private static List<Entry> withSurplus(List<Leaf> ofCounter, List<Surplus> surplus) {
         List<Entry> listed = entriesIn(ofCounter);
         List<Entry> wanted = new ArrayList<>(listed);
         for (Surplus each : surplus) {
-            wanted.add(new Entry(each.dot.actor(), each.dot.counter(), each.dot.counter(), each.amount));
+            wanted.add(new Entry(each.dot.actor(), each.dot.counter(), each.dot.counter(), each.amount, false));
         }
         List<Entry> entries = new ArrayList<>();
         boolean isMore = ofCounter.stream().anyMatch(leaf -> endsEarly(leaf, ofCounter));
@@ -184,8 +163,8 @@ public final class Cancels {
             List<Entry> ofShare =
                     counting.stream().filter(entry -> !entry.isReset).toList();
             if (ofShare.size() > MOST_ENTRIES_OF_SHARE) {
-                entries.add(
-                        new Entry(share.dot().actor(), ofShare.getFirst().first, ofShare.getLast().last, sum(ofShare)));
+                Entry oldest = ofShare.getFirst();
+                entries.add(new Entry(oldest.actor, oldest.first, ofShare.getLast().last, sum(ofShare), false));
             } else {
                 entries.addAll(ofShare);
             }
@@ -193,9 +172,7 @@ public final class Cancels {
         return isMore ? entries : List.of();
     }
 
-    /**
-     * Whether it is a cancel that expires before a share from which it takes something. Shares can get later expiries.
-     */
+    /** Whether a leaf is a surplus cancel that expires before a share which it reduces, as after a renewal. */
     private static boolean endsEarly(Leaf leaf, List<Leaf> leaves) {
         return isSurplus(leaf)
                 && leaf.expiresMillis() != 0
@@ -205,25 +182,15 @@ public final class Cancels {
                                 !inForce(share, entriesIn(List.of(leaf))).isEmpty());
     }
 
-    /** It is as new as the newest share, and lives as long as the last one. */
+    /** A surplus cancel. It has the time of the newest share, and must live as long as the last share does. */
     private static Leaf cancel(Dot dot, List<Leaf> shares, List<Entry> entries) {
-        ByteWriter writer = new ByteWriter(16 * entries.size());
-        writer.writeByte(CancelLeaves.ESCAPE);
-        writer.writeByte(0);
-        writer.writeVarint(entries.size());
-        entries.forEach(entry -> write(writer, entry));
         boolean isMarked = shares.stream().anyMatch(share -> PlainLeaves.isMarked(share.payload()));
-        writer.writeRaw(isMarked ? new byte[] {(byte) 0x80, 0} : new byte[] {1});
         long expiresMillis = shares.stream()
                 .mapToLong(Leaf::expiresMillis)
                 .reduce((one, other) -> one == 0 || other == 0 ? 0 : Math.max(one, other))
                 .orElseThrow();
-        return new Leaf(
-                dot,
-                shares.getFirst().path(),
-                Leaf.newestTime(shares),
-                Bytes.wrap(writer.toByteArray()),
-                expiresMillis);
+        Bytes payload = CancelEncoding.encode(entries, isMarked);
+        return new Leaf(dot, shares.getFirst().path(), Leaf.newestTime(shares), payload, expiresMillis);
     }
 
     /** Whether {@link #tidied} would change the leaves of a row. */
@@ -233,15 +200,15 @@ public final class Cancels {
     }
 
     /**
-     * The leaves of a row without its idle cancels, and with new ones for those that would expire before their shares.
+     * The leaves of a row without idle cancels. A cancel that would expire before its shares is written again.
      *
-     * @param next as for {@link #with}
+     * @param next the dot of the first new cancel; further cancels take the following dots
      */
     public static List<Leaf> tidied(List<Leaf> leaves, Dot next) {
         return with(leaves.stream().filter(leaf -> !isIdle(leaf, leaves)).toList(), List.of(), next);
     }
 
-    /** Whether it is a cancel that takes nothing away, or that a cancel with a higher dot repeats. */
+    /** Whether a leaf is a surplus cancel that takes nothing away, or that a cancel with a higher dot repeats. */
     private static boolean isIdle(Leaf cancel, List<Leaf> leaves) {
         if (!isSurplus(cancel)) {
             return false;
@@ -256,8 +223,9 @@ public final class Cancels {
     }
 
     /**
-     * The leaves that readers see, without cancels, spans and roles. These name dots or other leaves, so they must go
-     * before the leaves get other dots, as in a restore. Backups have none of them, so earlier releases can read them.
+     * The leaves that readers see, with the cancels subtracted from the shares. Cancels, spans and roles name dots or
+     * other leaves, so they must go before a restore gives the leaves new dots. Backups have this form too, which lets
+     * earlier releases read them.
      */
     public static List<Leaf> applied(List<Leaf> stored) {
         List<Leaf> leaves = ShownLeaves.of(stored);
@@ -291,9 +259,7 @@ public final class Cancels {
         return taken;
     }
 
-    /**
-     * The entries that count for a share, in the order of their dots. Of ranges only one counts, since they overlap.
-     */
+    /** The entries that count for a share, in the order of their dots. Ranges overlap, so only the furthest counts. */
     private static List<Entry> inForce(Leaf share, List<Entry> listed) {
         long since = Spans.since(share);
         List<Entry> ofSpan = listed.stream()
@@ -337,29 +303,7 @@ public final class Cancels {
     private static List<Entry> entriesIn(List<Leaf> ofCounter) {
         return ofCounter.stream()
                 .filter(CancelLeaves::isCancel)
-                .flatMap(cancel -> decode(cancel.payload()).stream())
+                .flatMap(cancel -> CancelEncoding.decode(cancel.payload()).stream())
                 .toList();
-    }
-
-    /** A cancel that cannot be decoded takes nothing away. */
-    private static List<Entry> decode(Bytes payload) {
-        try {
-            ByteReader reader = new ByteReader(payload.array());
-            reader.readRaw(2);
-            List<Entry> entries = new ArrayList<>();
-            int count = reader.readSize(reader.remaining());
-            for (int left = Math.max(1, count); left > 0; left--) {
-                Dot first = Encoding.readDot(reader);
-                long last = first.counter() + reader.readVarint();
-                if (last < first.counter()) {
-                    throw new MalformedException("a range of dots ends before it begins");
-                }
-                entries.add(new Entry(
-                        first.actor(), first.counter(), last, AttemptEncoding.readNumber(reader), count == 0));
-            }
-            return entries;
-        } catch (MalformedException e) {
-            return List.of();
-        }
     }
 }

@@ -7,6 +7,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.KeyExpiry;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.LeafKind;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.ByteReader;
@@ -19,16 +20,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leaves that tie the {@linkplain ElementRows element rows} of a collection to its key.
- *
- * <pre>
- * in the key's row     11, type   head: there are element rows. Its payload is the clock of its writer
- * in the control row   12         clear mark: the leaves of element rows that its payload covers are deleted
- *                      13         deadline: all elements end with its expiry
- *                      14         swept mark: a replica with the clock in its payload had no deleted leaves left
- * </pre>
- *
- * Marks and deadlines are not in the key's row, because the context of a client can cover any leaf there.
+ * The leaves that tie the {@linkplain ElementRows element rows} of a collection to its key. The key's row has a
+ * {@linkplain LeafKind#HEAD head}, whose payload is the clock of its writer. Clear marks, swept marks and deadlines are
+ * in the collection's control row, because the context of a client can cover any leaf in the key's row.
  */
 public final class LargeCollections {
 
@@ -47,7 +41,7 @@ public final class LargeCollections {
     /** The kind of which a leaf is a head; null for any other leaf. */
     public static @Nullable Kind headOf(Leaf leaf) {
         byte[] path = leaf.path().array();
-        return path.length == 2 && path[0] == HEAD ? ElementLeaves.kindOf(path[1]) : null;
+        return LeafKind.of(leaf) == LeafKind.HEAD ? ElementLeaves.kindOf(path[1]) : null;
     }
 
     /** Whether the row of a key has a head of any kind. */
@@ -71,8 +65,8 @@ public final class LargeCollections {
     }
 
     /**
-     * The heads of a kind with the expiry of their key, if commands have written all of them; else none. Then they say
-     * when the elements end, and the deadline only repeats that.
+     * The heads of a kind with the expiry of their key, if commands have written all these heads; else none. Such
+     * heads decide when the elements end, and the deadline only repeats their expiry.
      */
     public static List<Leaf> decidingHeads(Row owner, Kind kind) {
         List<Leaf> heads = heads(owner, kind);
@@ -93,7 +87,7 @@ public final class LargeCollections {
         return last;
     }
 
-    /** What the writers of some heads had applied when they wrote them, with their own writes. */
+    /** The events that the writers of some heads had applied when they wrote the heads, with their own events. */
     public static DotSet seenBy(List<Leaf> heads) {
         DotSet seen = clocksOf(heads);
         for (Leaf head : heads) {
@@ -102,12 +96,12 @@ public final class LargeCollections {
         return seen;
     }
 
-    /** The same head without a clock, for another cluster. */
+    /** A copy of a head without its clock, whose dots would mean nothing in another cluster. */
     public static Leaf withoutClock(Leaf head) {
         return new Leaf(head.dot(), head.path(), head.time(), encode(DotSet.EMPTY), head.expiresMillis());
     }
 
-    /** The leaves of a control row, for a restore, which gives them their dots.  */
+    /** The leaves of a control row for a restore. Their dots are placeholders, since the restore gives new ones. */
     public static List<Leaf> control(DotSet cleared, long deadlineMillis, HybridTime time) {
         Actor any = new Actor(1, 1);
         List<Leaf> leaves = new ArrayList<>();
@@ -121,26 +115,26 @@ public final class LargeCollections {
     }
 
     public static List<Leaf> clearMarks(Row control) {
-        return at(control, CLEAR_MARK);
+        return at(control, LeafKind.CLEAR_MARK);
     }
 
     public static List<Leaf> sweptMarks(Row control) {
-        return at(control, SWEPT_MARK);
+        return at(control, LeafKind.SWEPT_MARK);
     }
 
-    /** The leaves of element rows that are deleted. */
+    /** The dots that the clear marks of a control row have deleted from the element rows. */
     public static DotSet cleared(Row control) {
         return clocksOf(clearMarks(control));
     }
 
-    /** The newest deadline. */
+    /** The deadline that counts. Concurrent writes can leave several, and the newest wins. */
     public static Optional<Leaf> deadline(Row control) {
         return control.leaves().isEmpty()
                 ? Optional.empty()
-                : at(control, DEADLINE).stream().min(Leaf.NEWEST_FIRST);
+                : at(control, LeafKind.DEADLINE).stream().min(Leaf.NEWEST_FIRST);
     }
 
-    /** The time of that deadline; 0 if there is none. */
+    /** When the newest deadline of a control row passes; 0 if the row has none. */
     public static long deadlineMillis(Row control) {
         return deadline(control).map(Leaf::expiresMillis).orElse(0L);
     }
@@ -149,7 +143,7 @@ public final class LargeCollections {
         return deadline(control).filter(leaf -> leaf.isExpiredAt(wallMillis)).isPresent();
     }
 
-    /** The union of the clocks in some heads or marks. One that cannot be decoded is empty. */
+    /** The union of the clocks in some heads or marks. A clock that cannot be decoded counts as empty. */
     public static DotSet clocksOf(List<Leaf> leaves) {
         DotSet union = DotSet.EMPTY;
         for (Leaf leaf : leaves) {
@@ -158,9 +152,9 @@ public final class LargeCollections {
         return union;
     }
 
-    private static List<Leaf> at(Row control, Bytes path) {
+    private static List<Leaf> at(Row control, LeafKind kind) {
         return control.leaves().stream()
-                .filter(leaf -> leaf.path().equals(path))
+                .filter(leaf -> LeafKind.of(leaf) == kind)
                 .toList();
     }
 

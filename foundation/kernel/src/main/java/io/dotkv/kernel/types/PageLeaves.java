@@ -4,7 +4,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Leaf;
-import io.dotkv.kernel.PlainLeaves;
+import io.dotkv.kernel.LeafKind;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
@@ -41,7 +41,7 @@ public final class PageLeaves {
     private PageLeaves() {}
 
     public static boolean isHeader(Leaf leaf) {
-        return leaf.path().equals(PlainLeaves.HEADER);
+        return LeafKind.of(leaf) == LeafKind.HEADER;
     }
 
     /** Whether a leaf is a header or a page, or the head of the pages. */
@@ -56,10 +56,10 @@ public final class PageLeaves {
     }
 
     static boolean isPage(Leaf leaf) {
-        return !leaf.path().isEmpty() && leaf.path().array()[0] == PAGE;
+        return LeafKind.of(leaf) == LeafKind.PAGE;
     }
 
-    /** Unlike the head of a collection, this one makes no key exist. */
+    /** Whether a leaf is the head of the pages of a string. Unlike the head of a collection, it makes no key exist. */
     public static boolean isHead(Leaf leaf) {
         return LargeCollections.headOf(leaf) == Kind.STRING;
     }
@@ -69,9 +69,7 @@ public final class PageLeaves {
         return isHeader(leaf) && !leaf.payload().isEmpty() && leaf.payload().array()[0] == 1;
     }
 
-    /**
-     * Whether a leaf is the header of a string that began as a whole value. Blank ones merge, and so make none lose.
-     */
+    /** Whether a leaf is the header of a string that began as a whole value. Other strings merge, so none loses. */
     static boolean isHeaderOfValue(Leaf leaf) {
         return isHeader(leaf) && leaf.payload().length() > 1 && leaf.payload().array()[1] != StringOrigin.BLANK_CODE;
     }
@@ -123,7 +121,7 @@ public final class PageLeaves {
         return Bytes.wrap(writer.toByteArray());
     }
 
-    /** Null for any other leaf, and for one that cannot be decoded. */
+    /** The page in a leaf; null if the leaf is no page, or cannot be decoded. */
     static @Nullable InRow pageIn(Leaf leaf) {
         byte[] path = leaf.path().array();
         int number = path.length > 3 ? ByteBuffer.wrap(path).getChar(2) : 0;
@@ -169,7 +167,7 @@ public final class PageLeaves {
         return writer;
     }
 
-    /** The header comes last in its write, so the pages have the events before its own. */
+    /** Reads the dots of copied pages. A write stages its header last, so its pages have the dots before that. */
     private static DotSet readCopies(ByteReader reader, Dot header) throws MalformedException {
         DotSet earlier = Encoding.readDotSet(reader);
         long first = reader.readVarint();
@@ -179,7 +177,7 @@ public final class PageLeaves {
                         DotSet.upTo(header.actor(), header.counter()).minus(DotSet.upTo(header.actor(), first - 1)));
     }
 
-    /** What one header says. Null for any other leaf, and for one that cannot be decoded. */
+    /** The string that one header describes; null if the leaf is no header, or cannot be decoded. */
     static @Nullable PagedString headerIn(Leaf leaf) {
         if (!isHeader(leaf)) {
             return null;

@@ -6,6 +6,7 @@ import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.LeafKind;
 import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.PlainLeaves;
 import io.dotkv.kernel.Row;
@@ -15,7 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Adds to a write the records of what it takes away, so that no concurrent write brings that back.
+ * Adds to a write the records of the leaves that the write removes, so that no concurrent write undoes the removal.
  *
  * <ul>
  *   <li>A share of another actor leaves a {@linkplain Cancels cancel} of its amount. The actor may have written a later
@@ -24,7 +25,7 @@ import java.util.List;
  *       place. An older value may be on its way, and must not show.
  * </ul>
  *
- * A write spares the records that it finds, unless it says at least as much. The sweep of expired leaves frees them.
+ * A write spares the records that it finds, unless it makes them needless. The sweep of expired leaves frees the rest.
  *
  * <p>The laws and their reasons: {@code docs/internals/decisions/0204-resets.md}.
  */
@@ -50,15 +51,16 @@ public final class Resets {
     }
 
     /**
-     * The write with its records, which take the dots after its own.
+     * The write with its records, which take the dots that follow the last event of the write.
      *
      * @param before the row at the replica where the write begins
      */
     public static Delta recorded(Delta write, Row before, Concurrency concurrency, long wallMillis) {
         Actor own = write.events().getLast().actor();
         for (Leaf leaf : before.leaves()) {
-            if (Marks.isMark(leaf)
-                    || CancelLeaves.isReset(leaf)
+            LeafKind kind = LeafKind.of(leaf);
+            if (kind.isRecord()
+                    || kind == LeafKind.EXPIRY_MARK
                     || (needsRecord(leaf, own, concurrency) && write.context().contains(leaf.dot()))) {
                 return new Resets(write, before.leaves()).complete(concurrency, wallMillis);
             }
@@ -67,11 +69,15 @@ public final class Resets {
     }
 
     private static boolean needsRecord(Leaf leaf, Actor own, Concurrency concurrency) {
-        return (concurrency.mayContinue(leaf.dot(), own) && Cancels.isShare(leaf))
-                || (concurrency.mayHaveLoser(leaf, own) && competes(leaf));
+        return switch (LeafKind.of(leaf)) {
+            case SHARE -> concurrency.mayContinue(leaf.dot(), own);
+            case VALUE, HEADER -> concurrency.mayHaveLoser(leaf, own) && competes(leaf);
+            case SURPLUS_CANCEL, RESET_CANCEL, EXPIRY_MARK, REMOVAL_MARK -> false;
+            case HEAD, CLEAR_MARK, DEADLINE, SWEPT_MARK, PAGE -> false;
+        };
     }
 
-    /** Whether it is a string, field or score of a command, of which only the newest counts. */
+    /** Whether a leaf is a string, field or score that a command has written. Of such values only the newest counts. */
     private static boolean competes(Leaf leaf) {
         if (leaf.role().isOwn() || leaf.path().isEmpty()) {
             return !leaf.role().isOwn() && !HyperLogLog.hasHeader(leaf.payload());
@@ -117,7 +123,7 @@ public final class Resets {
                 write.attempt());
     }
 
-    /** Whether a removed value has lost to one that stays, or to one that has a mark. */
+    /** Whether a removed value needs no mark, because a value that stays or another mark hides all older values. */
     private boolean isOutdone(Leaf value) {
         return after.stream().anyMatch(other -> outdoes(other, value))
                 || List.of(before, records).stream()
@@ -134,22 +140,29 @@ public final class Resets {
                 && PlainLeaves.rankOf(other).compareTo(PlainLeaves.rankOf(value)) >= 0;
     }
 
-    /** Whether it is a record that this write makes needless, or an expiry mark of a key that it leaves empty. */
+    /** Whether a leaf is a record that this write makes needless, or the expiry mark of a row that it leaves empty. */
     private boolean isObsolete(Leaf leaf) {
-        if (Marks.isExpiry(leaf)) {
-            return after.stream().allMatch(other -> Marks.isMark(other) || CancelLeaves.isCancel(other));
-        } else if (Marks.isRemoval(leaf)) {
-            // A value that the mark hides must not stay without it.
-            return after.stream().noneMatch(value -> Marks.hides(leaf, value))
-                    && (records.stream().anyMatch(mark -> mark.path().equals(leaf.path()))
-                            || write.leaves().stream()
-                                    .anyMatch(value -> Marks.concerns(leaf, value) && competes(value)));
-        }
-        return CancelLeaves.isReset(leaf)
-                && (records.stream()
-                                .anyMatch(further -> CancelLeaves.isReset(further) && Cancels.isWithin(leaf, further))
-                        || (Cancels.shareOf(leaf).actor().equals(own)
-                                && removed.contains(leaf)
-                                && !Cancels.isInForce(leaf, after)));
+        return switch (LeafKind.of(leaf)) {
+            case EXPIRY_MARK ->
+                after.stream().allMatch(other -> LeafKind.of(other).describesOthers());
+            case REMOVAL_MARK -> isMarkObsolete(leaf);
+            case RESET_CANCEL -> isResetObsolete(leaf);
+            case VALUE, SHARE, SURPLUS_CANCEL, HEAD, CLEAR_MARK, DEADLINE, SWEPT_MARK, HEADER, PAGE -> false;
+        };
+    }
+
+    /** A new mark or value takes over from a removal mark, unless a value stays that would show without the mark. */
+    private boolean isMarkObsolete(Leaf mark) {
+        return after.stream().noneMatch(value -> Marks.hides(mark, value))
+                && (records.stream().anyMatch(newer -> newer.path().equals(mark.path()))
+                        || write.leaves().stream().anyMatch(value -> Marks.concerns(mark, value) && competes(value)));
+    }
+
+    /** A further reset takes over from a reset cancel. The actor of the share needs none once it has ended the span. */
+    private boolean isResetObsolete(Leaf reset) {
+        return records.stream().anyMatch(further -> CancelLeaves.isReset(further) && Cancels.isWithin(reset, further))
+                || (Cancels.shareOf(reset).actor().equals(own)
+                        && removed.contains(reset)
+                        && !Cancels.isInForce(reset, after));
     }
 }

@@ -5,6 +5,7 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.KeyExpiry;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.LeafKind;
 import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.Renewal;
 import io.dotkv.kernel.Row;
@@ -15,8 +16,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says when the leaves of a row leave it by themselves. A leaf goes at the {@linkplain KeyExpiry expiry of its key},
- * which can differ from its own. Pure.
+ * Says when the sweep may remove the leaves of a row. A leaf goes at the {@linkplain KeyExpiry expiry of its key},
+ * which can differ from the expiry that is stored in the leaf. Pure.
  */
 public final class DueLeaves {
     private final Row row;
@@ -61,7 +62,7 @@ public final class DueLeaves {
         return Marks.isExpiry(leaf) && shown.leaves().isEmpty();
     }
 
-    /** The leaves that readers have seen, and that have left at a time. */
+    /** The leaves that readers could see, and that have expired by a wall time. */
     public List<Leaf> endedAt(long wallMillis) {
         Row remaining = kept.remainingAt(wallMillis);
         return row.leaves().stream()
@@ -72,24 +73,23 @@ public final class DueLeaves {
     }
 
     /**
-     * The leaves that stay at a time.
+     * The leaves that a sweep at a wall time must keep.
      *
-     * @param isOver whether the owner of the share of a cancel has seen that cancel, and writes the share no more
+     * @param isOver whether the actor whose share a reset cancel has removed can write no later version of that share
      */
     public List<Leaf> remainingAt(long wallMillis, Predicate<Leaf> isOver) {
         Row live = kept.remainingAt(wallMillis);
         List<Leaf> remaining = new ArrayList<>();
         for (Leaf leaf : row.leaves()) {
-            boolean stays;
-            if (CancelLeaves.isReset(leaf)) {
-                stays = !leaf.isExpiredAt(wallMillis) || Cancels.isInForce(leaf, live.leaves()) || !isOver.test(leaf);
-            } else if (Marks.isExpiry(leaf)) {
-                stays = !leaf.isExpiredAt(wallMillis) && !live.leaves().isEmpty();
-            } else if (Marks.isRemoval(leaf) || (CancelLeaves.isCancel(leaf) && shownAs(leaf) == null)) {
-                stays = !leaf.isExpiredAt(wallMillis);
-            } else {
-                stays = live.leaf(leaf.dot()).isPresent();
-            }
+            boolean isUnexpired = !leaf.isExpiredAt(wallMillis);
+            boolean isLive = live.leaf(leaf.dot()).isPresent();
+            boolean stays = switch (LeafKind.of(leaf)) {
+                case RESET_CANCEL -> isUnexpired || Cancels.isInForce(leaf, live.leaves()) || !isOver.test(leaf);
+                case SURPLUS_CANCEL -> shownAs(leaf) == null ? isUnexpired : isLive;
+                case EXPIRY_MARK -> isUnexpired && !live.leaves().isEmpty();
+                case REMOVAL_MARK -> isUnexpired;
+                case VALUE, SHARE, HEAD, CLEAR_MARK, DEADLINE, SWEPT_MARK, HEADER, PAGE -> isLive;
+            };
             if (stays) {
                 remaining.add(leaf);
             }
@@ -98,8 +98,8 @@ public final class DueLeaves {
     }
 
     /**
-     * Whether a replica that lacks some of these leaves would do otherwise with the rest. Replicas with equal clocks
-     * could then differ for ever, unless the change is an event.
+     * Whether the sweep of this row must be an event. That is so if a replica that lacks some leaves of the row would
+     * sweep the other leaves differently, because replicas with equal clocks could then differ for ever.
      */
     public boolean needsEvent(List<Leaf> remaining, long wallMillis) {
         Row after = new Row(remaining, row.context());
@@ -112,7 +112,7 @@ public final class DueLeaves {
         return seen != null && seen.expiresMillis() != leaf.expiresMillis() && !CancelLeaves.isReset(leaf);
     }
 
-    /** Gives leaves the expiry of their key as their own. The renewal is older than the setter, which so stays one. */
+    /** Stores the key's expiry in the leaves. The renewal is older than the newest setter, which so still decides. */
     public List<Leaf> renewed(List<Leaf> remaining, Dot event) {
         Leaf setter = KeyExpiry.setterIn(row.leaves());
         HybridTime set =
