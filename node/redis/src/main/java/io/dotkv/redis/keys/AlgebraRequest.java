@@ -5,6 +5,7 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Doubles;
 import io.dotkv.commands.EventClass;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.ScoreAggregate;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Kind;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.ListIterator;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
-import java.util.function.DoubleBinaryOperator;
 
 /** A union, intersection or difference of sets or sorted sets, as a client has asked for it. */
 final class AlgebraRequest {
@@ -49,10 +49,10 @@ final class AlgebraRequest {
     final Use use;
     List<Bytes> sources = List.of();
     double[] weights = {};
-    DoubleBinaryOperator aggregate = AlgebraRequest::sum;
+    ScoreAggregate aggregate = ScoreAggregate.SUM;
     boolean withScores;
 
-    /** Of a count; 0 for none. */
+    /** The number of members at which {@code SINTERCARD} and {@code ZINTERCARD} stop counting; 0 for no limit. */
     long limit;
 
     private AlgebraRequest(Kind kind, Operator operator, Use use) {
@@ -88,7 +88,7 @@ final class AlgebraRequest {
                 use == Use.STORE ? Flag.WRITE : Flag.READONLY);
     }
 
-    /** As Valkey does, it checks the kinds of the keys before the options of sorted sets, and after those of sets. */
+    /** To give Valkey's errors, a run reads the options of sets before the kinds of keys, and of sorted sets after. */
     private CompletionStage<Reply> run(Request request, List<Bytes> words, Keyspace keyspace, ByteBudget room) {
         boolean isCounted = kind == Kind.SORTED_SET || use == Use.CARD;
         sources = isCounted ? words.subList(1, 1 + countOf(request.name(), words)) : words;
@@ -123,12 +123,7 @@ final class AlgebraRequest {
             if (option.equals("weights") && weighs && words.size() - rest.nextIndex() >= weights.length) {
                 Arrays.setAll(weights, _ -> Doubles.parse(rest.next(), "ERR weight value is not a float"));
             } else if (option.equals("aggregate") && weighs) {
-                aggregate = switch (Argument.option(Argument.next(rest))) {
-                    case "sum" -> AlgebraRequest::sum;
-                    case "min" -> (before, score) -> score < before ? score : before;
-                    case "max" -> (before, score) -> score > before ? score : before;
-                    default -> throw CommandException.syntax();
-                };
+                aggregate = ScoreAggregate.named(Argument.option(Argument.next(rest)));
             } else if (option.equals("withscores") && use == Use.REPLY) {
                 withScores = true;
             } else if (option.equals("limit") && use == Use.CARD) {
@@ -137,10 +132,5 @@ final class AlgebraRequest {
                 throw CommandException.syntax();
             }
         }
-    }
-
-    /** Infinities of both signs add up to 0. */
-    private static double sum(double before, double score) {
-        return Double.isNaN(before + score) ? 0 : before + score;
     }
 }

@@ -1,6 +1,7 @@
 package io.dotkv.redis.keys;
 
 import io.dotkv.commands.Argument;
+import io.dotkv.commands.BitCombination;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.EventClass;
@@ -21,30 +22,14 @@ import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.StepEvents;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.IntBinaryOperator;
 
-/** One run of {@code BITOP}. It reads its sources one by one, so it holds only a source and the result. */
+/** The command {@code BITOP}. A run reads its sources one by one, so that it holds only one source and the result. */
 final class BitOperation {
 
-    private final IntBinaryOperator operator;
-    private byte[] result = new byte[0];
-    private boolean copiesNext;
-
-    private BitOperation(String name, int sources) {
-        operator = switch (name) {
-            case "and" -> (old, bits) -> old & bits;
-            case "or" -> (old, bits) -> old | bits;
-            case "xor" -> (old, bits) -> old ^ bits;
-            case "not" -> (_, bits) -> ~bits;
-            default -> throw CommandException.syntax();
-        };
-        copiesNext = !name.equals("not");
-        CommandException.unless(copiesNext || sources == 1, "ERR BITOP NOT must be called with a single source key.");
-    }
+    private BitOperation() {}
 
     static void addTo(CommandTable table) {
         table.add(
@@ -53,22 +38,29 @@ final class BitOperation {
     }
 
     private static CompletionStage<Reply> run(Session session, Request request, Keyspace keyspace) {
-        BitOperation operation = new BitOperation(
-                Argument.option(request.words().get(1)), request.after(2).size());
+        String operation = Argument.option(request.words().get(1));
+        BitCombination bits = new BitCombination(operation);
+        CommandException.unless(
+                !operation.equals("not") || request.after(2).size() == 1,
+                "ERR BITOP NOT must be called with a single source key.");
         Key target = KeyNames.keyOf(request.words().get(2));
         Iterator<Command> reads =
                 EachKeyCommands.each(Verbs.GET, request.after(2)).iterator();
         PayloadBudget budget = new PayloadBudget(session.databases().room(), request.sizeBytes());
         return Requester.repeat(() -> keyspace.require(reads.next()).thenApply(reply -> {
-                    operation.combine(reply instanceof Reply.Bulk(Bytes source) ? source.array() : new byte[0], budget);
+                    byte[] source = reply instanceof Reply.Bulk(Bytes string) ? string.array() : new byte[0];
+                    if (source.length > bits.length()) {
+                        budget.buffer(source.length - bits.length());
+                    }
+                    bits.add(source);
                     return reads.hasNext();
                 }))
-                .thenCompose(_ -> store(Bytes.wrap(operation.result), target, session, keyspace))
-                .thenApply(_ -> Reply.of(operation.result.length))
+                .thenCompose(_ -> store(bits.finish(), target, session, keyspace))
+                .thenApply(_ -> Reply.of(bits.length()))
                 .whenComplete((_, _) -> budget.release());
     }
 
-    /** {@code SET} takes nothing beyond the limit of a value. */
+    /** Stores the result. One beyond the limit of a value is written like a copy, since {@code SET} refuses it. */
     private static CompletionStage<Reply> store(Bytes result, Key target, Session session, Keyspace keyspace) {
         if (result.length() > session.databases().settings().maxValueBytes()) {
             return new Destination(keyspace, target, Kind.STRING, 0)
@@ -76,18 +68,5 @@ final class BitOperation {
         }
         return keyspace.require(
                 result.isEmpty() ? Command.of(Verbs.DEL, target) : Command.of(Verbs.SET, target, result));
-    }
-
-    /** The shorter of the two counts as followed by zeros. */
-    private void combine(byte[] source, PayloadBudget budget) {
-        if (source.length > result.length) {
-            budget.buffer(source.length - result.length);
-            result = Arrays.copyOf(result, source.length);
-        }
-        for (int at = 0; at < result.length; at++) {
-            int bits = at < source.length ? source[at] : 0;
-            result[at] = (byte) (copiesNext ? bits : operator.applyAsInt(result[at], bits));
-        }
-        copiesNext = false;
     }
 }

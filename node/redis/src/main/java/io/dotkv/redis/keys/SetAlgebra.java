@@ -2,6 +2,7 @@ package io.dotkv.redis.keys;
 
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.ScoreAggregate;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
@@ -23,8 +24,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes a union, intersection or difference in bounded memory. A union reads all sources. The others read one, and
- * look its pages up in the rest. A result that is stored and outgrows the memory is merged into its key part by part.
+ * Computes a union, intersection or difference in bounded memory. A union reads all sources. An intersection or a
+ * difference reads one source, and looks each page of it up in the other sources. A result that is stored and outgrows
+ * the memory is merged into its key part by part.
  */
 final class SetAlgebra {
 
@@ -79,8 +81,7 @@ final class SetAlgebra {
     private static SequencedMap<Bytes, Double> weighted(List<Element> page, Source source) {
         LinkedHashMap<Bytes, Double> scores = new LinkedHashMap<>();
         for (Element element : page) {
-            double score = source.weight() * (source.key().kind() == Kind.SET ? 1 : element.score());
-            scores.put(element.name(), Double.isNaN(score) ? 0 : score);
+            scores.put(element.name(), ScoreAggregate.weighted(source.key().kind(), element, source.weight()));
         }
         return scores;
     }
@@ -101,14 +102,14 @@ final class SetAlgebra {
                 if (isThere == (asked.operator == Operator.DIFF)) {
                     page.remove(names.get(at));
                 } else if (isThere) {
-                    page.merge(names.get(at), scores[at] * other.weight(), asked.aggregate::applyAsDouble);
+                    page.merge(names.get(at), scores[at] * other.weight(), asked.aggregate::combine);
                 }
             }
             return true;
         });
     }
 
-    /** Gives whether more is wanted. */
+    /** Adds a page of members to the result. Returns false when a count has reached its limit. */
     private CompletionStage<Boolean> take(SequencedMap<Bytes, Double> page) {
         if (asked.use == Use.CARD) {
             count += page.size();
@@ -116,7 +117,7 @@ final class SetAlgebra {
         }
         page.forEach((name, score) -> {
             heldBytes += held.containsKey(name) ? 0 : MEMBER_BYTES + name.length();
-            held.merge(name, score, asked.aggregate::applyAsDouble);
+            held.merge(name, score, asked.aggregate::combine);
         });
         if (heldBytes > Math.max(takenBytes, ByteBudget.SMALL_BYTES)) {
             if (!room.tryTake(heldBytes - takenBytes, takenBytes)) {
@@ -133,14 +134,14 @@ final class SetAlgebra {
         return drain(destination).thenCompose(destination::write);
     }
 
-    /** Takes what is held, with the scores that earlier parts have written. */
+    /** Hands out the held members, combined with the scores that earlier parts have stored for these members. */
     private CompletionStage<List<Element>> drain(Destination written) {
         boolean overlaps = written.isBegun() && asked.operator == Operator.UNION && asked.kind == Kind.SORTED_SET;
         List<Bytes> names = overlaps ? List.copyOf(held.sequencedKeySet()) : List.of();
         return written.described().scoresOf(names, keyspace).thenApply(scores -> {
             for (int at = 0; at < scores.length; at++) {
                 if (!Double.isNaN(scores[at])) {
-                    held.merge(names.get(at), scores[at], asked.aggregate::applyAsDouble);
+                    held.merge(names.get(at), scores[at], asked.aggregate::combine);
                 }
             }
             return drain();

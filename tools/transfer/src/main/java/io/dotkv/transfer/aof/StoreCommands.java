@@ -3,30 +3,29 @@ package io.dotkv.transfer.aof;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Argument;
+import io.dotkv.commands.BitCombination;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Doubles;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.ScoreAggregate;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BinaryOperator;
-import java.util.function.IntBinaryOperator;
 import java.util.stream.IntStream;
 
-/** Computes what a command stores that makes one key of others. */
+/** Computes the key that a logged command such as {@code BITOP} or {@code ZUNIONSTORE} makes of its source keys. */
 final class StoreCommands {
 
     private StoreCommands() {}
 
-    /** @param sources as {@link LoggedCommand#sources} names them */
+    /** @param sources the keys that the command reads, in the order of {@link LoggedCommand#sources} */
     static LoggedKey resultOf(LoggedCommand command, List<LoggedKey> sources) {
         CommandException.unless(!sources.isEmpty(), "ERR wrong number of arguments");
         LoggedKey first = sources.getFirst();
@@ -35,7 +34,7 @@ final class StoreCommands {
             case "zrangestore" -> range(first, command.from(3));
             case "geosearchstore" -> places(first.run(".geosearch", command.from(3)));
             case "georadius", "georadiusbymember" -> {
-                // The arguments of a verb name no keys.
+                // A verb works on one key, so the name of the destination is blanked in its arguments.
                 List<Bytes> words = new ArrayList<>(command.words());
                 command.storeOptions().forEach(at -> words.set(at + 1, Bytes.EMPTY));
                 yield places(first.run("." + command.name(), words.subList(2, words.size())));
@@ -45,28 +44,12 @@ final class StoreCommands {
     }
 
     private static LoggedKey bits(String operation, List<LoggedKey> sources) {
-        IntBinaryOperator operator = switch (operation) {
-            case "and" -> (old, bits) -> old & bits;
-            case "or" -> (old, bits) -> old | bits;
-            case "xor", "not" -> (old, bits) -> old ^ bits;
-            default -> throw CommandException.syntax();
-        };
-        List<byte[]> strings = sources.stream()
-                .map(source -> source.run("get") instanceof Reply.Bulk(Bytes string) ? string.array() : new byte[0])
-                .toList();
-        byte[] result = new byte
-                [strings.stream().mapToInt(string -> string.length).max().orElse(0)];
-        Arrays.fill(result, (byte) (operation.matches("and|not") ? -1 : 0));
-        for (byte[] string : strings) {
-            for (int at = 0; at < result.length; at++) {
-                result[at] = (byte) operator.applyAsInt(result[at], at < string.length ? string[at] : 0);
-            }
+        BitCombination bits = new BitCombination(operation);
+        for (LoggedKey source : sources) {
+            bits.add(source.run("get") instanceof Reply.Bulk(Bytes string) ? string.array() : new byte[0]);
         }
-        return new LoggedKey()
-                .fill(
-                        Kind.STRING,
-                        result.length == 0 ? List.of() : List.of(Element.field(Bytes.EMPTY, Bytes.wrap(result))),
-                        0);
+        List<Element> string = bits.length() == 0 ? List.of() : List.of(Element.field(Bytes.EMPTY, bits.finish()));
+        return new LoggedKey().fill(Kind.STRING, string, 0);
     }
 
     private static LoggedKey range(LoggedKey source, List<Bytes> arguments) {
@@ -100,7 +83,7 @@ final class StoreCommands {
                 .mapToObj(at -> scoresOf(sources.get(at), weighting.weights.get(at)))
                 .toList();
         if (!command.name().endsWith("diffstore")) {
-            // Redis adds in this order, which decides how the sums are rounded.
+            // Redis adds the smallest source first, and the order decides how the sums are rounded.
             operands =
                     operands.stream().sorted(Comparator.comparingInt(Map::size)).toList();
         }
@@ -113,7 +96,7 @@ final class StoreCommands {
                 result.keySet().retainAll(other.keySet());
                 other.keySet().retainAll(result.keySet());
             }
-            other.forEach((name, score) -> result.merge(name, score, weighting.aggregate));
+            other.forEach((name, score) -> result.merge(name, score, weighting.aggregate::combine));
         }
         Iterable<Element> members = Iterables.transform(
                 result.entrySet(),
@@ -126,16 +109,11 @@ final class StoreCommands {
         CommandException.unless(
                 kind == null || kind == Kind.SET || kind == Kind.SORTED_SET, CommandException.WRONG_TYPE);
         Map<Bytes, Double> scores = new LinkedHashMap<>();
-        source.elements()
-                .forEach(each -> scores.put(each.name(), orZero(weight * (kind == Kind.SET ? 1 : each.score()))));
+        source.elements().forEach(each -> scores.put(each.name(), ScoreAggregate.weighted(kind, each, weight)));
         return scores;
     }
 
-    private static double orZero(double score) {
-        return Double.isNaN(score) ? 0 : score;
-    }
-
-    private record Weighting(List<Double> weights, BinaryOperator<Double> aggregate) {
+    private record Weighting(List<Double> weights, ScoreAggregate aggregate) {
 
         static Weighting of(List<Bytes> options, int sources) {
             List<Double> weights = new ArrayList<>(Collections.nCopies(sources, 1.0));
@@ -149,14 +127,7 @@ final class StoreCommands {
                     default -> throw CommandException.syntax();
                 }
             }
-            return new Weighting(
-                    weights,
-                    switch (aggregate) {
-                        case "sum" -> (one, other) -> orZero(one + other);
-                        case "min" -> Math::min;
-                        case "max" -> Math::max;
-                        default -> throw CommandException.syntax();
-                    });
+            return new Weighting(weights, ScoreAggregate.named(aggregate));
         }
     }
 }
