@@ -30,6 +30,7 @@ import io.dotkv.storage.replica.ReplicaStart;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.PartitionStore;
+import io.dotkv.storage.replica.write.RollbackLog;
 import io.dotkv.storage.simulated.HeapEngine;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -103,6 +104,12 @@ class JobsUnderWritesTest {
         }
     }
 
+    /** One script of a job queue. */
+    private record Program(long number) implements RollbackLog.Writer {
+        @Override
+        public void shown() {}
+    }
+
     @BeforeEach
     void start() {
         shard.own(List.of(busy, quiet));
@@ -140,14 +147,45 @@ class JobsUnderWritesTest {
 
     @Test
     void aHistoryThatIsTooLargeIsCut() {
-        Mutation.Replace<DotSet> put = new Mutation.Replace<>(Optional.of(Bytes.wrap(new byte[200])), Optional.empty());
-        for (int write = 0; write < 20; write++) {
-            change(
-                    busy,
-                    () -> busy.localWrites()
-                            .replace(OWN, shard.nextTime(), Key.of("logged"), put, null, Ranking.BY_REPLACED));
-        }
+        overfillTheHistory();
         writeSteadily(Duration.ofSeconds(3));
+        assertThat(row(busy, HistoryWatermark.key(busy.partition())).leaves()).isNotEmpty();
+    }
+
+    @Test
+    void retirementAndTheSweepOfHistoryFindTheGapsBetweenTheProgramsOfABusyQueue() {
+        overfillTheHistory();
+        apply(busy, put(CART, EARLY), NAME);
+        agree(busy, Retirement.State.COMMITTED);
+        // The period of 103 ms does not divide the second of the jobs, so some of their turns fall into a gap.
+        for (int job = 0; job < 2000; job++) {
+            Program program = beginProgram(job);
+            time.runFor(Duration.ofMillis(98).toNanos());
+            commit(program);
+            time.runFor(Duration.ofMillis(5).toNanos());
+        }
+        assertThat(busy.reading().clock().floorOf(RESTARTED.node())).isEqualTo(SUCCESSOR.boot());
+        assertThat(row(busy, HistoryWatermark.key(busy.partition())).leaves()).isNotEmpty();
+    }
+
+    /** Shows a limit: both jobs skip a replica with an open program, and nothing holds new programs back for them. */
+    @Test
+    void retirementAndTheSweepOfHistoryWaitForAsLongAsProgramsOverlap() {
+        Program open = beginProgram(0);
+        overfillTheHistory();
+        apply(busy, put(CART, EARLY), NAME);
+        agree(busy, Retirement.State.COMMITTED);
+        for (int job = 1; job < 600; job++) {
+            Program next = beginProgram(job);
+            commit(open);
+            open = next;
+            time.runFor(Duration.ofMillis(100).toNanos());
+        }
+        assertThat(busy.reading().clock().floorOf(RESTARTED.node())).isLessThan(SUCCESSOR.boot());
+        assertThat(row(busy, HistoryWatermark.key(busy.partition())).leaves()).isEmpty();
+        commit(open);
+        writeSteadily(Duration.ofSeconds(3));
+        assertThat(busy.reading().clock().floorOf(RESTARTED.node())).isEqualTo(SUCCESSOR.boot());
         assertThat(row(busy, HistoryWatermark.key(busy.partition())).leaves()).isNotEmpty();
     }
 
@@ -224,6 +262,32 @@ class JobsUnderWritesTest {
             assertThat(job.step(List.of(quiet, busy))).isEqualTo(Job.Due.SOON);
         }
         assertThat(limits).containsExactly(1, 100, 1, 100);
+    }
+
+    private void overfillTheHistory() {
+        for (int write = 0; write < 20; write++) {
+            change(busy, () -> putHere(Key.of("logged")));
+        }
+    }
+
+    /** Opens a program at the busy replica, with one write of a key of its own. */
+    private Program beginProgram(long number) {
+        Program program = new Program(number);
+        change(busy, () -> {
+            busy.rollbackLog().beginWrite(program);
+            putHere(Key.of("job " + program.number()));
+            assertThat(busy.rollbackLog().endWrite()).isPositive();
+        });
+        return program;
+    }
+
+    private void commit(Program program) {
+        change(busy, () -> assertThat(busy.rollbackLog().end(program)).hasSize(1));
+    }
+
+    private void putHere(Key key) throws DamagedRowException {
+        Mutation.Replace<DotSet> put = new Mutation.Replace<>(Optional.of(Bytes.wrap(new byte[200])), Optional.empty());
+        busy.localWrites().replace(OWN, shard.nextTime(), key, put, null, Ranking.BY_REPLACED);
     }
 
     /** Each second finds a row to strip. */
