@@ -1,16 +1,14 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.storage.api.Requests.Execute.Retries;
-import io.dotkv.storage.api.Requests.Execute.Option;
-import io.dotkv.storage.api.Requests.Execute.Durability;
-import io.dotkv.storage.api.Requests.Execute.Mode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
+import io.dotkv.commands.ConfirmRequest;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Actor;
@@ -40,6 +38,10 @@ import io.dotkv.replication.coordinate.HeldRequest;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests.Execute.Durability;
+import io.dotkv.storage.api.Requests.Execute.Mode;
+import io.dotkv.storage.api.Requests.Execute.Option;
+import io.dotkv.storage.api.Requests.Execute.Retries;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -102,7 +104,7 @@ class CommandCoordinationTest {
         }
 
         @Override
-        public @Nullable Failure tooFew(PartitionId partition, Command command) {
+        public @Nullable Failure tooFew(PartitionId partition, KeyRequest command) {
             return down.size() < 2 ? null : new Failure(Failure.Reason.TOO_FEW_REPLICAS, "too few");
         }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
+import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
@@ -36,6 +37,7 @@ import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.SimulatedDisk;
 import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.PullMessage;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.Consistency;

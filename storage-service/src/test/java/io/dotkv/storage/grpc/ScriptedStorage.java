@@ -12,6 +12,7 @@ import io.dotkv.storage.api.CacheSize;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Digests;
 import io.dotkv.storage.api.HintPage;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;

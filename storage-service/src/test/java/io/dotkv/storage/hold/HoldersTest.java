@@ -1,7 +1,30 @@
 package io.dotkv.storage.hold;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.provider.Arguments;
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.Claim;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.MemoryValue;
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each cell of the table in the Javadoc of {@link Holders}, and each of its notes. */
 class HoldersTest {

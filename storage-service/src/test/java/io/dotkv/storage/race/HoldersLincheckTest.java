@@ -6,8 +6,10 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.testkit.Soak;
+import io.dotkv.storage.hold.Blocker;
 import io.dotkv.storage.hold.Claims;
-import io.dotkv.storage.hold.Latches;
+import io.dotkv.storage.hold.Holders;
+import io.dotkv.storage.hold.Holds;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,6 +18,7 @@ import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;
 import org.jetbrains.lincheck.datastructures.Validate;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** What {@link Holders} answers about latches and claims is linearizable, also where it takes no lock, and no waiter is forgotten. */

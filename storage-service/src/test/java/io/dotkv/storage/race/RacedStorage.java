@@ -4,8 +4,10 @@ import static org.jetbrains.lincheck.datastructures.ManagedStrategyGuaranteeKt.f
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
+import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Retirements;
@@ -16,11 +18,13 @@ import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.storage.StorageRig;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Partitioning;
+import io.dotkv.storage.api.ProgramId;
 import io.dotkv.storage.api.Requests;
-import io.dotkv.storage.hold.Claims;
 import io.dotkv.storage.collection.CommandRunner;
+import io.dotkv.storage.hold.Claims;
 import io.dotkv.storage.hold.Latches;
 import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.local.LocalStorage;

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Claim;
 import io.dotkv.commands.Command;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.Execution;

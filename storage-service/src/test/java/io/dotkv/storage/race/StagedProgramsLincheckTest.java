@@ -5,14 +5,13 @@ import static io.dotkv.storage.race.RacedStorage.KEY;
 import static io.dotkv.storage.race.RacedStorage.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.commands.Command;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
 import io.dotkv.storage.api.Execution;
-import io.dotkv.storage.api.ProgramCommands;
+import io.dotkv.storage.api.HomeCall;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

@@ -146,7 +146,7 @@ public final class PubSubCommands {
             return !bus.isOverloaded()
                             && program.holdBack(() -> sendAccepted(topic, payload, relay), request.sizeBytes())
                     ? CompletableFuture.completedFuture(Reply.of(bus.receivers(topic)))
-                    : program.settle().thenCompose(_ -> send(topic, payload, relay));
+                    : program.commitSoFar().thenCompose(_ -> send(topic, payload, relay));
         });
     }
 

@@ -7,6 +7,7 @@ import io.dotkv.bus.BusPorts;
 import io.dotkv.cluster.api.Addresses;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
+import io.dotkv.commands.Command;
 import io.dotkv.commands.MemoryValue;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
@@ -168,7 +169,7 @@ final class SharedJobsTest {
             RunCommands run = (RunCommands) operation;
             return Result.done((R) run.requests().stream()
                     .map(command -> new Result.Done<>(values.computeIfAbsent(command.key(), _ -> new MemoryValue())
-                            .run(command, 1, run.id(), 1 << 20)))
+                            .run((Command) command, 1, run.id(), 1 << 20)))
                     .toList());
         }
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.bus.PeerBookmarks;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;

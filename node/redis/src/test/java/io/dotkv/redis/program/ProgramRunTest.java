@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;

@@ -2,9 +2,41 @@ package io.dotkv.storage.grpc.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.ConfirmRequest;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.LatchRequest.Action;
-import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.ExecuteRequest;
+import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.HomeCall;
+import io.dotkv.storage.api.MutationListener;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.ProgramId;
+import io.dotkv.storage.api.PullMessage;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.StorageCall;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 /** Latches, confirmations and calls to a home keep the verbs and words that nodes of the last release send and expect. */
 class CallsOnTheWireTest {
