@@ -51,8 +51,8 @@ class Report:
         counts = {f"{turns[0].keys:,}" for row, turns in self._rows.items() if row.kind is not Kind.KEYS}
         sentences = [f"Machine: {machines}.", *([f"There are {' or '.join(sorted(counts))} keys."] if counts else [])]
         for peer in ("etcd", "Cassandra", "Valkey"):
-            absent = "is left out: it was not installed or not selected"
-            sentences.append(f"{peer} {'has the version ' + versions[peer] if peer in versions else absent}.")
+            if peer in versions:
+                sentences.append(f"{peer} has the version {versions[peer]}.")
         sentences.append(
             f"In the rounds that count, JIT compilers took at most {self._limits.jit_percent:g} % of the CPU time, "
             f"and idle clusters at most {self._limits.idle_percent:g} % of the machine."

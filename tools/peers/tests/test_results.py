@@ -65,7 +65,8 @@ class ReportTest(unittest.TestCase):
         text = Report([subject, etcd(1, 1000), replace(log(2, 1), errors=3), etcd(2, 1000)], LIMITS).markdown()
         self.assertIn("| synced put | etcd | **2.00** (2.00–2.00; 1) |", text)
         self.assertIn("| synced put | DotKV log | 2,000 | 50 | 5.0 | 0.50 | 2.0 | 30 | 1,000 | 3 / 0 |", text)
-        self.assertIn("Valkey is left out", " ".join(text.split()))
+        self.assertIn("etcd has the version", " ".join(text.split()))
+        self.assertNotIn("Valkey", text)
 
     def test_a_row_in_which_nothing_counts_has_a_dash_and_no_plot(self) -> None:
         result = Report([log(1, 2), replace(etcd(1, 1), jit_percent=30)], LIMITS)
