@@ -92,7 +92,7 @@ public final class RespClient implements AutoCloseable {
     private static @Nullable Object plain(Reply reply) {
         return switch (reply) {
             case Reply.Status(String text) -> text;
-            case Reply.Failed(String text, _) -> "-" + text;
+            case Reply.Failed(String text, var _) -> "-" + text;
             case Reply.Int(long value) -> Long.valueOf(value);
             case Reply.Real(double value) -> Double.valueOf(value);
             case Reply.Bulk(Bytes bytes) -> new String(bytes.array(), StandardCharsets.UTF_8);

@@ -232,7 +232,7 @@ final class ReplyComparison {
             }
             case Reply.Real(double value) -> "," + (value + 0.0);
             // The error of a string that is too long names the limit, which is another.
-            case Reply.Failed(String text, _) -> "-" + text.replaceFirst("(?<=allowed size) \\(.*", "");
+            case Reply.Failed(String text, var _) -> "-" + text.replaceFirst("(?<=allowed size) \\(.*", "");
             case Reply.Status _, Reply.Int _, Reply.Nil _ -> reply.toString();
         };
     }

@@ -28,8 +28,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CommandInstantsTest {
     private static final long SECOND = 1_000_000_000;
     private static final long HOLDER = 7;
-    private static final Requests.Execute.Mode MODE =
-            new Requests.Execute.Mode(Requests.Execute.Retries.ELSEWHERE, Requests.Execute.Durability.AT_ONCE).with(Requests.Execute.Option.ACCEPTS_LAG);
+    private static final Requests.Execute.Mode MODE = new Requests.Execute.Mode(
+                    Requests.Execute.Retries.ELSEWHERE, Requests.Execute.Durability.AT_ONCE)
+            .with(Requests.Execute.Option.ACCEPTS_LAG);
 
     private final SimulatedTime time = new SimulatedTime(1);
     private final LocalStorage storage = new LocalStorage(

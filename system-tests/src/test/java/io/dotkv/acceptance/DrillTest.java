@@ -25,9 +25,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class DrillTest {
     private static final int ROUNDS = Integer.getInteger("dotkv.drill.rounds", Program.SOAK ? 20 : 1);
 
-
     /** The nodes need a Redis port. */
- static List<Workload> workloads(Faults faults, long seed) {
+    static List<Workload> workloads(Faults faults, long seed) {
         return List.of(
                 new SiblingPuts(faults),
                 new RetriedWrites(faults),

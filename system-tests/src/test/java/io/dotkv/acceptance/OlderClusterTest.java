@@ -1,10 +1,10 @@
 package io.dotkv.acceptance;
 
-import io.dotkv.launcher.Run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Feature;
 import io.dotkv.launcher.RespClient;
+import io.dotkv.launcher.Run;
 import java.io.IOException;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;
@@ -106,7 +106,9 @@ final class OlderClusterTest {
 
         Calls.await(
                 "n3 is removed",
-                () -> Run.of("cluster", "remove", "n3", "--yes", "-e", first.endpoint()).exitCode() == 0);
+                () -> Run.of("cluster", "remove", "n3", "--yes", "-e", first.endpoint())
+                                .exitCode()
+                        == 0);
 
         first.awaitServing();
         cluster.node(2).awaitServing();
@@ -115,6 +117,7 @@ final class OlderClusterTest {
     }
 
     private void awaitWaitingFor(String member) {
-        Calls.await("n1 waits for " + member, () -> first.logTail().contains(Feature.OLDEST_RELEASE + ": " + member + "."));
+        Calls.await(
+                "n1 waits for " + member, () -> first.logTail().contains(Feature.OLDEST_RELEASE + ": " + member + "."));
     }
 }

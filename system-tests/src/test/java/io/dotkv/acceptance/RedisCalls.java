@@ -40,7 +40,6 @@ final class RedisCalls implements Workload {
     /** Connections are used again, since a handshake of TLS costs more than a command. */
     private final Map<RunningNode, Queue<RespClient>> idle = new ConcurrentHashMap<>();
 
-
     RedisCalls(CommandHistory history, Faults faults, long seed) {
         this.history = history;
         this.faults = faults;
@@ -64,10 +63,9 @@ final class RedisCalls implements Workload {
             synchronized (this) {
                 pipeline = history.next(random);
             }
-            
+
             PipelineAnswer answer = send(pipeline, faults.anyNode(ofClient));
             synchronized (this) {
-                
                 pipeline.ended().accept(answer);
                 counts.merge(answer.ending(), 1, Integer::sum);
             }

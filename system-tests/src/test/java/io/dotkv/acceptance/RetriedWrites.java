@@ -33,8 +33,6 @@ final class RetriedWrites implements Workload {
     /** By key, the sum of a counter or the size of a set. */
     private final Map<String, Long> amounts = new ConcurrentHashMap<>();
 
-
-
     private final Map<String, String> lastValues = new ConcurrentHashMap<>();
 
     RetriedWrites(Faults faults) {
@@ -45,11 +43,11 @@ final class RetriedWrites implements Workload {
     @Override
     public BooleanSupplier client(int number, Random random) {
         AtomicReference<String> context = new AtomicReference<>("");
-        
+
         return () -> {
             long write = writes.incrementAndGet();
             String id = "write-" + write;
-            
+
             UpdateRequest.Builder update = UpdateRequest.newBuilder().setRequestId(id);
             if (write % 3 == 0) {
                 update.setKey("count-" + write % COUNTERS)
@@ -66,13 +64,13 @@ final class RetriedWrites implements Workload {
                         .build();
                 PutResponse answer = again(random, stub -> stub.put(put));
                 context.set(answer.getContext());
-                
+
                 lastValues.put(put.getKey(), id);
                 return true;
             }
-            
+
             again(random, stub -> stub.update(update.build()));
-            
+
             amounts.merge(update.getKey(), 1L, Long::sum);
             return true;
         };
@@ -101,7 +99,7 @@ final class RetriedWrites implements Workload {
             lastValues.forEach((key, value) -> Calls.await(key + " is " + value + " through " + node.name(), () -> {
                 List<String> found = Calls.values(Calls.get(node, key, Consistency.ALL));
                 assertThat(found).as("the values of %s", key).contains(value);
-                
+
                 return found.stream().allMatch(value::equals);
             }));
         }

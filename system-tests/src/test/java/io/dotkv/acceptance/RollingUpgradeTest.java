@@ -40,12 +40,12 @@ final class RollingUpgradeTest {
         long seed = Long.getLong("dotkv.seed", System.nanoTime());
         System.out.println("The upgrade has -Ddotkv.seed=" + seed);
         Random random = new Random(seed);
-        try (RunningCluster cluster =
-                new RunningCluster(3, node -> node.ofRelease(RELEASE).withRedis().start(), "--partitions", "16")) {
+        try (RunningCluster cluster = new RunningCluster(
+                3, node -> node.ofRelease(RELEASE).withRedis().start(), "--partitions", "16")) {
             Faults faults = new Faults(cluster.nodes(), random);
-                        List<Workload> workloads = DrillTest.workloads(faults, seed);
+            List<Workload> workloads = DrillTest.workloads(faults, seed);
             JobsInDatabases jobs = new JobsInDatabases(cluster.nodes());
-            
+
             try (Clients clients = new Clients(workloads, random)) {
                 clients.awaitProgress();
                 jobs.workThroughEachNode();
@@ -65,8 +65,6 @@ final class RollingUpgradeTest {
                     .contains("[0].damagedRows = 0", "[0].differences = 0");
         }
     }
-
-
 
     /** Each node coordinates writes, whichever version the acceptors of the register run. */
     static void awaitWhole(RunningCluster cluster) {

@@ -141,7 +141,11 @@ final class RunningNode implements AutoCloseable {
 
     /** From now on it starts as a release: a shell replaces the start script of this build with that of the release. */
     RunningNode ofRelease(String startScript) {
-        return through("bash", "-c", "shift && exec \"$0\" \"$@\"", Path.of(startScript).toAbsolutePath().toString());
+        return through(
+                "bash",
+                "-c",
+                "shift && exec \"$0\" \"$@\"",
+                Path.of(startScript).toAbsolutePath().toString());
     }
 
     /**

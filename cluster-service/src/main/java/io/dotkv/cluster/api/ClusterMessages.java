@@ -1,11 +1,11 @@
 package io.dotkv.cluster.api;
 
-import java.util.stream.Collectors;
-import java.util.List;
-import io.dotkv.kernel.NodeId;
-import io.dotkv.kernel.Feature;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.DepartedMember;
+import io.dotkv.kernel.Feature;
+import io.dotkv.kernel.NodeId;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** Creates the texts that the cluster layer logs and returns. */
 public final class ClusterMessages {

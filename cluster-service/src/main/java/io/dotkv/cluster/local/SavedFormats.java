@@ -33,15 +33,16 @@ record SavedFormats(List<SavedFormats.Announced> entries) {
                 .toList());
     }
 
-    /** The members with their formats. No member goes back to an older format, so a saved one holds for later starts. */
+    /**
+     * The members with their formats. No member goes back to an older format, so a saved one holds for later starts.
+     */
     List<Member> addTo(List<Member> members) {
         Map<String, Announced> byNode = new TreeMap<>();
         entries.forEach(entry -> byNode.put(entry.node, entry));
         return members.stream()
                 .map(member -> {
                     Announced entry = byNode.get(member.node().name());
-                    return member.withFormat(
-                            entry == null ? Feature.UNKNOWN_FORMAT : entry.format);
+                    return member.withFormat(entry == null ? Feature.UNKNOWN_FORMAT : entry.format);
                 })
                 .toList();
     }

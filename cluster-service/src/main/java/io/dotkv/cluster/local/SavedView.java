@@ -24,7 +24,9 @@ public final class SavedView {
     public static Optional<ClusterView> read(ClusterStore store) {
         try {
             ClusterRecovery.Survivor saved = new ClusterRecovery(store).survivor();
-            DurableState state = DurableState.decode(store.load(Document.MEMBERS).orElseThrow(IOException::new).content())
+            DurableState state = DurableState.decode(store.load(Document.MEMBERS)
+                            .orElseThrow(IOException::new)
+                            .content())
                     .with(SavedFormats.read(store));
             return Optional.of(
                     new ClusterView(saved.node(), 0, Optional.of(Agreement.of(saved.state())), state.members()));

@@ -81,7 +81,6 @@ final class StateLoader {
         return saved.get().isCopy() ? grants.ofCopy() : grants;
     }
 
-
     private DurableState empty() {
         String instance = HexFormat.of().formatHex(ports.secureBytes().apply(INSTANCE_BYTES));
         return new DurableState(instance, 1, 0, Optional.empty(), Promises.NONE, List.of());

@@ -126,7 +126,8 @@ public final class MemberTable {
     public boolean isUpgraded() {
         return agreement != null
                 && agreement.nodes().stream()
-                        .allMatch(node -> get(node).filter(member -> !member.isTooOld()).isPresent());
+                        .allMatch(node ->
+                                get(node).filter(member -> !member.isTooOld()).isPresent());
     }
 
     /** The members of the agreement that are known to run a release which is too old. */

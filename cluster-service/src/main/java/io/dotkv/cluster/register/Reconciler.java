@@ -171,7 +171,10 @@ final class Reconciler {
                 : List.of();
     }
 
-    /** A member that starts without the option keeps its region. The first region waits until no member is too old to read it. */
+    /**
+     * A member that starts without the option keeps its region. The first region waits until no member is too old to
+     * read it.
+     */
     private List<RegisterEffect> name(RegisteredMember self, ClusterState state, String option, Now now) {
         String named = state.regions().named(self.number());
         String region = option.isEmpty() ? named : option;
@@ -180,7 +183,6 @@ final class Reconciler {
                 ? propose(naming, new RegionChange.SetRegion(self.node(), self.instance(), region), now)
                 : List.of();
     }
-
 
     /** A member that wants to leave does so when others have its partitions and its place among the acceptors. */
     private List<RegisterEffect> leave(RegisteredMember self, ClusterState state, Now now) {

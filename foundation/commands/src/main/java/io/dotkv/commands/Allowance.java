@@ -19,9 +19,14 @@ public final class Allowance {
     public static final int MAX_IDS = 16_000;
 
     // A node of format 6 has other texts. Its refusals must lead to no steps, since it runs the rest of a pipeline.
-    public static final Reply.Failed REPLY_TOO_LARGE = new Reply.Failed("ERR the reply would have more than 250000 items or 16 MiB: ask for fewer elements", Reply.Cause.TOO_LONG);
-    public static final Reply.Failed CHANGE_TOO_LARGE = new Reply.Failed("ERR the command would change too much at once: give it at most 16000 elements and 16 MiB", Reply.Cause.TOO_LONG);
-    static final Reply.Failed SEARCH_TOO_LONG = new Reply.Failed("ERR the command would search more than 1000000 elements: keep the list shorter, or use a sorted set", Reply.Cause.TOO_LONG);
+    public static final Reply.Failed REPLY_TOO_LARGE = new Reply.Failed(
+            "ERR the reply would have more than 250000 items or 16 MiB: ask for fewer elements", Reply.Cause.TOO_LONG);
+    public static final Reply.Failed CHANGE_TOO_LARGE = new Reply.Failed(
+            "ERR the command would change too much at once: give it at most 16000 elements and 16 MiB",
+            Reply.Cause.TOO_LONG);
+    static final Reply.Failed SEARCH_TOO_LONG = new Reply.Failed(
+            "ERR the command would search more than 1000000 elements: keep the list shorter, or use a sorted set",
+            Reply.Cause.TOO_LONG);
 
     /** The reply of a command that was not run, because an earlier one on its key has exceeded its allowance. */
     public static final Reply POSTPONED =
@@ -49,7 +54,8 @@ public final class Allowance {
 
     /** Whether a text is that of one of these refusals. */
     static boolean isRefusal(String text) {
-        return Stream.of(CHANGE_TOO_LARGE, REPLY_TOO_LARGE, SEARCH_TOO_LONG).anyMatch(each -> each.text().equals(text));
+        return Stream.of(CHANGE_TOO_LARGE, REPLY_TOO_LARGE, SEARCH_TOO_LONG)
+                .anyMatch(each -> each.text().equals(text));
     }
 
     /** Refuses at once what is known to be too many. */

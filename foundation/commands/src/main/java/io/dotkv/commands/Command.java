@@ -40,8 +40,9 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) implements KeyR
     }
 
     /**
-     * Whether a command of a script may run again at another replica. A counter goes down when a second attempt is cancelled, and then repeats a
-     * number. The scripts of job queues name their jobs by such numbers, so one job would overwrite another.
+     * Whether a command of a script may run again at another replica. A counter goes down when a second attempt is
+     * cancelled, and then repeats a number. The scripts of job queues name their jobs by such numbers, so one job would
+     * overwrite another.
      */
     public boolean isRepeatableInScript() {
         return verb.behavior(arguments).retry == Behavior.Retry.ANY_REPLICA;
@@ -66,7 +67,6 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) implements KeyR
     public int argumentCount() {
         return arguments.size();
     }
-
 
     /** The keyspace notifications for the change that this command has made. */
     public List<KeyEvent> events(Executed executed) {

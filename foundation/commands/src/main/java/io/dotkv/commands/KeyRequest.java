@@ -2,7 +2,9 @@ package io.dotkv.commands;
 
 import io.dotkv.kernel.Key;
 
-/** What a coordinator asks of the replica of one key. Requests of all three kinds can share a call, and run in order. */
+/**
+ * What a coordinator asks of the replica of one key. Requests of all three kinds can share a call, and run in order.
+ */
 public sealed interface KeyRequest permits Command, LatchRequest, ConfirmRequest {
     Key key();
 

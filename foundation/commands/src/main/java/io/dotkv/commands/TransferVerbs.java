@@ -98,7 +98,6 @@ final class TransferVerbs {
 
     private TransferVerbs() {}
 
-
     static Kind kindOf(Bytes word) {
         try {
             return Kind.valueOf(Argument.shown(word));

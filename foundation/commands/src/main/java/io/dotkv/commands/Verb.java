@@ -88,10 +88,6 @@ public final class Verb {
         return removesFrom;
     }
 
-
-
-
-
     /** In lower case. A name that begins with a dot is for DotKV's own use, and Redis clients cannot send it. */
     public String name() {
         return name;

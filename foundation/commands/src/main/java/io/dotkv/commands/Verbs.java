@@ -9,28 +9,12 @@ import org.jspecify.annotations.Nullable;
 /** The table of all verbs. */
 public final class Verbs {
 
-
-
-
-
-
-
-
-
-
-
-
     /**
      * Replies with {@link io.dotkv.kernel.collections.KeyState#version}. The database adds a stamp, which tells of
      * changes that were undone.
      */
     public static final Verb VERSION =
             Verb.inspector(".version", 2, (_, slot) -> Reply.of(slot.state().version()));
-
-
-
-
-
 
     private static final LinkedHashMap<String, Verb> BY_NAME = new LinkedHashMap<>();
 

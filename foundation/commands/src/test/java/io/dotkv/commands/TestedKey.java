@@ -57,7 +57,7 @@ final class TestedKey {
     static String textOf(Reply reply) {
         return switch (reply) {
             case Reply.Status(String text) -> text;
-            case Reply.Failed(String text, _) -> "-" + text;
+            case Reply.Failed(String text, var _) -> "-" + text;
             case Reply.Int(long number) -> Long.toString(number);
             case Reply.Real(double number) -> Doubles.format(number);
             case Reply.Bulk(Bytes bytes) -> new String(bytes.array(), StandardCharsets.UTF_8);

@@ -219,6 +219,4 @@ class VerbsTest {
                 .as("a new verb needs a Feature, without which no coordinator sends it")
                 .hasSize(169);
     }
-
-
 }

@@ -16,7 +16,6 @@ public enum Feature {
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 7;
 
-
     /** The format of the last release. It is the oldest whose nodes can work in a cluster with this build. */
     public static final int OLDEST_FORMAT = 6;
 
@@ -35,7 +34,6 @@ public enum Feature {
     public int firstFormat() {
         return firstFormat;
     }
-
 
     public boolean isIn(int format) {
         return format >= firstFormat;

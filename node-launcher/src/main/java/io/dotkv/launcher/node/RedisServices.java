@@ -15,6 +15,11 @@ import io.dotkv.redis.connection.Observation;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.database.SettingsRegister;
+import io.dotkv.redis.forward.ForwardedScripts;
+import io.dotkv.redis.forward.ForwardingPorts;
+import io.dotkv.redis.forward.ProgramForwarder;
+import io.dotkv.redis.forward.ProgramHost;
+import io.dotkv.redis.forward.grpc.GrpcProgramStreams;
 import io.dotkv.redis.keys.DataCommands;
 import io.dotkv.redis.port.PortStatistics;
 import io.dotkv.redis.port.RedisPort;
@@ -30,11 +35,6 @@ import io.dotkv.redis.script.SessionLibraryLoader;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.ConfigParameter;
 import io.dotkv.redis.session.Sessions;
-import io.dotkv.redis.forward.ProgramHost;
-import io.dotkv.redis.forward.ProgramForwarder;
-import io.dotkv.redis.forward.ForwardingPorts;
-import io.dotkv.redis.forward.ForwardedScripts;
-import io.dotkv.redis.forward.grpc.GrpcProgramStreams;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.local.LocalClientApi;
@@ -81,11 +81,8 @@ final class RedisServices {
         this.server = server;
         NodeSettings.RequestLimits limits = settings.requests();
         ClientApi api = layers.clientApi();
-        this.register = new SettingsRegister(
-                layers.members(),
-                ports.scheduler(),
-                choice.strictDatabase(),
-                choice.caches());
+        this.register =
+                new SettingsRegister(layers.members(), ports.scheduler(), choice.strictDatabase(), choice.caches());
         CommandTable commands = new CommandTable();
         KeyspaceEvents events = new KeyspaceEvents(layers.bus());
         WaitingLines lines = new WaitingLines(new KeyWakeups(layers.bus(), ports.watches()));

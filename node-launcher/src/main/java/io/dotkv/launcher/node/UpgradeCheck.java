@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
  * Keeps a node from taking over its data folder while its cluster still runs with members that are too old for this
  * release. The folder then stays as its release has written it.
  *
- * <p>If no member answers with an earlier release, the operator has stopped all nodes to upgrade them together. The node
- * then starts, and its replication layer waits until no member is too old.
+ * <p>If no member answers with an earlier release, the operator has stopped all nodes to upgrade them together. The
+ * node then starts, and its replication layer waits until no member is too old.
  */
 final class UpgradeCheck {
     private static final long ANSWER_SECONDS = 5;
@@ -38,14 +38,14 @@ final class UpgradeCheck {
         if (!settings.runs(Service.CLUSTER) || FolderFormat.isCurrent(settings.data())) {
             return;
         }
-        Optional<ClusterView> saved = SavedView.read(new FileClusterStore(settings.data().resolve("cluster"), false));
+        Optional<ClusterView> saved =
+                SavedView.read(new FileClusterStore(settings.data().resolve("cluster"), false));
         List<NodeId> tooOld = saved.map(view -> SavedView.blocking(view, runningFormats(view, channels)))
                 .orElse(List.of());
         if (!tooOld.isEmpty()) {
             throw new IOException(ClusterMessages.tooOld(tooOld) + ". The data folder was not changed");
         }
     }
-
 
     /** Asks the storages of all members at once, because every release tells its format there. */
     private static Map<NodeId, Integer> runningFormats(ClusterView saved, PeerChannels channels) {

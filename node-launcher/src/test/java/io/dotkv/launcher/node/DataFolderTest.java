@@ -68,7 +68,7 @@ class DataFolderTest {
 
         Started(NodeSettings settings) throws IOException {
             DataFolder.prepare(settings);
- FolderFormat.raise(settings);
+            FolderFormat.raise(settings);
             ports = new Ports(
                     1,
                     settings.wireCompression(),

@@ -119,7 +119,7 @@ public final class SessionClient {
     public static String text(Reply reply) {
         return switch (reply) {
             case Reply.Status(String text) -> text;
-            case Reply.Failed(String text, _) -> "-" + text;
+            case Reply.Failed(String text, var _) -> "-" + text;
             case Reply.Int(long value) -> Long.toString(value);
             case Reply.Real(double value) -> Double.toString(value).replaceFirst("\\.0$", "");
             case Reply.Bulk(Bytes bytes) -> new String(bytes.array(), StandardCharsets.UTF_8);

@@ -22,6 +22,11 @@ import io.dotkv.redis.database.AgreedSettings;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.forward.ForwardingPorts;
+import io.dotkv.redis.forward.ProgramForwarder;
+import io.dotkv.redis.forward.ProgramHost;
+import io.dotkv.redis.forward.grpc.GrpcProgramStreams;
+import io.dotkv.redis.forward.grpc.ProgramGrpcService;
 import io.dotkv.redis.keys.DataCommands;
 import io.dotkv.redis.pubsub.KeyWakeups;
 import io.dotkv.redis.pubsub.PubSubCommands;
@@ -30,11 +35,6 @@ import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.Sessions;
-import io.dotkv.redis.forward.ProgramHost;
-import io.dotkv.redis.forward.ProgramForwarder;
-import io.dotkv.redis.forward.ForwardingPorts;
-import io.dotkv.redis.forward.grpc.GrpcProgramStreams;
-import io.dotkv.redis.forward.grpc.ProgramGrpcService;
 import io.dotkv.replication.CountingNodes;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Consistency;
@@ -168,8 +168,6 @@ public final class SimulatedRedis implements AutoCloseable {
         settings = new KeyspaceSettings(number, settings.caches(), settings.strictOptions());
     }
 
-
-
     /** From now on, a call with such a command has an unknown outcome. */
     public void loseCommands(Predicate<Command> chosen) {
         isLost = chosen;
@@ -256,22 +254,18 @@ public final class SimulatedRedis implements AutoCloseable {
             @Override
             public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
                 operations[node]++;
-                if (operation instanceof RunCommands run
-                        && hasCommand(run, isDelayed)) {
+                if (operation instanceof RunCommands run && hasCommand(run, isDelayed)) {
                     isDelayed = _ -> false;
                     return CompletableFuture.supplyAsync(() -> operation, task -> time.schedule(task, delay.toNanos()))
                             .thenCompose(late -> execute(context, late));
                 }
                 Command first = intruder;
-                if (first != null
-                        && operation instanceof RunCommands run
-                        && hasCommand(run, isIntruded)) {
+                if (first != null && operation instanceof RunCommands run && hasCommand(run, isIntruded)) {
                     intruder = null;
                     return api.execute(context, run.with(List.of(first), new CommandId(1, 1), run.holder()))
                             .thenCompose(_ -> execute(context, operation));
                 }
-                return operation instanceof RunCommands run
-                                && hasCommand(run, isLost)
+                return operation instanceof RunCommands run && hasCommand(run, isLost)
                         ? CompletableFuture.completedFuture(
                                 new Result.Unknown<>(new Failure(Failure.Reason.DEADLINE, "No answer came.")))
                         : api.execute(context, operation);
@@ -314,8 +308,6 @@ public final class SimulatedRedis implements AutoCloseable {
         public KeyspaceSettings current() {
             return settings;
         }
-
-
     }
 
     private final class Stalling implements ClientInterceptor {

@@ -6,7 +6,9 @@ public enum CommitMode {
     EACH_STEP,
     /** All changes are committed at the end, each by its replica. A fault can leave any of them. */
     TRANSACTION,
-    /** As {@link #TRANSACTION}, but removals come after all other changes, so a fault loses no element that is moved. */
+    /**
+     * As {@link #TRANSACTION}, but removals come after all other changes, so a fault loses no element that is moved.
+     */
     SCRIPT,
     /** The home commits all changes in one batch. A fault before that undoes them. */
     ATOMIC

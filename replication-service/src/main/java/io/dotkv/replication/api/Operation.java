@@ -49,7 +49,6 @@ public sealed interface Operation<R>
         return false;
     }
 
-
     /** Names a write for retries; empty if nothing does. */
     default String requestId() {
         return "";

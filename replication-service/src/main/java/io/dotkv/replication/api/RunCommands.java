@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs commands and latch requests on ordinary keys, in order. Each runs atomically at the preferred replica of its key, and its change is
- * then sent to the others.
+ * Runs commands and latch requests on ordinary keys, in order. Each runs atomically at the preferred replica of its
+ * key, and its change is then sent to the others.
  *
  * <p>The value has the results of the first commands, at least one. The rest have not begun: that happens after a
  * failure, when the replies are large, and when a tenth of the time has passed. An error reply is no failure.
@@ -87,8 +87,6 @@ public record RunCommands(
     public List<Access> access() {
         return requests.stream().map(RunCommands::accessOf).toList();
     }
-
-
 
     /** The role that a request needs for its key. */
     public static Access accessOf(KeyRequest request) {

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The changes of one transaction that replicas have made in memory, and that wait for {@link CommitCommands}.
  *
- * <p>Where commands have a home, they can be {@linkplain CommitMode#ATOMIC atomic}: one replica makes all of them, and they take
- * effect together or not at all. That replica undoes them if their holder releases its keys without a commit, or is
- * gone.
+ * <p>Where commands have a home, they can be {@linkplain CommitMode#ATOMIC atomic}: one replica makes all of them, and
+ * they take effect together or not at all. That replica undoes them if their holder releases its keys without a commit,
+ * or is gone.
  *
  * <p>Any thread.
  */
@@ -47,16 +47,13 @@ public final class StagedWrites {
     private @Nullable NodeId givenUpAt;
     private boolean isOrdered = true;
 
-
-
     /** After a command has failed, the caller must not commit atomic writes. */
     public StagedWrites(CommitMode mode) {
         this.mode = mode;
     }
 
-
     public boolean isAtomic() {
- return mode == CommitMode.ATOMIC;
+        return mode == CommitMode.ATOMIC;
     }
 
     /** The node that has all of them, if they are whole and there are any; otherwise null. */

@@ -46,7 +46,7 @@ public sealed interface StrictOperation<R> extends Operation<R> {
 
         /**
          * Reads a stamp for each key: a number that is another after each change of the key, also if the key is absent
-         * again. 
+         * again.
          */
         public static Transact stampsOf(List<Bytes> keys, long deadlineNanos) {
             List<Transaction.Condition> named = keys.stream()

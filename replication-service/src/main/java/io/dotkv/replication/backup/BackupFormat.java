@@ -33,7 +33,6 @@ public final class BackupFormat {
 
     private BackupFormat() {}
 
-
     static int of(List<KeyedRow> rows) {
         if (rows.stream().flatMap(saved -> saved.row().leaves().stream()).anyMatch(BackupFormat::isOfLongValue)) {
             return LONG_VALUES;

@@ -88,7 +88,13 @@ final class AtomicCommit extends RunningCoordination<Runnable> {
             askAgainOr(tooFew != null ? tooFew : undone("cannot be reached"));
             return;
         }
-        HomeCall.Commit call = new HomeCall.Commit(topology.placement(), commit.holder(), ProgramId.of(first.delta()), writes.size(), spread.needsSecondReplica(topology), commit.deadlineNanos());
+        HomeCall.Commit call = new HomeCall.Commit(
+                topology.placement(),
+                commit.holder(),
+                ProgramId.of(first.delta()),
+                writes.size(),
+                spread.needsSecondReplica(topology),
+                commit.deadlineNanos());
         origin.callHome(call, outcome -> {
             topology.saw(outcome);
             try (var _ = span.enter()) {
@@ -96,7 +102,6 @@ final class AtomicCommit extends RunningCoordination<Runnable> {
             }
         });
     }
-
 
     private void answered(Outcome<Verdict> outcome, ReplicaClient origin, Topology topology) {
         switch (outcome) {
@@ -121,7 +126,10 @@ final class AtomicCommit extends RunningCoordination<Runnable> {
                 fence,
                 () -> {
                     if (spread.needsSecondReplica(topology)) {
-                        origin.callHome(new HomeCall.Replicated(topology.placement(), ProgramId.of(first.delta()), commit.deadlineNanos()), _ -> {});
+                        origin.callHome(
+                                new HomeCall.Replicated(
+                                        topology.placement(), ProgramId.of(first.delta()), commit.deadlineNanos()),
+                                _ -> {});
                     }
                 },
                 this::answer);

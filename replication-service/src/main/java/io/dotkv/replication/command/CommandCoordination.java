@@ -61,7 +61,10 @@ final class CommandCoordination {
     private final List<? extends KeyRequest> commands;
     private final CommandRoute route = new CommandRoute();
 
-    /** The results of the commands that have run or failed. A result is {@link #UNCONFIRMED} while the delta is being sent. */
+    /**
+     * The results of the commands that have run or failed. A result is {@link #UNCONFIRMED} while the delta is being
+     * sent.
+     */
     private final List<Result<Executed>> results;
 
     /** The keys of commands that were too long. Those run again in steps, which later commands must not overtake. */
@@ -91,7 +94,9 @@ final class CommandCoordination {
 
     /** Names a request at the beginning of an error message. */
     static String subjectOf(KeyRequest request) {
-        String name = request instanceof Command command && !command.verb().isInternal() ? " " + command.verb().name() : "";
+        String name = request instanceof Command command && !command.verb().isInternal()
+                ? " " + command.verb().name()
+                : "";
         String what = request instanceof LatchRequest ? "The latching of" : "The command" + name + " on";
         return what + " key " + KeyText.of(request.key());
     }
@@ -150,14 +155,14 @@ final class CommandCoordination {
         CommandRoute.Next then = switch (outcome) {
             case Outcome.Done<List<Execution>>(List<Execution> executions) -> {
                 CommandPath.Delivery delivery = CommandPath.deliveryOf(sequence, call, targets);
- for (int at = 0; at < executions.size(); at++) {
- results.add(take(call.from() + at, call.node(), executions.get(at), delivery, effects));
+                for (int at = 0; at < executions.size(); at++) {
+                    results.add(take(call.from() + at, call.node(), executions.get(at), delivery, effects));
                 }
                 route.ran(executions.size());
                 if (delivery == CommandPath.Delivery.PACKED) {
- packSpreads(effects);
- }
- yield CommandRoute.Next.AT_ONCE;
+                    packSpreads(effects);
+                }
+                yield CommandRoute.Next.AT_ONCE;
             }
             case Outcome.Refused<List<Execution>>(Refusal refusal) -> refused(call.node(), refusal);
             case Outcome.Unknown<List<Execution>> _ -> lost(call);
@@ -326,7 +331,8 @@ final class CommandCoordination {
     /** Whether a request may run again at another replica after its answer was lost. */
     private boolean mayRepeat(KeyRequest request) {
         StagedWrites staged = sequence.operation().staged();
-        return !(request instanceof Command command) || (staged == null ? command.isRepeatable() : staged.mayRepeat(command));
+        return !(request instanceof Command command)
+                || (staged == null ? command.isRepeatable() : staged.mayRepeat(command));
     }
 
     /** A transaction stays with the replica that has its staged changes of a key, so that it reads its own writes. */
@@ -415,7 +421,7 @@ final class CommandCoordination {
     private CommandRoute.Next lost(CommandEffect.Execute call) {
         CommandRoute.Next then = route.lost(call.node(), commands.subList(call.from(), call.from() + call.count()));
         boolean mayRetry = call.mode().retries() != Retries.NONE || !targets.runsWithoutWriteIds(call.node());
- if (mayRetry || route.doubtful() == 0 || beginsNoMore) {
+        if (mayRetry || route.doubtful() == 0 || beginsNoMore) {
             return then;
         }
         fail(new Failure(Failure.Reason.REFUSED_BY_REPLICAS, subjectOfNext() + " was not done (" + trouble + ")."), 0);
@@ -432,7 +438,8 @@ final class CommandCoordination {
         return then;
     }
 
-    private Result<Executed> take(int index, NodeId node, Execution answered, CommandPath.Delivery delivery, List<CommandEffect> effects) {
+    private Result<Executed> take(
+            int index, NodeId node, Execution answered, CommandPath.Delivery delivery, List<CommandEffect> effects) {
         Execution execution = answered;
         replyBytes += Reply.weightBytes(answered.reply());
         if (answered.reply().hasCause(Reply.Cause.TOO_LONG)) {
@@ -450,7 +457,8 @@ final class CommandCoordination {
         return switch (delivery) {
             case AT_COMMIT -> {
                 CommandId id = sequence.operation().id().plus(index);
-                effects.add(new CommandEffect.Stage(new StagedWrites.Write((Command) commands.get(index), id, node, execution)));
+                effects.add(new CommandEffect.Stage(
+                        new StagedWrites.Write((Command) commands.get(index), id, node, execution)));
                 yield new Result.Done<>(executed(execution, 0));
             }
             case NONE -> new Result.Done<>(executed(execution, 1));

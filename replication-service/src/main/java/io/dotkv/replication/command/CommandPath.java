@@ -100,7 +100,9 @@ sealed interface CommandPath {
         return true;
     }
 
-    /** The changes of a pipeline wait for the own disk, so that a crash leaves no later command without an earlier one. */
+    /**
+     * The changes of a pipeline wait for the own disk, so that a crash leaves no later command without an earlier one.
+     */
     static Delivery deliveryOf(CommandSequence sequence, CommandEffect.Execute call, CommandTargets targets) {
         RunCommands operation = sequence.operation();
         if (sequence.isDeferred()) {

@@ -31,7 +31,6 @@ public final class CommandRequests {
      */
     private static final Key COMMON = Key.of("\0common latch");
 
-
     private final RequestPorts port;
     private final LagCheck lag;
     private final StrayLatches strays = new StrayLatches();
@@ -134,7 +133,8 @@ public final class CommandRequests {
      * Latches are taken replica by replica, in an order that all nodes share. So transactions that ask for them in a
      * common order do not wait for each other in a cycle.
      */
-    private CompletionStage<Result<List<Result<Executed>>>> acquireInOrder(RunCommands operation, TopologyTargets targets) {
+    private CompletionStage<Result<List<Result<Executed>>>> acquireInOrder(
+            RunCommands operation, TopologyTargets targets) {
         List<? extends KeyRequest> sorted = operation.requests().stream()
                 .sorted(Comparator.comparing(request -> targets.firstOf(request.key())))
                 .toList();
@@ -148,5 +148,4 @@ public final class CommandRequests {
                                 .findFirst()
                                 .orElse(held.getLast()))));
     }
-
 }

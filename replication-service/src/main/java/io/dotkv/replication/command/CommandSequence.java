@@ -39,8 +39,8 @@ record CommandSequence(RunCommands operation, int required, List<StagedWrites.Wr
     }
 
     /**
-     * Whether the sequence keeps or finishes what a program has begun. A refusal would cost the program its latches or its
-     * changes.
+     * Whether the sequence keeps or finishes what a program has begun. A refusal would cost the program its latches or
+     * its changes.
      */
     boolean isFollowUp() {
         return !confirmed.isEmpty() || operation.isFollowUp();

@@ -46,9 +46,7 @@ final class CommandSplit {
         int steps = 0;
         for (KeyRequest command : commands) {
             P place = placeOf.apply(command);
-            if (place == null
-                    || steps >= Requests.Execute.STEPS
-                    || (replies >= MAX_KEPT_REPLIES && command.writes())) {
+            if (place == null || steps >= Requests.Execute.STEPS || (replies >= MAX_KEPT_REPLIES && command.writes())) {
                 break;
             }
             places.add(place);

@@ -34,12 +34,12 @@ interface CommandTargets {
     boolean runsWithoutWriteIds(NodeId node);
 
     /** Whether a replica is the storage of this node. */
- boolean isOwn(NodeId node);
+    boolean isOwn(NodeId node);
 
- /** Whether the commands need only see the writes of their own region. */
- boolean isLocal();
+    /** Whether the commands need only see the writes of their own region. */
+    boolean isLocal();
 
- /** Whether a replica is not silent, and has not just failed to run a program to its end. */
+    /** Whether a replica is not silent, and has not just failed to run a program to its end. */
     boolean takesPrograms(NodeId node);
 
     /** Whether all partitions have the same replicas, which can take the changes of several keys in one call. */

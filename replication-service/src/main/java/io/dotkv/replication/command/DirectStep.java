@@ -42,11 +42,10 @@ final class DirectStep extends Timers.Alarm {
         this.otherwise = otherwise;
     }
 
-
     static CompletionStage<Result<List<Result<Executed>>>> start(
             RunCommands operation, TopologyTargets targets, Timers timers, SequenceRunner otherwise) {
         Topology topology = targets.topology();
-        
+
         DirectStep step =
                 new DirectStep(operation, topology.homeOrder(operation.level()).getFirst(), timers, otherwise);
         step.own.execute(
@@ -56,9 +55,11 @@ final class DirectStep extends Timers.Alarm {
                         operation.id(),
                         operation.holder(),
                         operation.instantMillis(),
-                        new Mode(Requests.Execute.Retries.NONE, operation.staged() == null ? Durability.AT_ONCE : Durability.UNDOABLE)
-.withIf(targets.isLocal(), Option.LOCAL)
-.withIf(!targets.isSingleNode(), Option.MAY_LACK_EXPIRY),
+                        new Mode(
+                                        Requests.Execute.Retries.NONE,
+                                        operation.staged() == null ? Durability.AT_ONCE : Durability.UNDOABLE)
+                                .withIf(targets.isLocal(), Option.LOCAL)
+                                .withIf(!targets.isSingleNode(), Option.MAY_LACK_EXPIRY),
                         operation.deadlineNanos()),
                 step::answered);
         step.watchDeadline();

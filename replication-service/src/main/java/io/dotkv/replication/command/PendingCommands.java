@@ -189,7 +189,9 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                 operation.instantMillis(),
                 call.mode(),
                 operation.deadlineNanos(),
-                CommandPath.deliveryOf(sequence, call, targets) == CommandPath.Delivery.EARLY ? staged -> spreadEarly(call, staged) : null);
+                CommandPath.deliveryOf(sequence, call, targets) == CommandPath.Delivery.EARLY
+                        ? staged -> spreadEarly(call, staged)
+                        : null);
         if (operation.holder() != 0 && !targets.isSingleNode()) {
             releaseStrays(request, call.node());
         }
@@ -209,7 +211,6 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                     () -> coordination.executed(call, outcome, port.clock().monotonicNanos()));
         });
     }
-
 
     private void spreadEarly(CommandEffect.Execute call, Execution staged) {
         EarlySpread sending = new EarlySpread(call.node(), requestOf(call.from(), staged), targets.topology(), this);
@@ -239,9 +240,8 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         return moreBytes == 0 || hold(moreBytes);
     }
 
-
     /** Two kinds of requests are answered with the number of shards, by which later pipelines are split. */
- private static void noteShards(ReplicaClient replica, KeyRequest first, Outcome<List<Execution>> outcome) {
+    private static void noteShards(ReplicaClient replica, KeyRequest first, Outcome<List<Execution>> outcome) {
         if ((LatchRequest.is(LatchRequest.Action.TRY_ACQUIRE, first) || first instanceof ConfirmRequest)
                 && outcome instanceof Outcome.Done<List<Execution>>(List<Execution> executions)
                 && executions.getFirst().reply() instanceof io.dotkv.commands.Reply.Int(long shards)) {

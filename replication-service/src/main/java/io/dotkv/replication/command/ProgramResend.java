@@ -40,7 +40,7 @@ public final class ProgramResend {
     /** Called several times a second. */
     public void tick(Topology topology) {
         ReplicaClient own = topology.all().getFirst();
-        if (!own.isOwn()  || !isRunning.compareAndSet(false, true)) {
+        if (!own.isOwn() || !isRunning.compareAndSet(false, true)) {
             return;
         }
         own.callHome(new HomeCall.ListUnreplicated(topology.placement(), deadlineNanos()), outcome -> {
@@ -66,8 +66,7 @@ public final class ProgramResend {
         List<ReplicaClient> others = topology.homeOrder(Consistency.DEFAULT).stream()
                 .filter(replica -> !replica.isOwn())
                 .toList();
-        Requests.ApplyAll call =
-                new Requests.ApplyAll(topology.placement(), writes, deadlineNanos());
+        Requests.ApplyAll call = new Requests.ApplyAll(topology.placement(), writes, deadlineNanos());
         CompletableFuture<Boolean> mayRelease = new CompletableFuture<>();
         CompletionStage<Boolean> isHopeless = CompletableFuture.completedFuture(others.isEmpty());
         for (ReplicaClient other : others) {

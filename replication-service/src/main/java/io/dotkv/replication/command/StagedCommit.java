@@ -29,7 +29,8 @@ record StagedCommit(CommitCommands commit, SequenceRunner runner) {
 
     private CommandSequence confirming(List<StagedWrites.Write> share) {
         List<KeyRequest> commands = new ArrayList<>(share.size());
-        share.forEach(write -> commands.add(new ConfirmRequest(write.delta().key(), write.delta().events().getFirst())));
+        share.forEach(write -> commands.add(
+                new ConfirmRequest(write.delta().key(), write.delta().events().getFirst())));
         return new CommandSequence(operation(commands, share.getFirst().id(), commit.staged()), share.size(), share);
     }
 
@@ -46,7 +47,8 @@ record StagedCommit(CommitCommands commit, SequenceRunner runner) {
                 commit.deadlineNanos());
     }
 
-    private CompletionStage<Result<Integer>> retryLost(List<StagedWrites.Write> writes, List<Result<Executed>> confirmed) {
+    private CompletionStage<Result<Integer>> retryLost(
+            List<StagedWrites.Write> writes, List<Result<Executed>> confirmed) {
         CompletionStage<Result<Integer>> all = Result.done(Integer.MAX_VALUE);
         for (int index = 0; index < writes.size(); index++) {
             StagedWrites.Write write = writes.get(index);

@@ -70,17 +70,17 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
     }
 
     @Override
- public boolean isOwn(NodeId node) {
- return topology.replica(node).isOwn();
- }
+    public boolean isOwn(NodeId node) {
+        return topology.replica(node).isOwn();
+    }
 
- @Override
- public boolean isLocal() {
- return topology.isLocal(level);
- }
+    @Override
+    public boolean isLocal() {
+        return topology.isLocal(level);
+    }
 
- @Override
- public boolean takesPrograms(NodeId node) {
+    @Override
+    public boolean takesPrograms(NodeId node) {
         return !lag.avoids(node) && !topology.replica(node).isSilent();
     }
 

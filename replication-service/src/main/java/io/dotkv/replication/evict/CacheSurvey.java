@@ -66,9 +66,9 @@ final class CacheSurvey {
             ask(topology, own, choosers);
         }
         SortedMap<NodeId, StorageFullness> known = answers;
-        
+
         return new Requests.ChooseVictims(
-                rules, own, fullness, topology.partitioning().partitions() , sizesBeside(own, known));
+                rules, own, fullness, topology.partitioning().partitions(), sizesBeside(own, known));
     }
 
     /** If each node minded only its own room, the fullest would evict all of its keys, and the others nothing. */
@@ -112,13 +112,13 @@ final class CacheSurvey {
         List<CacheSize> sizes = new ArrayList<>();
         for (StorageFullness answer : known.values()) {
             SortedMap<Integer, CacheSize> byDatabase = new TreeMap<>();
-            
-                answer.caches().forEach((partition, ofPartition) -> {
-                    if (counted.add(partition)) {
-                        ofPartition.forEach(size -> byDatabase.merge(size.rule().database(), size, CacheSize::plus));
-                    }
-                });
- sizes.addAll(byDatabase.values());
+
+            answer.caches().forEach((partition, ofPartition) -> {
+                if (counted.add(partition)) {
+                    ofPartition.forEach(size -> byDatabase.merge(size.rule().database(), size, CacheSize::plus));
+                }
+            });
+            sizes.addAll(byDatabase.values());
         }
         return sizes;
     }

@@ -150,7 +150,7 @@ record KeyTransferRpcs(RequestIds requestIds) {
     }
 
     private static Result<KeyPage> page(Reply reply) {
-        if (reply instanceof Reply.Failed(String error, _)) {
+        if (reply instanceof Reply.Failed(String error, var _)) {
             return error.equals(CommandException.WRONG_TYPE)
                     ? new Result.Done<>(KeyPage.getDefaultInstance())
                     : new Result.NotApplied<>(

@@ -62,15 +62,16 @@ final class HomeMove {
     private CompletionStage<Boolean> handOver(ReplicaClient present) {
         long beganNanos = ports.clock().monotonicNanos();
         long untilNanos = beganNanos + PREPARE_NANOS;
-        CompletionStage<Boolean> ready =
-                ifSo(until(untilNanos, () -> drain(present).thenApply(isDrained -> isDrained.orElse(false))), () -> catchUp(present, untilNanos));
+        CompletionStage<Boolean> ready = ifSo(
+                until(untilNanos, () -> drain(present).thenApply(isDrained -> isDrained.orElse(false))),
+                () -> catchUp(present, untilNanos));
         CompletableFuture<Boolean> moved = ifSo(ready, this::propose).toCompletableFuture();
         renewLater(present, moved, beganNanos + LONGEST_DRAIN_NANOS);
         return moved;
     }
 
     private CompletionStage<Optional<Boolean>> drain(ReplicaClient present) {
- return ask(present, new HomeCall.Drain(topology.placement(), deadlineNanos()));
+        return ask(present, new HomeCall.Drain(topology.placement(), deadlineNanos()));
     }
 
     /** Renews the drain until the move has failed, or the old home knows the next layout and refuses the renewal. */
@@ -107,14 +108,19 @@ final class HomeMove {
 
     /** Tells the present home the load of this node. The answer is the highest load among the other members. */
     CompletionStage<Optional<Long>> report(ReplicaClient present, long load) {
-        return ask(present, new HomeCall.ReportLoad(topology.placement(), topology.layout().numberOf(own.node()), load, deadlineNanos()));
+        return ask(
+                present,
+                new HomeCall.ReportLoad(
+                        topology.placement(), topology.layout().numberOf(own.node()), load, deadlineNanos()));
     }
-
 
     /** Empty if the call has failed. */
     private static <R> CompletionStage<Optional<R>> ask(ReplicaClient replica, HomeCall<R> call) {
         CompletableFuture<Optional<R>> answer = new CompletableFuture<>();
-        replica.callHome(call, outcome -> answer.complete(outcome instanceof Outcome.Done<R>(R value) ? Optional.of(value) : Optional.empty()));
+        replica.callHome(
+                call,
+                outcome -> answer.complete(
+                        outcome instanceof Outcome.Done<R>(R value) ? Optional.of(value) : Optional.empty()));
         return answer;
     }
 

@@ -346,8 +346,6 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return current != null && current.isRegionFilling();
     }
 
-
-
     /** Why the layer has not begun to work, if members are too old for it; otherwise null. */
     @Nullable
     Failure unfinishedUpgrade() {

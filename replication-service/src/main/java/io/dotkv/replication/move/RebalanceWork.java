@@ -301,8 +301,8 @@ public final class RebalanceWork {
     }
 
     /**
-     * The members whose answers a move waits for: the live ones, and for a while those that want to leave. A member that
-     * leaves has yet to hand its partitions over.
+     * The members whose answers a move waits for: the live ones, and for a while those that want to leave. A member
+     * that leaves has yet to hand its partitions over.
      */
     private static BitSet awaited(ClusterView current, ClusterState state, BitSet away) {
         BitSet awaited = (BitSet) current.living().clone();

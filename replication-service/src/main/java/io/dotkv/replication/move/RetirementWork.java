@@ -129,7 +129,7 @@ public final class RetirementWork {
      */
     private void afterFallbacks(RetirementDecision.Target target, LongFunction<RetirementChange> step) {
         Topology current = Objects.requireNonNull(topology);
-        
+
         Agreement agreement = current.agreement();
         Runnable fence = () -> askFallbacks(
                 current,

@@ -268,10 +268,10 @@ public final class ReplicaClient {
     }
 
     public <R> void callHome(HomeCall<R> call, Consumer<Outcome<R>> taker) {
- send("execute", call, 0, taker);
- }
+        send("execute", call, 0, taker);
+    }
 
- /** Has the storage keep a write for a replica on another node. */
+    /** Has the storage keep a write for a replica on another node. */
     public void keepHint(Requests.KeepHint request, Consumer<Outcome<Long>> taker) {
         send("keep hint", request, bytesOf(request.delta()), outcome -> {
             if (outcome instanceof Outcome.Refused<Long>(Refusal refusal)

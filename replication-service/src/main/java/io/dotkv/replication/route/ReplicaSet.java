@@ -34,7 +34,6 @@ final class ReplicaSet {
     /** The replicas that serve the requests of this node's region, see {@link Regions#serving}. */
     private record Local(List<NodeId> current, List<NodeId> next, List<ReplicaClient> ranked) {}
 
-    
     ReplicaSet(Topology topology, PartitionId partition) {
         this.layout = topology.layout();
         this.placement = layout.placementOf(partition);

@@ -81,10 +81,7 @@ public final class TokenCodec {
         cluster = Arrays.copyOf(HexFormat.of().parseHex(clusterId), CLUSTER_BYTES);
         SecretKeySpec key = new SecretKeySpec(clusterKey.array(), "HmacSHA256");
         macs = ThreadLocal.withInitial(() -> newMac(key));
-        
     }
-
-
 
     /** A token that is not taken, with the reason. */
     public static final class RefusedException extends Exception {
@@ -102,9 +99,7 @@ public final class TokenCodec {
 
     /** The context of a key with these leaves, of which the client is shown those that the context covers. */
     public ContextToken context(PartitionId partition, DotSet context, List<Leaf> leaves) {
-        DotSet shown = PlainLeaves.haveTypeBeside(leaves)
-                ? Row.dotsOf(leaves).intersect(context)
-                : null;
+        DotSet shown = PlainLeaves.haveTypeBeside(leaves) ? Row.dotsOf(leaves).intersect(context) : null;
         return context(partition, context, Leaf.newestTime(leaves), shown);
     }
 

@@ -84,7 +84,7 @@ public final class Topology {
     private ReplicaSet setOf(PartitionId partition) {
         ReplicaSet set = sets[partition.number()];
         if (set == null) {
-            
+
             set = new ReplicaSet(this, partition);
             sets[partition.number()] = set;
         }

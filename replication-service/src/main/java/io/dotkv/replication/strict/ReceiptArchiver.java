@@ -62,7 +62,7 @@ final class ReceiptArchiver {
         Transaction.Forget forget = new Transaction.Forget(afterVersion, chosen.version());
         List<Receipt> receipts =
                 chosen.receipts().stream().filter(forget::covers).toList();
-        if (receipts.size() < LEAST_RECEIPTS ) {
+        if (receipts.size() < LEAST_RECEIPTS) {
             return Result.done(false);
         }
         Topology topology = Objects.requireNonNull(keys.port().topology().get());

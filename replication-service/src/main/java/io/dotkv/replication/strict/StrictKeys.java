@@ -81,7 +81,6 @@ public final class StrictKeys {
         return topology != null && topology.hasRegions();
     }
 
-
     private CompletionStage<Result<Chosen>> call(StrictCall call) {
         Function<String, Failure> refusal = port.admit(call.transaction().sizeBytes(), call.deadlineNanos());
         if (refusal != null) {

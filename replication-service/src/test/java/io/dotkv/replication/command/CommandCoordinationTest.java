@@ -119,17 +119,17 @@ class CommandCoordinationTest {
         }
 
         @Override
- public boolean isOwn(NodeId node) {
- return nameless.contains(node);
- }
+        public boolean isOwn(NodeId node) {
+            return nameless.contains(node);
+        }
 
- @Override
- public boolean isLocal() {
- return false;
- }
+        @Override
+        public boolean isLocal() {
+            return false;
+        }
 
- @Override
- public boolean runsWithoutWriteIds(NodeId node) {
+        @Override
+        public boolean runsWithoutWriteIds(NodeId node) {
             return nameless.contains(node);
         }
 
@@ -164,8 +164,7 @@ class CommandCoordinationTest {
         CommandCoordination run = lostAtA("incr a");
         run.proceed(targets, 0);
 
-        assertThat(run.caughtUp(B, NotFound.UNANSWERED))
-                .containsExactly(new Execute(B, 0, 1, mode(Retries.THIS_ONE)));
+        assertThat(run.caughtUp(B, NotFound.UNANSWERED)).containsExactly(new Execute(B, 0, 1, mode(Retries.THIS_ONE)));
     }
 
     @Test
@@ -324,19 +323,19 @@ class CommandCoordinationTest {
         List<KeyRequest> commands = Stream.of(lines)
                 .map(line -> line.split(" "))
                 .<KeyRequest>map(words -> words[0].equals("confirm")
- ? new ConfirmRequest(Key.of(words[1]), new Dot(new Actor(1, 1), 1))
- : Command.of(words[0], Key.of(words[1])))
+                        ? new ConfirmRequest(Key.of(words[1]), new Dot(new Actor(1, 1), 1))
+                        : Command.of(words[0], Key.of(words[1])))
                 .toList();
         return new RunCommands(commands, Consistency.QUORUM, ID, 0, 0, staged, false, DEADLINE);
     }
 
     private static Execute call(NodeId node, int from, int count) {
         return new Execute(node, from, count, mode(Retries.ANYWHERE));
- }
+    }
 
- private static Mode mode(Retries retries) {
- return new Mode(retries, Durability.AT_ONCE).with(Option.MAY_LACK_EXPIRY);
- }
+    private static Mode mode(Retries retries) {
+        return new Mode(retries, Durability.AT_ONCE).with(Option.MAY_LACK_EXPIRY);
+    }
 
     private static Outcome<List<Execution>> done(Execution... executions) {
         return Outcome.done(List.of(executions));

@@ -106,7 +106,8 @@ class SplitPipelineTest {
     }
 
     private static String lineOf(KeyRequest command) {
- return (command instanceof LatchRequest latch ? latch.action() : ((Command) command).verb()) + " " + keyOf(command);
+        return (command instanceof LatchRequest latch ? latch.action() : ((Command) command).verb()) + " "
+                + keyOf(command);
     }
 
     private static String keyOf(KeyRequest command) {

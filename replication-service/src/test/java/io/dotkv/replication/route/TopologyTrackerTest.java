@@ -44,12 +44,11 @@ class TopologyTrackerTest {
         assertThat(format(6, 0)).isEqualTo(6);
     }
 
-
     @Test
     void aSplitNodeHasTheFormatOfItsOlderProcess() {
         assertThat(format(7, 6)).isEqualTo(6);
- assertThat(format(6, 7)).isEqualTo(6);
- assertThat(format(7, 7)).isEqualTo(7);
+        assertThat(format(6, 7)).isEqualTo(6);
+        assertThat(format(7, 7)).isEqualTo(7);
     }
 
     @Test

@@ -67,7 +67,12 @@ final class SimulatedStorage implements Storage {
                         there -> new Requests.ApplyAll(it.placement(), it.writes(), there));
             case Requests.Paxos it -> it.answeredBy(paxos(it.call()));
             case Requests.Execute it -> it.answeredBy(execute(it));
-            case HomeCall.Commit it -> it.answeredBy(unlessLate("commit", it, there -> new HomeCall.Commit(it.placement(), it.holder(), it.program(), it.writes(), it.holdsBack(), there)));
+            case HomeCall.Commit it ->
+                it.answeredBy(unlessLate(
+                        "commit",
+                        it,
+                        there -> new HomeCall.Commit(
+                                it.placement(), it.holder(), it.program(), it.writes(), it.holdsBack(), there)));
             // The storage answers the other calls to a home without a look at their deadline.
             case HomeCall<R> it -> unlessLate(it.getClass().getSimpleName(), it, _ -> it);
             case Requests.Scan it ->
@@ -132,8 +137,17 @@ final class SimulatedStorage implements Storage {
             case LatchRequest latch -> latch.action().name();
             case ConfirmRequest _ -> "confirm";
         };
-        return unlessLate("execute " + first, sent, there -> new Requests.Execute(
-                sent.placement(), sent.requests(), sent.id(), sent.holder(), sent.instantMillis(), sent.mode(), there));
+        return unlessLate(
+                "execute " + first,
+                sent,
+                there -> new Requests.Execute(
+                        sent.placement(),
+                        sent.requests(),
+                        sent.id(),
+                        sent.holder(),
+                        sent.instantMillis(),
+                        sent.mode(),
+                        there));
     }
 
     /**
@@ -141,12 +155,14 @@ final class SimulatedStorage implements Storage {
      *
      * @param withDeadline gives the call with its deadline on the clock of the storage
      */
-    private <T> CompletionStage<Outcome<T>> unlessLate(String what, StorageCall.Timed<T> sent, LongFunction<StorageCall<T>> withDeadline) {
+    private <T> CompletionStage<Outcome<T>> unlessLate(
+            String what, StorageCall.Timed<T> sent, LongFunction<StorageCall<T>> withDeadline) {
         long sentNanos = client.clock().monotonicNanos();
         CompletableFuture<Outcome<T>> answer = new CompletableFuture<>();
         line.<T>send(what, sent.deadlineNanos(), answer::complete, call -> {
             if (client.clock().monotonicNanos() - sentNanos > Requests.Execute.LATE_NANOS) {
-                call.end(what + " is late", Outcome.refused(new Refusal(Refusal.Reason.UNREACHABLE, 0, "it came late")));
+                call.end(
+                        what + " is late", Outcome.refused(new Refusal(Refusal.Reason.UNREACHABLE, 0, "it came late")));
                 return;
             }
             var _ = call.storage()

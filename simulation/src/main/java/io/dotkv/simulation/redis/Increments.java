@@ -36,7 +36,7 @@ final class Increments implements CommandHistory {
         final Command command;
         long acknowledged;
         long unknown;
-        
+
         long found;
 
         Sum(Command command) {
@@ -64,7 +64,6 @@ final class Increments implements CommandHistory {
         return new Pipeline(0, List.of(line), answer -> {
             sum.acknowledged += answer.isDone() ? 1 : 0;
             sum.unknown += answer.ending() == PipelineAnswer.Ending.UNKNOWN ? 1 : 0;
-            
         });
     }
 
@@ -92,7 +91,7 @@ final class Increments implements CommandHistory {
     public Optional<String> violation() {
         for (Map.Entry<String, Sum> entry : sums.entrySet()) {
             Sum sum = entry.getValue();
-            long surplus = sum.found - sum.acknowledged - sum.unknown ;
+            long surplus = sum.found - sum.acknowledged - sum.unknown;
             List<Excuse> excuses = surplus > 0 ? attempts.surplusOf(sum.command) : List.of();
             if (sum.found < sum.acknowledged || surplus > excuses.size()) {
                 return Optional.of(entry.getKey() + " is " + sum.found + " after " + sum.acknowledged

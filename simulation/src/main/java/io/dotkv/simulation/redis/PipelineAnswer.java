@@ -24,8 +24,6 @@ public record PipelineAnswer(Ending ending, List<String> words) {
         UNKNOWN
     }
 
-
-
     public static PipelineAnswer of(List<Reply> replies) {
         List<String> words = new ArrayList<>();
         List<String> errors = new ArrayList<>();
@@ -41,7 +39,7 @@ public record PipelineAnswer(Ending ending, List<String> words) {
     private static void flatten(Reply reply, List<String> words, List<String> errors) {
         switch (reply) {
             case Reply.Status _ -> {}
-            case Reply.Failed(String text, _) -> errors.add(text);
+            case Reply.Failed(String text, var _) -> errors.add(text);
             case Reply.Int(long value) -> words.add(Long.toString(value));
             case Reply.Real(double value) ->
                 words.add(BigDecimal.valueOf(value).stripTrailingZeros().toPlainString());

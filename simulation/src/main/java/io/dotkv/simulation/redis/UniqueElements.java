@@ -30,7 +30,7 @@ final class UniqueElements implements CommandHistory {
     private final TreeSet<String> kept = new TreeSet<>();
 
     private final Set<String> absent = new TreeSet<>();
-    
+
     private List<String> found = List.of();
     private int foundSize;
     private int issued;
@@ -70,7 +70,6 @@ final class UniqueElements implements CommandHistory {
             case LIST, STRING, STREAM -> "RPUSH " + key + " " + String.join(" ", names);
         };
         return new Pipeline(0, List.of(line), answer -> {
-            
             switch (answer.ending()) {
                 case DONE ->
                     names.stream().filter(name -> !absent.contains(name)).forEach(kept::add);
@@ -122,7 +121,7 @@ final class UniqueElements implements CommandHistory {
         Set<String> shown = new TreeSet<>(found);
         Set<String> lost = Sets.difference(kept, shown);
         List<String> back = Sets.intersection(absent, shown).stream()
-                .filter(name ->  !mayBeBack.test(name))
+                .filter(name -> !mayBeBack.test(name))
                 .toList();
         if (foundSize != found.size() || shown.size() != found.size()) {
             return Optional.of(key + " has the size " + foundSize + " and the elements " + found);

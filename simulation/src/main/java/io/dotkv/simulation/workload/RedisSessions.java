@@ -9,14 +9,14 @@ import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.blocking.WakeUps;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.forward.ForwardingPorts;
+import io.dotkv.redis.forward.ProgramForwarder;
+import io.dotkv.redis.forward.ProgramHost;
 import io.dotkv.redis.keys.DataCommands;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.ReplyChannel;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.Sessions;
-import io.dotkv.redis.forward.ProgramHost;
-import io.dotkv.redis.forward.ProgramForwarder;
-import io.dotkv.redis.forward.ForwardingPorts;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.local.LocalClientApi;
@@ -129,7 +129,8 @@ final class RedisSessions {
             ForwardingPorts travel = new ForwardingPorts(
                     node.id(),
                     replication.home(),
-                    new SimulatedProgramStreams(ports.world().network(), node, ports.nodes(), home -> portOf(home).host),
+                    new SimulatedProgramStreams(
+                            ports.world().network(), node, ports.nodes(), home -> portOf(home).host),
                     node.endpoint().scheduler(),
                     null);
             sessions.route(new ProgramForwarder(travel, sessions.databases()));

@@ -169,20 +169,26 @@ class AtomicProgramsTest {
         return rest;
     }
 
-        private Storage own(Storage real) {
-            return new TamperedStorage(real)
-                    .on(Requests.Execute.class, call -> {
-                        KeyRequest first = call.requests().getFirst();
-                        return homeLacksElements && first.writes() && first.key().equals(Key.of("h"))
-                                ? CompletableFuture.completedFuture(
-                                        Outcome.refused(new Refusal(Refusal.Reason.NOT_VOTING, 0, "it lacks elements")
-                                                .because(Refusal.Cause.MAY_LACK_ELEMENTS)))
-                                : real.call(call);
-                    })
-                    .on(HomeCall.Commit.class, call -> real.call(new HomeCall.Commit(
-                            call.placement(), call.holder(), call.program(), call.writes(),
-                            call.holdsBack() && planted != Planted.NO_HOLDING_BACK, call.deadlineNanos())));
-        }
+    private Storage own(Storage real) {
+        return new TamperedStorage(real)
+                .on(Requests.Execute.class, call -> {
+                    KeyRequest first = call.requests().getFirst();
+                    return homeLacksElements && first.writes() && first.key().equals(Key.of("h"))
+                            ? CompletableFuture.completedFuture(
+                                    Outcome.refused(new Refusal(Refusal.Reason.NOT_VOTING, 0, "it lacks elements")
+                                            .because(Refusal.Cause.MAY_LACK_ELEMENTS)))
+                            : real.call(call);
+                })
+                .on(
+                        HomeCall.Commit.class,
+                        call -> real.call(new HomeCall.Commit(
+                                call.placement(),
+                                call.holder(),
+                                call.program(),
+                                call.writes(),
+                                call.holdsBack() && planted != Planted.NO_HOLDING_BACK,
+                                call.deadlineNanos())));
+    }
 
     private Storage remote(NodeId node, Storage real) {
         return new TamperedStorage(real) {
@@ -191,7 +197,7 @@ class AtomicProgramsTest {
                 remoteCalls += call instanceof Requests.Apply
                                 || call instanceof Requests.ApplyAll
                                 || call instanceof Requests.Execute
- || call instanceof HomeCall
+                                || call instanceof HomeCall
                         ? 1
                         : 0;
                 if (call instanceof Requests.ApplyAll packed) {

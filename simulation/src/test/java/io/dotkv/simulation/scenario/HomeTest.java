@@ -62,8 +62,7 @@ class HomeTest {
             @Override
             public Storage client(NodeId caller, NodeId node, Storage real) {
                 return new TamperedStorage(real)
-                        .on(
-                                HomeCall.Drain.class, call -> planted == Planted.NO_DRAIN ? done(true) : real.call(call))
+                        .on(HomeCall.Drain.class, call -> planted == Planted.NO_DRAIN ? done(true) : real.call(call))
                         .on(
                                 Requests.Clocks.class,
                                 call -> planted == Planted.NO_CLOCKS && !caller.equals(node)
@@ -310,9 +309,11 @@ class HomeTest {
     private CompletionStage<Reply> begin(ScriptedNode node, long holder, String line) {
         String[] words = line.split(" ", -1);
         KeyRequest command = line.matches("[A-Z]+")
- ? new LatchRequest(LatchRequest.Action.valueOf(line), Key.of("k"))
- : Command.of(
-                words[0], Key.of("k"), Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
+                ? new LatchRequest(LatchRequest.Action.valueOf(line), Key.of("k"))
+                : Command.of(
+                        words[0],
+                        Key.of("k"),
+                        Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
         return node.replication()
                 .run(new RunCommands(
                         List.of(command),

@@ -57,7 +57,6 @@ class ProgramsTest {
                     engines.put(node, simulated);
                     return simulated;
                 }
-
             }));
     private final List<Client> clients = c.nodes().stream().map(Client::new).toList();
     private final Client first = clients.getFirst();
@@ -166,7 +165,6 @@ class ProgramsTest {
                     .doesNotHaveDuplicates();
         }
     }
-
 
     @Test
     void aScriptWhoseNodeDiesAtAnyMomentLeavesAMovedElementInOneOfItsKeys() {

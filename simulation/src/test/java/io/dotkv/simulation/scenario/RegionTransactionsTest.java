@@ -73,9 +73,11 @@ class RegionTransactionsTest {
     private List<String> run(ScriptedNode node, long holder, String line) {
         String[] words = line.split(" ", -1);
         KeyRequest command = line.matches("[A-Z]+")
- ? new LatchRequest(LatchRequest.Action.valueOf(line), Key.of("k"))
- : Command.of(
-                words[0], Key.of("k"), Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
+                ? new LatchRequest(LatchRequest.Action.valueOf(line), Key.of("k"))
+                : Command.of(
+                        words[0],
+                        Key.of("k"),
+                        Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
         RunCommands request = new RunCommands(
                 List.of(command),
                 Consistency.LOCAL_QUORUM,

@@ -65,7 +65,6 @@ class RenewalScenariosTest {
         }
     }
 
-
     private long in(int seconds) {
         return n1.machine().clock().wallMillis() + 1000L * seconds;
     }
@@ -227,5 +226,4 @@ class RenewalScenariosTest {
         applied(send(n1, renewal(0), Consistency.QUORUM));
         assertThat(dots(n1)).containsExactly(written);
     }
-
 }

@@ -108,8 +108,6 @@ class RequestIdsOfStrictKeysTest {
         };
     }
 
-
-
     private static CompletionStage<Result<Chosen>> add(ScriptedNode node, TransactionId id) {
         return node.replication().strict().write(ROW, ADD, id, node.deadlineNanos());
     }
@@ -265,7 +263,6 @@ class RequestIdsOfStrictKeysTest {
                 .subList(0, 3)
                 .forEach(node -> assertThat(node.rows(Key.RESERVED)).isEmpty());
     }
-
 
     @Test
     void aFullGroupAsksForARetryAndMakesRoom() {

@@ -165,7 +165,10 @@ class PlantedRedisFaultsTest {
                                 Requests.Execute.class,
                                 call -> real.call(new Requests.Execute(
                                         call.placement(),
-                                        call.requests().stream().map(each -> each instanceof Command command ? instead.apply(command) : each).toList(),
+                                        call.requests().stream()
+                                                .map(each ->
+                                                        each instanceof Command command ? instead.apply(command) : each)
+                                                .toList(),
                                         call.id(),
                                         call.holder(),
                                         call.instantMillis(),

@@ -169,8 +169,10 @@ public final class WorkloadFaults {
         return inCalls(storage -> new ForwardingStorage(storage) {
             @Override
             public void mutate(Requests.Mutate request, MutationListener listener) {
-                Mutation<DotSet> mutation = request.mutation() instanceof Mutation.Typed<DotSet>(Update update) && update.isRenewal()
- ? new Mutation.Typed<>(new Update(List.of(new Step(Place.PLAIN, new TypeChange.Renew(false))), update.expiresMillis()))
+                Mutation<DotSet> mutation = request.mutation() instanceof Mutation.Typed<DotSet>(Update update)
+                                && update.isRenewal()
+                        ? new Mutation.Typed<>(new Update(
+                                List.of(new Step(Place.PLAIN, new TypeChange.Renew(false))), update.expiresMillis()))
                         : request.mutation();
                 real.mutate(
                         new Requests.Mutate(

@@ -30,8 +30,6 @@ public record Execution(
         return new Execution(reply, effect, delta, requestId, Confirmation.UNKNOWN_FENCE);
     }
 
-
-
     /** This execution with another reply. */
     @SuppressWarnings("ReferenceEquality")
     public Execution replying(Reply other) {

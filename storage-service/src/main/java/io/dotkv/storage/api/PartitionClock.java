@@ -35,7 +35,7 @@ public record PartitionClock(
         long placement,
         Optional<ResumePoint> resume,
         long fence,
-        
+
         boolean votesLocally) {
     public PartitionClock {
         promises = List.copyOf(promises);

@@ -411,10 +411,10 @@ public final class Requests {
         }
 
         /** About how much memory the call holds. */
- public long sizeBytes() {
- long bytes = 0;
+        public long sizeBytes() {
+            long bytes = 0;
             for (KeyRequest request : requests) {
- bytes += request.sizeBytes();
+                bytes += request.sizeBytes();
             }
             return bytes;
         }

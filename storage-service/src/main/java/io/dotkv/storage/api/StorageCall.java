@@ -43,7 +43,7 @@ public sealed interface StorageCall<R>
                     Requests.Mend,
                     Requests.KeepHint,
                     Requests.Execute,
- HomeCall {
+                    HomeCall {
         long deadlineNanos();
     }
 }

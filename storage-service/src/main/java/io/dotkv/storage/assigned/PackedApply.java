@@ -97,12 +97,14 @@ final class PackedApply implements Task {
         for (int index = 0; index < places.size(); index++) {
             Delta delta = request.writes().all().get(index).delta();
             Refusal refusal = refusal(places.get(index), delta);
-            Blocker blocker = shared.programs.holders().blocker(places.get(index).replica().holds(), delta.key(), Holders.Access.DELTA);
+            Blocker blocker = shared.programs
+                    .holders()
+                    .blocker(places.get(index).replica().holds(), delta.key(), Holders.Access.DELTA);
             if (refusal != null) {
                 answer.complete(Outcome.refused(refusal));
                 return false;
             } else if (blocker != null) {
- blocker.await(this::submit);
+                blocker.await(this::submit);
                 return false;
             }
         }

@@ -74,7 +74,8 @@ public final class ReplicaWrites {
                                 change -> submit(
                                         found,
                                         (shard, call) -> shard.submitWrite(call.after(
-                                                        () -> blocker(found, delta.key()), shard,
+                                                        () -> blocker(found, delta.key()),
+                                                        shard,
                                                         request.deadlineNanos())
                                                 .announcing(delta.key())
                                                 .ofElements(delta.parts().size())),
@@ -110,7 +111,8 @@ public final class ReplicaWrites {
         AtomicBoolean waits = new AtomicBoolean();
         return submission
                 .apply(found -> {
-                    Blocker blocker = clock.monotonicNanos() - endNanos < 0 ? farBlocker(found.replica(), deltas) : null;
+                    Blocker blocker =
+                            clock.monotonicNanos() - endNanos < 0 ? farBlocker(found.replica(), deltas) : null;
                     if (blocker != null) {
                         waits.set(true);
                         blocker.await(() -> woken.complete(null));
@@ -279,8 +281,8 @@ public final class ReplicaWrites {
         Delta row =
                 new Delta(request.key(), request.row().leaves(), request.row().context(), List.of());
         StorageState.Lookup lookup = state.find(row.key(), request.placement(), Vote.NONE);
- return submit(
- lookup,
+        return submit(
+                        lookup,
                         (shard, call) -> shard.submit(
                                 call.after(() -> blocker(lookup, row.key()), shard, request.deadlineNanos())),
                         row.weightBytes(),

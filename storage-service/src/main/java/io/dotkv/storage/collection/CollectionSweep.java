@@ -73,7 +73,6 @@ public final class CollectionSweep {
     private static final int ROW_BYTES = 4 << 10;
 
     private final CollectionPorts ports;
-    
 
     /** The events by which it has deleted rows, as far as the log has them. */
     private DotSet issued = DotSet.EMPTY;
@@ -95,7 +94,6 @@ public final class CollectionSweep {
 
     public CollectionSweep(CollectionPorts ports) {
         this.ports = ports;
-        
     }
 
     /** Stages the next step for the control row that a mark names. */
@@ -113,8 +111,8 @@ public final class CollectionSweep {
         }
         if (LargeCollections.isPastDeadline(control, turn.passedMillis - ExpiryIndex.GRACE_MILLIS)) {
             return Holders.mayExpire(ports.rows().holds(), collection.owner())
- ? expire(index, control, turn)
- : new Progress(0, turn.nowMillis + AGAIN_MILLIS);
+                    ? expire(index, control, turn)
+                    : new Progress(0, turn.nowMillis + AGAIN_MILLIS);
         }
         List<Leaf> marks = LargeCollections.clearMarks(control);
         if (index.sweptUpTo() != null && (marks.isEmpty() || mayDelete(marks, turn))) {
@@ -197,16 +195,16 @@ public final class CollectionSweep {
         for (var each = ports.indexes().takeContinued();
                 each != null;
                 each = ports.indexes().takeContinued()) {
-            
-                Row row = ports.row(each.getKey());
-                List<Leaf> leaves = new ArrayList<>(row.leaves());
-                long next = ports.history().next(own, each.getKey()).counter();
-                long millis = Leaf.newestTime(leaves).millis();
-                for (Leaf share : each.getValue()) {
-                    leaves.add(Cancels.resetOf(share, new Dot(own, next++), millis));
-                }
-                leaves.sort(Comparator.comparing(Leaf::dot));
-                ports.history().rewrite(own, each.getKey(), row, leaves, millis, false);
+
+            Row row = ports.row(each.getKey());
+            List<Leaf> leaves = new ArrayList<>(row.leaves());
+            long next = ports.history().next(own, each.getKey()).counter();
+            long millis = Leaf.newestTime(leaves).millis();
+            for (Leaf share : each.getValue()) {
+                leaves.add(Cancels.resetOf(share, new Dot(own, next++), millis));
+            }
+            leaves.sort(Comparator.comparing(Leaf::dot));
+            ports.history().rewrite(own, each.getKey(), row, leaves, millis, false);
         }
     }
 

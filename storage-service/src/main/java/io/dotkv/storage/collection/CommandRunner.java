@@ -92,8 +92,6 @@ public final class CommandRunner {
         ports.indexes().onStep(listener);
     }
 
-
-
     /** Runs a command that does not write, on a row without heads. Any thread. */
     public Reply read(Command command, Row row, CommandId id, long nowMillis) {
         return replyOf(command, new Slot(StoredKey.ofSmall(row, nowMillis), new Edit(), nowMillis, id, maxValueBytes));
@@ -216,7 +214,9 @@ public final class CommandRunner {
         for (Leaf leaf : row.leaves()) {
             if (LargeCollections.headOf(leaf) != null
                     && !attempt.mode.has(Requests.Execute.Option.ACCEPTS_LAG)
-                    && lacksEvents(LargeCollections.clocksOf(List.of(leaf)), attempt.mode.has(Requests.Execute.Option.LOCAL))) {
+                    && lacksEvents(
+                            LargeCollections.clocksOf(List.of(leaf)),
+                            attempt.mode.has(Requests.Execute.Option.LOCAL))) {
                 throw new NotServedException(
                         Refusal.Reason.NOT_VOTING,
                         Refusal.Cause.MAY_LACK_ELEMENTS,
@@ -398,9 +398,11 @@ public final class CommandRunner {
             // A string that is made from the one at this replica, as by SETBIT, can differ from attempt to attempt.
             boolean mayDiffer = edit.patches() != null || (edit.string() != null && !edit.clears());
             return new OwnAttempt(
-                    attempt.mode.has(Requests.Execute.Option.HAS_ASKED) && !isPush ? Ranking.ASKED : Ranking.BY_REPLACED,
+                    attempt.mode.has(Requests.Execute.Option.HAS_ASKED) && !isPush
+                            ? Ranking.ASKED
+                            : Ranking.BY_REPLACED,
                     0,
-                     !mayDiffer);
+                    !mayDiffer);
         }
     }
 }

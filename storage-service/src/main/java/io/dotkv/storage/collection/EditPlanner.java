@@ -158,7 +158,7 @@ final class EditPlanner {
         Set<Bytes> inline = changedAmong(leaves, kind);
         boolean wasLarge = !edit.clears() && state.collection(kind).isLarge();
         boolean spills = ElementPlace.spills(wasLarge, sizeIfInline(leaves, inline), INLINE_LIMIT) || needsRows(kind);
-        
+
         if (spills
                 && kind == Kind.SORTED_SET
                 && Iterables.any(edit.elements().sequencedValues(), EditPlanner::isLongMember)) {
@@ -287,11 +287,10 @@ final class EditPlanner {
                     && !(isStringReplaced && ElementLeaves.kindOf(leaf) == Kind.STRING);
         }
         if (isAnyRenewed) {
-            
+
             write.inline().renew(expiresMillis);
         }
     }
-
 
     private void require(Feature feature) {
         if (!peers.support(feature)) {

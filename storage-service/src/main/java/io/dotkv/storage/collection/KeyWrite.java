@@ -387,7 +387,7 @@ final class KeyWrite {
      */
     private Delta delta(Part part, String requestId) {
         Draft draft = checkedDraft(part);
-        
+
         Delta delta = draft.delta(ports.peers().everywhere(ports.rows().clock()));
         if (!requestId.isEmpty()) {
             delta = delta.withAttempt(

@@ -42,8 +42,7 @@ public final class LargeUpdates {
 
     /** Whether elements of an update can go to rows of their own when the row of the key is full. */
     private static boolean maySpill(Key key, Update update) {
-        return  ElementRows.mayOwn(key)
-                && update.steps().stream().anyMatch(step -> step.element() != null);
+        return ElementRows.mayOwn(key) && update.steps().stream().anyMatch(step -> step.element() != null);
     }
 
     /** Deletes everything under a key. */

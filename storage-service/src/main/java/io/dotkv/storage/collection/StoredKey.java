@@ -46,11 +46,7 @@ public final class StoredKey implements KeyState, AutoCloseable {
      * @param rows opens the element rows of a kind that has a head; null if their deadline has passed
      * @param clock the events whose effects the rows have
      */
-    StoredKey(
-            Supplier<Row> source,
-            Function<Kind, @Nullable LargeCollection> rows,
-            DotSet clock,
-            long nowMillis) {
+    StoredKey(Supplier<Row> source, Function<Kind, @Nullable LargeCollection> rows, DotSet clock, long nowMillis) {
         this.clock = clock;
         this.source = source;
         this.rows = rows;

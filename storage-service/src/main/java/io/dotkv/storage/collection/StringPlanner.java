@@ -51,10 +51,10 @@ final class StringPlanner {
     private boolean goesToPages(Patches patches) {
         boolean isLong = lengthAfter(patches) > (hasHistory ? maxValueBytes : Math.min(SHORT_BYTES, maxValueBytes));
         return switch (patches.type()) {
-                    case BITS, WHOLE, VALUE -> true;
-                    case BYTES -> isLong || state.paged() != null;
-                    case APPEND -> isLong;
-                };
+            case BITS, WHOLE, VALUE -> true;
+            case BYTES -> isLong || state.paged() != null;
+            case APPEND -> isLong;
+        };
     }
 
     private int lengthAfter(Patches patches) {

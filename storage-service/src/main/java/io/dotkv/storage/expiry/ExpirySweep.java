@@ -47,7 +47,7 @@ public final class ExpirySweep {
     private final RowWriter rows;
     private final CollectionPorts.Peers peers;
     private final HistoryWriter history;
-    
+
     private final CollectionSweep collections;
     private final ExpiryIndex index;
     private final ExpiryNotices notices;
@@ -63,11 +63,11 @@ public final class ExpirySweep {
     /** Whether the last sweep has found the index empty, so that all present marks were made after it. */
     private boolean wasEmpty;
 
-    public ExpirySweep(CollectionPorts ports,  Engine engine, EngineKeys keys) {
+    public ExpirySweep(CollectionPorts ports, Engine engine, EngineKeys keys) {
         this.rows = ports.rows();
         this.peers = ports.peers();
         this.history = ports.history();
-        
+
         this.collections = new CollectionSweep(ports);
         this.index = new ExpiryIndex(keys, engine);
         this.notices = new ExpiryNotices(ports, index, engine, keys);

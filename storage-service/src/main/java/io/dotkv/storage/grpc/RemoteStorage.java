@@ -100,8 +100,8 @@ public final class RemoteStorage implements Storage {
                         .answer());
             case Requests.Execute it ->
                 it.answeredBy(links.sendCommands(it.requests(), PendingCall.execute(it))
-.answer());
- case HomeCall<R> it -> callHome(it);
+                        .answer());
+            case HomeCall<R> it -> callHome(it);
             case Requests.Assume it ->
                 changing(
                         it,
@@ -186,8 +186,10 @@ public final class RemoteStorage implements Storage {
     private <R> CompletionStage<Outcome<R>> callHome(HomeCall<R> call) {
         return HomeCallCodec.send(call, new HomeCallCodec.Transport() {
             @Override
-            public <T> CompletionStage<Outcome<T>> send(Key key, ExecuteRequest request, HomeCallCodec.Answer<T> answer) {
-                return links.send(key, PendingCall.home(request, answer, call.deadlineNanos())).answer();
+            public <T> CompletionStage<Outcome<T>> send(
+                    Key key, ExecuteRequest request, HomeCallCodec.Answer<T> answer) {
+                return links.send(key, PendingCall.home(request, answer, call.deadlineNanos()))
+                        .answer();
             }
         });
     }

@@ -100,7 +100,10 @@ public final class Holders {
             case EVICTION -> program != null ? program : latchOrClaim(holds, row);
             case PUT -> program;
             case DELTA -> undecided;
-            case FAR_DELTA -> undecided != null ? undecided : holds.latches().ifUsed(Objects.requireNonNullElse(ElementRows.ownerOf(row), row));
+            case FAR_DELTA ->
+                undecided != null
+                        ? undecided
+                        : holds.latches().ifUsed(Objects.requireNonNullElse(ElementRows.ownerOf(row), row));
             case EXPORT -> program != null && program.isShown() ? program : null;
         };
     }
@@ -159,6 +162,8 @@ public final class Holders {
      */
     public long version(Holds holds, Access access) {
         long undone = programs.undone();
-        return access == Access.EXPORT ? undone : undone + holds.latches().taken() + holds.claims().taken();
+        return access == Access.EXPORT
+                ? undone
+                : undone + holds.latches().taken() + holds.claims().taken();
     }
 }

@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Latches {
 
-
     private static final int MAX_LATCHES = 16_384;
     private static final long LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(Requests.Execute.LATCH_MILLIS);
 
@@ -62,7 +61,6 @@ public final class Latches {
     long taken() {
         return taken;
     }
-
 
     /** Whether a transaction holds the key. A replica without latches answers without a lock. */
     boolean isHeld(Key key) {
@@ -161,7 +159,6 @@ public final class Latches {
     public boolean hasWaiters() {
         return waiters.get() > 0;
     }
-
 
     /** The latch of a key as commands wait for it. They are woken at the next {@link #endDue} at the latest. */
     public Blocker blocker(Key key) {

@@ -90,8 +90,8 @@ final class MutateTask implements Task {
                 return refused(refusal);
             }
             Blocker blocker = holders.blocker(replica.holds(), request.key(), Holders.Access.PUT);
- if (blocker != null) {
- blocker.await(() -> shard.submit(this));
+            if (blocker != null) {
+                blocker.await(() -> shard.submit(this));
                 return null;
             }
             WriteId name = WriteId.of(request.requestId(), request.key());

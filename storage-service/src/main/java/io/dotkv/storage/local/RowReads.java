@@ -32,12 +32,12 @@ final class RowReads {
     }
 
     CompletionStage<Outcome<Row>> read(StorageState state, Requests.Read request) {
-        
+
         return switch (state.find(request.key(), request.placement(), Vote.needed(request.isLocal()))) {
             case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
             case StorageState.Found found -> {
                 long version = holders.version(found.replica().holds(), Holders.Access.EXPORT);
- Outcome<Row> cached = readNow(found, request, true);
+                Outcome<Row> cached = readNow(found, request, true);
                 yield cached != null
                         ? exported(cached, version, found, request)
                         : readers.answer(() -> {
@@ -59,7 +59,8 @@ final class RowReads {
             Outcome<Row> read, long version, StorageState.Found found, Requests.Read request) {
         Holds holds = found.replica().holds();
         Blocker blocker = holders.blocker(holds, request.key(), Holders.Access.EXPORT);
-        if (!(read instanceof Outcome.Done) || (blocker == null && holders.version(holds, Holders.Access.EXPORT) == version)) {
+        if (!(read instanceof Outcome.Done)
+                || (blocker == null && holders.version(holds, Holders.Access.EXPORT) == version)) {
             return CompletableFuture.completedFuture(read);
         } else if (blocker == null) {
             return read(found.state(), request);

@@ -44,8 +44,8 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
         /** The program is committed, and no second replica is known to have it. */
         UNREPLICATED,
         /** The program is committed, and nothing of it is held back any more. */
- REPLICATED,
- UNDONE
+        REPLICATED,
+        UNDONE
     }
 
     StagedProgram(long holder) {
@@ -61,12 +61,12 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     }
 
     @Override
- public boolean isOpenFor(long other) {
- return holder == other && state == State.OPEN;
- }
+    public boolean isOpenFor(long other) {
+        return holder == other && state == State.OPEN;
+    }
 
- @Override
- public boolean isUndecided() {
+    @Override
+    public boolean isUndecided() {
         State now = state;
         return now == State.OPEN || now == State.ENDING;
     }
@@ -82,7 +82,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     }
 
     @Override
- public boolean isShown() {
+    public boolean isShown() {
         return isShown;
     }
 

@@ -56,7 +56,7 @@ public final class StagedPrograms implements Holders.Programs {
     private static final int MAX_LISTED = 64;
 
     private final Holders holders = new Holders(this);
- private final JointRounds rounds;
+    private final JointRounds rounds;
     private final ProgramRecords records;
     private final Scheduler timer;
     private final Map<Long, StagedProgram> openByHolder = new ConcurrentHashMap<>();
@@ -85,11 +85,11 @@ public final class StagedPrograms implements Holders.Programs {
     }
 
     /** The rules by which these programs, and the latches and claims of a replica, hold keys. */
- public Holders holders() {
- return holders;
- }
+    public Holders holders() {
+        return holders;
+    }
 
- /** Finds the programs that an earlier process has committed last. */
+    /** Finds the programs that an earlier process has committed last. */
     public void start() {
         for (ProgramRecords.Stored record : records.load()) {
             StagedProgram program = new StagedProgram(0);
@@ -103,8 +103,6 @@ public final class StagedPrograms implements Holders.Programs {
         }
     }
 
-
-
     /** Any program that may still be undone at a replica. A change of a whole range of keys waits for it. */
     public @Nullable StagedProgram undecidedAt(Replica replica) {
         return listed().stream()
@@ -113,9 +111,8 @@ public final class StagedPrograms implements Holders.Programs {
                 .orElse(null);
     }
 
-
     @Override
- public @Nullable StagedProgram writerOf(Key row) {
+    public @Nullable StagedProgram writerOf(Key row) {
         StagedProgram program = byKey.isEmpty() ? null : byKey.get(RollbackLog.ownerOf(row));
         return program == null || program.isOver() ? null : program;
     }
@@ -138,9 +135,9 @@ public final class StagedPrograms implements Holders.Programs {
      * {@linkplain #wrote write}. On the thread of the key's shard.
      */
     public StagedProgram openFor(long holder, Key key) {
- // Another thread may just have begun to undo the program. A new one would take its change for the old row.
- StagedProgram writer = writerOf(key);
- if (writer != null && writer.isUndecided() && writer.holder() == holder) {
+        // Another thread may just have begun to undo the program. A new one would take its change for the old row.
+        StagedProgram writer = writerOf(key);
+        if (writer != null && writer.isUndecided() && writer.holder() == holder) {
             return writer;
         }
         return Objects.requireNonNullElseGet(openByHolder.get(holder), () -> new StagedProgram(holder));
@@ -183,9 +180,9 @@ public final class StagedPrograms implements Holders.Programs {
     /** Renews the lease of the caller's program, or undoes the program if the call releases one of its keys. */
     public void called(Requests.Execute request) {
         StagedProgram program = renew(request.holder());
- if (program != null) {
+        if (program != null) {
             for (KeyRequest each : request.requests()) {
- if (LatchRequest.is(LatchRequest.Action.RELEASE, each) && program.equals(byKey.get(each.key()))) {
+                if (LatchRequest.is(LatchRequest.Action.RELEASE, each) && program.equals(byKey.get(each.key()))) {
                     undo(program);
                 }
             }
@@ -205,12 +202,12 @@ public final class StagedPrograms implements Holders.Programs {
     }
 
     /** Renews the lease of the open program of a holder, and returns that program; null if the holder has none. */
- public @Nullable StagedProgram renew(long holder) {
- StagedProgram program = holder == 0 ? null : openByHolder.get(holder);
- if (program != null) {
- program.touch();
- }
- return program;
+    public @Nullable StagedProgram renew(long holder) {
+        StagedProgram program = holder == 0 ? null : openByHolder.get(holder);
+        if (program != null) {
+            program.touch();
+        }
+        return program;
     }
 
     /**
@@ -270,7 +267,7 @@ public final class StagedPrograms implements Holders.Programs {
     }
 
     /** Frees the keys of a committed program, because a second replica has it. */
- public void replicated(ProgramId id) {
+    public void replicated(ProgramId id) {
         StagedProgram program = recovered.isEmpty() ? null : takeRecovered(id);
         program = program == null ? byKey.get(id.key()) : program;
         if (program != null && program.isUnreplicated(id)) {
@@ -291,7 +288,10 @@ public final class StagedPrograms implements Holders.Programs {
         return meant;
     }
 
-    /** The writes of some programs whose coordinators have not reached a second replica. Later calls list the other programs. */
+    /**
+     * The writes of some programs whose coordinators have not reached a second replica. Later calls list the other
+     * programs.
+     */
     public synchronized List<PackedWrites> unreplicated() {
         List<PackedWrites> found = new ArrayList<>(0);
         long bytes = 0;

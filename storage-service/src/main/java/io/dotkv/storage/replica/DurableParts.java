@@ -34,18 +34,14 @@ final class DurableParts {
 
     /** The parts that a plain write does not change. */
     record RareParts(
-            ElementIndexes indexes,
-            FullAnswers answers,
-            WriteIds writeIds,
-            RetiredActors retired,
-            
-            Replica.Life life) {
+            ElementIndexes indexes, FullAnswers answers, WriteIds writeIds, RetiredActors retired, Replica.Life life) {
+
         private void onChange(Runnable listener) {
             indexes.onUse(listener);
             answers.onChange(listener);
             writeIds.onChange(listener);
             retired.onChange(listener);
-            
+
             life.catchUp().onChange(listener);
             life.placement().onChange(listener);
         }
@@ -54,7 +50,6 @@ final class DurableParts {
             return !answers.isChanged()
                     && !life.catchUp().isVoteChanging()
                     && !life.placement().isChanging()
-                    
                     && !indexes.isChanged()
                     && !retired.isChanged();
         }
@@ -66,7 +61,7 @@ final class DurableParts {
             answers.addTo(batch);
             writeIds.addTo(batch, keys);
             retired.addTo(batch, keys);
-            
+
             life.catchUp().addTo(batch, keys);
             boolean hasPlacement = life.placement().addTo(batch, keys);
             return hasPromise || hasPlacement || life.catchUp().isVoteChanging();

@@ -152,7 +152,7 @@ public final class LocalWrites {
             throws DamagedRowException, ImpossibleChangeException {
         Row before = rows.row(key);
         HybridTime time = ranking.timeOf(now, Leaf.newestTime(before.leaves()));
-        
+
         Row exported = before.fill(rows.clock());
         Dot next = history.next(own, key);
         Draft draft = update.isRenewal() && mayHaveAttempts(key, before)
@@ -162,7 +162,7 @@ public final class LocalWrites {
         if (!update.isRestore()) {
             limits.check(before.leaves(), draft.leaves());
         }
-        
+
         Delta delta = draft.delta(peers.everywhere(rows.clock()));
         // The leaves of a restore, and the copies of a renewal, keep their old times. So these can have no rank.
         AttemptFacts facts = name == null || update.isRestore() || update.isRenewal()

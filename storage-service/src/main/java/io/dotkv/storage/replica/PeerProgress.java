@@ -49,7 +49,6 @@ public final class PeerProgress implements CollectionPorts.Peers {
 
     private static final int SAMPLES = 20;
 
-
     private final Deque<Sample> newestFirst = new ArrayDeque<>();
     private final Map<Integer, Peer> peers = new TreeMap<>();
     private Set<Integer> others = Set.of();
@@ -95,7 +94,6 @@ public final class PeerProgress implements CollectionPorts.Peers {
             this.hasAllOfNanos = beganNanos;
         }
     }
-
 
     /** These other nodes hold the partition. Nobody else is listened to. */
     public synchronized void others(Collection<Integer> nodes) {
@@ -207,7 +205,6 @@ public final class PeerProgress implements CollectionPorts.Peers {
     public boolean support(Feature feature) {
         return feature.isIn(lowestFormat);
     }
-
 
     /** Takes the lowest format that the members of the cluster have announced. */
     public void announced(int format) {

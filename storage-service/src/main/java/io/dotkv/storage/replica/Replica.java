@@ -104,7 +104,7 @@ public final class Replica {
         this.rows = new RowWriter(engine, store, log, retired, new HotRows(table));
         FullAnswers answers = rows.answers();
         HistoryWriter history = new HistoryWriter(partition, rows, settings.history());
-        
+
         PeerProgress peers = new PeerProgress();
         this.indexes = new ElementIndexes(rows, engine, store.keys());
         rows.staging().listen(indexes);
@@ -114,7 +114,7 @@ public final class Replica {
         PullTaker pulls = new PullTaker(rows, log, catchUp, retired, answers);
         this.replicatedWrites = new ReplicatedWrites(rows, retirement, pulls, engine, settings.rangeBytes());
         this.commands = new CommandRunner(collections, settings.keyLimits().valueBytes());
-        this.expiry = new ExpirySweep(collections,  engine, store.keys());
+        this.expiry = new ExpirySweep(collections, engine, store.keys());
         rows.staging().preview(expiry.notices());
         this.proposer = new GroupProposer(rows);
         this.fence = new ReplicaFence(life.name(), proposer.promise());
@@ -140,11 +140,11 @@ public final class Replica {
     }
 
     /** What holds the keys of this replica. */
- public Holds holds() {
- return rows.holds();
- }
+    public Holds holds() {
+        return rows.holds();
+    }
 
- public ReplicaSettings settings() {
+    public ReplicaSettings settings() {
         return settings;
     }
 

@@ -120,7 +120,6 @@ public final class ReplicaMaintenance {
      */
     public void agreed(Retirements retirements, @Nullable Actor own) {
         agreed = new Agreed(retirements, own);
-        
     }
 
     /** What the other replicas of the partition have. Any thread. */

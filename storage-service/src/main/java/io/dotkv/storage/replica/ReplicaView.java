@@ -80,7 +80,7 @@ public record ReplicaView(
                 placement,
                 resume,
                 voting() ? 0 : fence,
- votesLocally());
+                votesLocally());
     }
 
     /** The same of a replica that takes no part in reads. */

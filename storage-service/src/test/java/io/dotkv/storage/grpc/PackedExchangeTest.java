@@ -59,7 +59,10 @@ class PackedExchangeTest {
             }
             requests.add(new Collected<>());
             responses.add(out);
-            out.onNext(ExchangeResponse.newBuilder().setTakesPacked(takesPacked).setFormat(Feature.CURRENT_FORMAT).build());
+            out.onNext(ExchangeResponse.newBuilder()
+                    .setTakesPacked(takesPacked)
+                    .setFormat(Feature.CURRENT_FORMAT)
+                    .build());
             return requests.getLast();
         }
 

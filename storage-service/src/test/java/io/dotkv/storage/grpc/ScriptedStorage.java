@@ -86,7 +86,7 @@ class ScriptedStorage implements Storage {
         return switch (call) {
             case Requests.Execute it -> throw new UnsupportedOperationException("no script has commands");
             case HomeCall<R> it -> throw new UnsupportedOperationException("no script has a home");
- case Requests.Read it -> it.answeredBy(read(it));
+            case Requests.Read it -> it.answeredBy(read(it));
             case Requests.Apply it -> it.answeredBy(apply(it));
             case Requests.ApplyAll it -> it.answeredBy(noted(it, Outcome.done(new Confirmation(it.placement(), 0))));
             case Requests.Paxos _ -> throw new UnsupportedOperationException();

@@ -64,7 +64,8 @@ class SeveralStreamsTest {
                         new CommandId(1, 1),
                         0,
                         0,
-                        new Requests.Execute.Mode(Requests.Execute.Retries.ELSEWHERE, Requests.Execute.Durability.AT_ONCE),
+                        new Requests.Execute.Mode(
+                                Requests.Execute.Retries.ELSEWHERE, Requests.Execute.Durability.AT_ONCE),
                         even.in(SECOND)))
                 .toCompletableFuture();
     }

@@ -2,7 +2,6 @@ package io.dotkv.storage.hold;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.Arguments;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Claim;
 import io.dotkv.commands.Command;
@@ -24,6 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each cell of the table in the Javadoc of {@link Holders}, and each of its notes. */
@@ -86,7 +86,8 @@ class HoldersTest {
             case "reading command" -> goes(RANGE, 0, false);
             case "writing command" -> goes(TRIM, 0, false);
             case "undoable write" -> goes(PUSH, OWN, true);
-            case "end of a claim" -> goes(Objects.requireNonNull(Claim.madeBy(CLAIM, claimed())).carriedOut(KEY), 0, false);
+            case "end of a claim" ->
+                goes(Objects.requireNonNull(Claim.madeBy(CLAIM, claimed())).carriedOut(KEY), 0, false);
             case "rewrite by a sweep" -> Holders.mayRewrite(holds, KEY);
             case "expiry" -> Holders.mayExpire(holds, KEY);
             default -> holders.blocker(holds, KEY, Holders.Access.valueOf(access)) == null;
@@ -106,7 +107,8 @@ class HoldersTest {
                 .takeWhile(line -> !line.isEmpty())
                 .toList();
         String[] columns = table.getFirst().split(" {2,}", -1);
-        List<String[]> rows = table.stream().skip(1).map(line -> line.split(" {2,}", -1)).toList();
+        List<String[]> rows =
+                table.stream().skip(1).map(line -> line.split(" {2,}", -1)).toList();
         assertThat(rows)
                 .extracting(row -> row[0])
                 .containsAll(Stream.of(Holders.Access.values()).map(Enum::name).toList());
@@ -141,7 +143,9 @@ class HoldersTest {
 
         assertThat(goes(RANGE, OTHER, false)).isTrue();
         assertThat(goes(PUSH, OTHER, true)).isTrue();
-        assertThat(goes(PUSH, OTHER, false)).as("a write that an undo would miss").isFalse();
+        assertThat(goes(PUSH, OTHER, false))
+                .as("a write that an undo would miss")
+                .isFalse();
     }
 
     @Test
@@ -163,7 +167,8 @@ class HoldersTest {
         List<String> woken = new ArrayList<>();
         hold("latch");
         Objects.requireNonNull(holders.enter(holds, RANGE, 0, false, 0)).await(() -> woken.add("command"));
-        Objects.requireNonNull(holders.blocker(holds, KEY, Holders.Access.FAR_DELTA)).await(() -> woken.add("delta"));
+        Objects.requireNonNull(holders.blocker(holds, KEY, Holders.Access.FAR_DELTA))
+                .await(() -> woken.add("delta"));
 
         holds.latches().release(KEY, OTHER);
 

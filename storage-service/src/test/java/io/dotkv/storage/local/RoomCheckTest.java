@@ -312,7 +312,8 @@ class RoomCheckTest {
         String[] words = line.split(" ", -1);
         Command command = Command.of(
                 words[0], Key.of("s"), Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
-        Requests.Execute.Mode mode = new Requests.Execute.Mode(Requests.Execute.Retries.NONE, Requests.Execute.Durability.AT_ONCE);
+        Requests.Execute.Mode mode =
+                new Requests.Execute.Mode(Requests.Execute.Retries.NONE, Requests.Execute.Durability.AT_ONCE);
         return storage.call(new Requests.Execute(1, List.of(command), new CommandId(1, ++counter), 0, 0, mode, soon()));
     }
 

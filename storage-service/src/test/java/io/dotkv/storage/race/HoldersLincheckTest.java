@@ -21,7 +21,10 @@ import org.jetbrains.lincheck.datastructures.Validate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What {@link Holders} answers about latches and claims is linearizable, also where it takes no lock, and no waiter is forgotten. */
+/**
+ * What {@link Holders} answers about latches and claims is linearizable, also where it takes no lock, and no waiter is
+ * forgotten.
+ */
 class HoldersLincheckTest {
     private static final Key KEY = RacedStorage.KEY;
     private static final long AFTER_EVERY_LEASE_NANOS = Long.MAX_VALUE / 2;
@@ -80,7 +83,7 @@ class HoldersLincheckTest {
 
         @Operation
         public boolean enter(@Param(name = "holder") int holder) {
- return HOLDERS.enter(holds, GET, holder, false, 0) == null;
+            return HOLDERS.enter(holds, GET, holder, false, 0) == null;
         }
 
         @Operation
@@ -90,12 +93,12 @@ class HoldersLincheckTest {
 
         @Operation
         public boolean keepsAReadAway() {
- return isHeld(holds);
+            return isHeld(holds);
         }
 
         @Operation
         public long version() {
- return HOLDERS.version(holds, Holders.Access.QUICK_READ);
+            return HOLDERS.version(holds, Holders.Access.QUICK_READ);
         }
 
         @Operation
@@ -136,7 +139,7 @@ class HoldersLincheckTest {
                 .toList();
 
         private final Holds holds = new Holds(_ -> false);
- private final Claims claims = holds.claims();
+        private final Claims claims = holds.claims();
         private final AtomicInteger waiting = new AtomicInteger();
 
         private static Reply claimedElement() {
@@ -157,7 +160,7 @@ class HoldersLincheckTest {
 
         @Operation
         public boolean keepsAReadAway() {
- return isHeld(holds);
+            return isHeld(holds);
         }
 
         @Operation
@@ -172,7 +175,7 @@ class HoldersLincheckTest {
 
         @Operation
         public void awaitAsCommand() {
- await(HOLDERS.enter(holds, RANGE, 0, false, 0), waiting);
+            await(HOLDERS.enter(holds, RANGE, 0, false, 0), waiting);
         }
 
         @Operation

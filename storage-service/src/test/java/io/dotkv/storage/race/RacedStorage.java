@@ -60,10 +60,12 @@ final class RacedStorage {
     static final Key FAR_KEY = keyIn(1, 0);
 
     private static final long HOLDER = 7;
-    private static final Requests.Execute.Mode PLAIN =
-            new Requests.Execute.Mode(Requests.Execute.Retries.NONE, Requests.Execute.Durability.AT_ONCE).with(Requests.Execute.Option.ACCEPTS_LAG);
-    private static final Requests.Execute.Mode UNDOABLE =
-            new Requests.Execute.Mode(Requests.Execute.Retries.NONE, Requests.Execute.Durability.UNDOABLE).with(Requests.Execute.Option.ACCEPTS_LAG);
+    private static final Requests.Execute.Mode PLAIN = new Requests.Execute.Mode(
+                    Requests.Execute.Retries.NONE, Requests.Execute.Durability.AT_ONCE)
+            .with(Requests.Execute.Option.ACCEPTS_LAG);
+    private static final Requests.Execute.Mode UNDOABLE = new Requests.Execute.Mode(
+                    Requests.Execute.Retries.NONE, Requests.Execute.Durability.UNDOABLE)
+            .with(Requests.Execute.Option.ACCEPTS_LAG);
 
     /** The single writer owns these classes, or the races do not concern them. */
     private static final ManagedStrategyGuarantee UNSHARED = Race.classes(

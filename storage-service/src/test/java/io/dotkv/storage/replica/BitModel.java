@@ -96,11 +96,12 @@ final class BitModel {
         int offset = 8 * PagedString.PAGE_BYTES * page + 3 * random.nextInt(4) + replicas.hosts.indexOf(host);
         int bit = random.nextInt(3) == 0 ? 0 : 1;
 
-                String line = fault == BitFault.BITS_ARE_WRITTEN_AS_BYTES
+        String line = fault == BitFault.BITS_ARE_WRITTEN_AS_BYTES
                 ? "bitfield incrby u8 0 0 set u1 " + offset + " " + bit
                 : (random.nextInt(4) == 0 ? "bitfield set u1 " : "setbit ") + offset + " " + bit;
         Command parsed = CommandedReplicas.commandOf(line);
-        Command command = fault == BitFault.THE_WHOLE_STRING_IS_WRITTEN ? wholeString(host, parsed.key(), offset, bit) : parsed;
+        Command command =
+                fault == BitFault.THE_WHOLE_STRING_IS_WRITTEN ? wholeString(host, parsed.key(), offset, bit) : parsed;
         CommandId id = new CommandId(random.nextLong(), random.nextLong());
         if (!attempt(host, command, id)) {
             return;
@@ -117,7 +118,9 @@ final class BitModel {
     private Command wholeString(Host host, Key key, int offset, int bit) {
         byte[] before;
         try {
-            before = replicas.runUnheard(host, Command.of(Verbs.GET, key), new CommandId(1, 1)).reply() instanceof Reply.Bulk(Bytes string)
+            before = replicas.runUnheard(host, Command.of(Verbs.GET, key), new CommandId(1, 1))
+                                    .reply()
+                            instanceof Reply.Bulk(Bytes string)
                     ? string.array()
                     : new byte[0];
         } catch (NotServedException lacksPages) {

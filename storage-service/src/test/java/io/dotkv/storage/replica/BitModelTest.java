@@ -90,7 +90,8 @@ class BitModelTest {
                 owner,
                 CommandedReplicas.commandOf("append x"),
                 new CommandId(7, 1),
-                new Requests.Execute.Mode(second, Requests.Execute.Durability.AT_ONCE).with(Requests.Execute.Option.ACCEPTS_LAG));
+                new Requests.Execute.Mode(second, Requests.Execute.Durability.AT_ONCE)
+                        .with(Requests.Execute.Option.ACCEPTS_LAG));
         run(replicas, owner, "append y", 2);
 
         replicas.pullAll();
@@ -251,7 +252,6 @@ class BitModelTest {
             replicas.assertNothingIsLeft(Kind.STRING);
         }
     }
-
 
     private static Execution run(CommandedReplicas replicas, Host host, String line, int id) {
         return replicas.runUnheard(host, CommandedReplicas.commandOf(line), new CommandId(7, id));

@@ -41,8 +41,9 @@ final class CollectionCommands {
     static final Key KEY = Key.of("collection");
 
     private static final List<Kind> KINDS = List.of(Kind.SET, Kind.HASH, Kind.SORTED_SET, Kind.LIST);
-    private static final Requests.Execute.Mode ANYWAY =
-            new Requests.Execute.Mode(Requests.Execute.Retries.ELSEWHERE, Requests.Execute.Durability.AT_ONCE).with(Requests.Execute.Option.ACCEPTS_LAG);
+    private static final Requests.Execute.Mode ANYWAY = new Requests.Execute.Mode(
+                    Requests.Execute.Retries.ELSEWHERE, Requests.Execute.Durability.AT_ONCE)
+            .with(Requests.Execute.Option.ACCEPTS_LAG);
 
     final CollectionHistory history = new CollectionHistory();
     final Kind kind;

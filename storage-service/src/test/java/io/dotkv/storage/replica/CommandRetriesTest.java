@@ -39,10 +39,12 @@ class CommandRetriesTest {
 
     private static final Key KEY = Key.of("k");
     private static final long NOW = 1_000;
-    private static final Requests.Execute.Mode FIRST =
-            new Requests.Execute.Mode(Requests.Execute.Retries.ANYWHERE, Requests.Execute.Durability.AT_ONCE).with(Requests.Execute.Option.ACCEPTS_LAG);
-    private static final Requests.Execute.Mode RETRY =
-            new Requests.Execute.Mode(Requests.Execute.Retries.THIS_ONE, Requests.Execute.Durability.AT_ONCE).with(Requests.Execute.Option.ACCEPTS_LAG);
+    private static final Requests.Execute.Mode FIRST = new Requests.Execute.Mode(
+                    Requests.Execute.Retries.ANYWHERE, Requests.Execute.Durability.AT_ONCE)
+            .with(Requests.Execute.Option.ACCEPTS_LAG);
+    private static final Requests.Execute.Mode RETRY = new Requests.Execute.Mode(
+                    Requests.Execute.Retries.THIS_ONE, Requests.Execute.Durability.AT_ONCE)
+            .with(Requests.Execute.Option.ACCEPTS_LAG);
 
     private final Peer a = new Peer(1);
     private final Peer b = new Peer(2);
@@ -278,7 +280,6 @@ class CommandRetriesTest {
         assertThat(b.values("k")).containsExactly("blt", "olt");
     }
 
-
     @Test
     void anAttemptThatIsRenewedOnlyAfterTheOtherHasExpiredStays() {
         meet();
@@ -360,11 +361,10 @@ class CommandRetriesTest {
         peer.write();
     }
 
-
     private void meet() {
         for (Peer peer : List.of(a, b)) {
             Peer other = peer == a ? b : a;
-            
+
             peer.replica.maintenance().peers().others(List.of(other.node()));
             peer.replica.maintenance().agreed(Retirements.NONE, peer.actor());
             peer.replica.maintenance().peers().reported(other.node(), other.asking(), 0);

@@ -32,8 +32,9 @@ final class CommandedReplicas {
 
     static final Key KEY = Key.of("k");
 
-    private static final Requests.Execute.Mode ANYWAY =
-            new Requests.Execute.Mode(Requests.Execute.Retries.ELSEWHERE, Requests.Execute.Durability.AT_ONCE).with(Requests.Execute.Option.ACCEPTS_LAG);
+    private static final Requests.Execute.Mode ANYWAY = new Requests.Execute.Mode(
+                    Requests.Execute.Retries.ELSEWHERE, Requests.Execute.Durability.AT_ONCE)
+            .with(Requests.Execute.Option.ACCEPTS_LAG);
 
     final List<Host> hosts = new ArrayList<>();
     long wallMillis = 1_000_000;
@@ -110,7 +111,7 @@ final class CommandedReplicas {
                 items.items().stream().flatMap(item -> wordsOf(item).stream()).toList();
             case Reply.Bulk(Bytes bytes) -> List.of(new String(bytes.array(), StandardCharsets.UTF_8));
             case Reply.Int(long number) -> List.of(Long.toString(number));
-            case Reply.Failed(String text, _) -> throw new IllegalStateException(text);
+            case Reply.Failed(String text, var _) -> throw new IllegalStateException(text);
             case Reply.Real(double number) ->
                 List.of(BigDecimal.valueOf(number).stripTrailingZeros().toPlainString());
             case Reply.Nil _, Reply.Status _ -> List.of();

@@ -142,7 +142,9 @@ class DeletesOfCopiesTest {
                         command,
                         new CommandRunner.Attempt(
                                 new CommandId(0, ++commands),
-                                new Requests.Execute.Mode(Requests.Execute.Retries.ELSEWHERE, Requests.Execute.Durability.AT_ONCE).with(Requests.Execute.Option.ACCEPTS_LAG),
+                                new Requests.Execute.Mode(
+                                                Requests.Execute.Retries.ELSEWHERE, Requests.Execute.Durability.AT_ONCE)
+                                        .with(Requests.Execute.Option.ACCEPTS_LAG),
                                 peer.actor(),
                                 () -> HybridTime.ofMillis(NOW),
                                 NOW,

@@ -335,7 +335,6 @@ class DuplicateWritesTest {
         assertThat(ann.values("k")).containsExactly("v", "v");
     }
 
-
     @Test
     void aRetryThatReplacedNothingGoesWithItsFirstTryThoughThatWasThereWithoutItsName() {
         beside(ann);
@@ -670,7 +669,6 @@ class DuplicateWritesTest {
         assertThat(counted(ann)).isEqualTo(45_150);
         assertThat(Leaf.sizeBytes(ann.row(KEY).leaves())).isLessThan(100);
     }
-
 
     /** Lets each replica do the work that its changes have left. */
     private void sweep(List<Peer> all) {

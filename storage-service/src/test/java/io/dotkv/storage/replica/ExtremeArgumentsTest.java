@@ -40,8 +40,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The law: whatever a replica stores, its peers accept. */
 class ExtremeArgumentsTest {
     private static final long NOW = 1_800_000_000_000L;
-    private static final Requests.Execute.Mode FIRST =
-            new Requests.Execute.Mode(Requests.Execute.Retries.ANYWHERE, Requests.Execute.Durability.AT_ONCE).with(Requests.Execute.Option.ACCEPTS_LAG);
+    private static final Requests.Execute.Mode FIRST = new Requests.Execute.Mode(
+                    Requests.Execute.Retries.ANYWHERE, Requests.Execute.Durability.AT_ONCE)
+            .with(Requests.Execute.Option.ACCEPTS_LAG);
     private static final Dot DOT = new Dot(new Actor(1, 1), 1);
     private static final String LARGE = "v".repeat(20_000);
     private static final List<String> EXTREMES = List.of(

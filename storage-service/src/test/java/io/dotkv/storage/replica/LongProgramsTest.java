@@ -25,8 +25,9 @@ class LongProgramsTest {
     private static final long BEGAN = 1_000;
     private static final long LATE = 600_000;
     private static final long HOLDER = 7;
-    private static final Requests.Execute.Mode MODE =
-            new Requests.Execute.Mode(Requests.Execute.Retries.ELSEWHERE, Requests.Execute.Durability.AT_ONCE).with(Requests.Execute.Option.ACCEPTS_LAG);
+    private static final Requests.Execute.Mode MODE = new Requests.Execute.Mode(
+                    Requests.Execute.Retries.ELSEWHERE, Requests.Execute.Durability.AT_ONCE)
+            .with(Requests.Execute.Option.ACCEPTS_LAG);
 
     private final Peer peer = new Peer(1);
     private int commands;

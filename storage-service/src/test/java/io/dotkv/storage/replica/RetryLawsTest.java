@@ -39,8 +39,9 @@ class RetryLawsTest {
     private static final Key KEY = Key.of("k");
     private static final long NOW = 1_000;
     private static final int RUNS = 60;
-    private static final Requests.Execute.Mode RETRY =
-            new Requests.Execute.Mode(Requests.Execute.Retries.THIS_ONE, Requests.Execute.Durability.AT_ONCE).with(Requests.Execute.Option.ACCEPTS_LAG);
+    private static final Requests.Execute.Mode RETRY = new Requests.Execute.Mode(
+                    Requests.Execute.Retries.THIS_ONE, Requests.Execute.Durability.AT_ONCE)
+            .with(Requests.Execute.Option.ACCEPTS_LAG);
 
     /** Makes an attempt of a request, and returns what sends it to another replica. */
     private interface Write {

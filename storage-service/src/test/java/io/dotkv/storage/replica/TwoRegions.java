@@ -20,8 +20,9 @@ import java.util.Optional;
 
 /** One key on two real replicas in two regions. Nothing crosses the link unless the test says so. */
 final class TwoRegions {
-    private static final Requests.Execute.Mode LOCAL =
-            new Requests.Execute.Mode(Requests.Execute.Retries.NONE, Requests.Execute.Durability.AT_ONCE).with(Requests.Execute.Option.ACCEPTS_LAG);
+    private static final Requests.Execute.Mode LOCAL = new Requests.Execute.Mode(
+                    Requests.Execute.Retries.NONE, Requests.Execute.Durability.AT_ONCE)
+            .with(Requests.Execute.Option.ACCEPTS_LAG);
 
     final Peer eu = new Peer(1);
     final Peer us = new Peer(2);

@@ -166,7 +166,8 @@ class YieldingTest {
     }
 
     private CompletableFuture<Outcome<List<Execution>>> send(long holder, Command... commands) {
-        Requests.Execute.Mode mode = new Requests.Execute.Mode(Requests.Execute.Retries.ANYWHERE, Requests.Execute.Durability.AT_ONCE);
+        Requests.Execute.Mode mode =
+                new Requests.Execute.Mode(Requests.Execute.Retries.ANYWHERE, Requests.Execute.Durability.AT_ONCE);
         return storage.call(new Requests.Execute(
                         1, List.of(commands), new CommandId(++ids, 0), holder, 0, mode, deadlineNanos()))
                 .whenComplete((outcome, _) -> note(commands, outcome))

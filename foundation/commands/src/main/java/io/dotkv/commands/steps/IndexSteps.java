@@ -18,8 +18,8 @@ import java.util.List;
  */
 final class IndexSteps extends Steps {
 
-    private static final Reply.Failed INTERRUPTED = Reply.Failed.unknown(
-"The command was applied in part. After a fault, another client has changed its key.");
+    private static final Reply.Failed INTERRUPTED =
+            Reply.Failed.unknown("The command was applied in part. After a fault, another client has changed its key.");
 
     /** The elements that are still to be read or removed. For {@code LTRIM}, those before the ones that it keeps. */
     private IndexRange left = new IndexRange(0, 0);

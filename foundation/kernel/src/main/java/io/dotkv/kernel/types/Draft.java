@@ -177,7 +177,6 @@ public final class Draft {
         return amounts;
     }
 
-
     /** The mark of a removal stays: additions that it hides must not appear. */
     private long expiryOf(Bytes path, Bytes payload) {
         return expiresMillis == 0 || RemoveWinsSet.isRemoval(path, payload) ? 0 : expiresMillis;

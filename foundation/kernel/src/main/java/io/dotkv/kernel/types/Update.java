@@ -33,7 +33,6 @@ public record Update(List<Step> steps, long expiresMillis) {
         return new Update(List.of(new Step(Place.PLAIN, new TypeChange.Renew(true))), expiresMillis);
     }
 
-
     /** Whether it changes the expiry of what the coordinating replica has. */
     public boolean isRenewal() {
         return steps.getFirst().change() instanceof TypeChange.Renew;

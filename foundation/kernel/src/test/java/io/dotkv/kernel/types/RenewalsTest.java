@@ -228,7 +228,8 @@ class RenewalsTest {
     void renewalsByCopyLeaveOneCopyForEachReplica() throws Exception {
         List<Replica> replicas = withCopies(432);
         for (int round = 0; round < 5; round++) {
-            Row row = renewAtOnce(replicas, new Update(List.of(new Step(Place.PLAIN, new TypeChange.Renew(false))), 2 * HOUR));
+            Row row = renewAtOnce(
+                    replicas, new Update(List.of(new Step(Place.PLAIN, new TypeChange.Renew(false))), 2 * HOUR));
             assertThat(row.leaves()).hasSize(3);
             assertThat(Encoding.encodeRow(row)[0]).as("the version of the row").isEqualTo((byte) 2);
         }

@@ -124,7 +124,7 @@ final class Delivery {
         Key source = undo.getFirst().key();
         return run(claimed == null ? undo : List.of(claimed.claim().givenUp(source)))
                 .thenAccept(undone -> {
-                    if (claimed == null && undone instanceof Reply.Failed(String why, _)) {
+                    if (claimed == null && undone instanceof Reply.Failed(String why, var _)) {
                         LOG.warn("What {} has popped for a client that has gone may be lost: {}", command.name(), why);
                     }
                     var _ = session.databases().arrivals().arrived(database, source.bytes());

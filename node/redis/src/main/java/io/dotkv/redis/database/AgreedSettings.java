@@ -13,8 +13,6 @@ public interface AgreedSettings {
 
     KeyspaceSettings current();
 
-
-
     /** Whether this node's option is about to move the strict database. */
     default boolean isMoving() {
         return false;

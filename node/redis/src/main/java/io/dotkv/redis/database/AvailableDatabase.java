@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /** A database of ordinary keys, by {@link RunCommands}. */
 final class AvailableDatabase implements Database {
 
-
     private static final int MAX_RUNS = 32;
 
     private final Databases databases;
@@ -61,7 +60,8 @@ final class AvailableDatabase implements Database {
     @Override
     public boolean latches(Requester caller, Scope scope) {
         return !scope.isSeparable()
-                && (scope.keys().size() <= ProgramPath.MAX_LATCHED_GROUPS || pathOf(scope).isLatched(scope.groups().size()));
+                && (scope.keys().size() <= ProgramPath.MAX_LATCHED_GROUPS
+                        || pathOf(scope).isLatched(scope.groups().size()));
     }
 
     private ProgramPath pathOf(Scope scope) {
@@ -83,7 +83,8 @@ final class AvailableDatabase implements Database {
             deadlocks.gaveWay(databases.clock().monotonicNanos());
             SortedMap<Bytes, Bytes> more = new TreeMap<>(groups);
             run.keys().forEach(key -> more.putIfAbsent(KeySpace.groupOf(key.bytes()), key.bytes()));
-            return runLatched(caller, scope, more.size() > pathOf(scope).maxGroups() ? groups : more, program, runsLeft - 1);
+            return runLatched(
+                    caller, scope, more.size() > pathOf(scope).maxGroups() ? groups : more, program, runsLeft - 1);
         });
     }
 

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 record CommandSender(Databases databases, int database, Requester caller, long holder) {
 
     /** Gives what the first commands have done, at least one. The arguments are those of {@link RunCommands}. */
-    CompletionStage<List<Executed>> send(List<? extends KeyRequest> requests, long instantMillis, @Nullable StagedWrites staged) {
+    CompletionStage<List<Executed>> send(
+            List<? extends KeyRequest> requests, long instantMillis, @Nullable StagedWrites staged) {
         return caller.execute(operation(requests, instantMillis, staged))
                 .thenCompose(result -> maySplit(requests, result)
                         ? send(firstHalf(requests), instantMillis, staged)
@@ -39,7 +40,10 @@ record CommandSender(Databases databases, int database, Requester caller, long h
 
     /** Works like {@link #send}, but tells the results on any thread. */
     void start(
-            List<? extends KeyRequest> requests, long instantMillis, @Nullable StagedWrites staged, Consumer<List<Executed>> onEnd) {
+            List<? extends KeyRequest> requests,
+            long instantMillis,
+            @Nullable StagedWrites staged,
+            Consumer<List<Executed>> onEnd) {
         caller.start(operation(requests, instantMillis, staged), result -> {
             if (maySplit(requests, result)) {
                 start(firstHalf(requests), instantMillis, staged, onEnd);
@@ -60,7 +64,8 @@ record CommandSender(Databases databases, int database, Requester caller, long h
                                 : result));
     }
 
-    private RunCommands operation(List<? extends KeyRequest> requests, long instantMillis, @Nullable StagedWrites staged) {
+    private RunCommands operation(
+            List<? extends KeyRequest> requests, long instantMillis, @Nullable StagedWrites staged) {
         return new RunCommands(
                 database == 0 ? requests : requests.stream().map(this::stored).toList(),
                 databases.settings().level(),

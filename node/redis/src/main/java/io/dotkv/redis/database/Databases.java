@@ -99,8 +99,6 @@ public final class Databases {
         return settings.agreed().current().strictDatabase();
     }
 
-
-
     /**
      * Throws an error reply unless a caller can use a database now. Running commands in the database checks that too.
      */
@@ -132,7 +130,7 @@ public final class Databases {
     public int numberIn(Bytes word) {
         long number = Argument.integer(word);
         CommandException.unless(number >= 0 && number < count(), "ERR DB index is out of range");
-        
+
         return (int) number;
     }
 

@@ -35,11 +35,8 @@ class DirectKeyspace implements Keyspace {
     /** Runs a program. Its reply does not say that nothing was applied if something was. */
     CompletionStage<Reply> carryOut(Requester caller, KeyProgram program) {
         return caller.guard(() -> program.run(this))
-                .thenApply(reply ->
-                        mayHaveChanged && !isUndoable()  ? Errors.partly(reply) : reply);
+                .thenApply(reply -> mayHaveChanged && !isUndoable() ? Errors.partly(reply) : reply);
     }
-
-
 
     /** Whether a fault takes back all that the commands of the program have done. */
     boolean isUndoable() {
@@ -76,7 +73,8 @@ class DirectKeyspace implements Keyspace {
 
     /** Notes whether a command may have changed something. */
     void noteChange(Executed executed) {
-        mayHaveChanged |= executed.effect() != Executed.Effect.NONE || executed.reply().hasCause(Reply.Cause.UNKNOWN);
+        mayHaveChanged |=
+                executed.effect() != Executed.Effect.NONE || executed.reply().hasCause(Reply.Cause.UNKNOWN);
     }
 
     private CompletionStage<List<Reply>> runOnKeys(List<Command> commands) {

@@ -15,8 +15,6 @@ import org.slf4j.LoggerFactory;
 /** The error replies for failures of the client API. */
 public final class Errors {
 
-
-
     public static final Reply CROSSSLOT = new Reply.Failed(
             "CROSSSLOT Keys in request don't hash to the same slot. This is the strict database: select another one, or move it with "
                     + "the option --redis-strict-database of the nodes");
@@ -53,7 +51,7 @@ public final class Errors {
 
     /** Whether a reply is an error of Redis with this code. A fault is told by its {@link Reply.Cause}. */
     public static boolean hasCode(Reply reply, String code) {
-        return reply instanceof Reply.Failed(String text, _) && text.startsWith(code);
+        return reply instanceof Reply.Failed(String text, var _) && text.startsWith(code);
     }
 
     /** Logs what should not have been thrown. */
@@ -65,7 +63,7 @@ public final class Errors {
     /** @throws CommandException if the reply is an error */
     public static Reply orThrow(Reply reply) {
         if (reply instanceof Reply.Failed error) {
- throw new CommandException(error);
+            throw new CommandException(error);
         }
         return reply;
     }
@@ -100,7 +98,7 @@ public final class Errors {
         return new CommandException(
                 neededBytes + ByteBudget.SMALL_BYTES <= room.maxBytes()
                         ? Reply.Failed.notApplied("The node has no room for the " + what + ". (OVERLOADED)")
- : new Reply.Failed("ERR the " + what + " needs more than the " + (room.maxBytes() >> 20)
+                        : new Reply.Failed("ERR the " + what + " needs more than the " + (room.maxBytes() >> 20)
                                 + " MiB that this node has for requests: work in parts, or raise --memory-mib"));
     }
 }

@@ -59,7 +59,6 @@ public interface Keyspace {
      */
     default void undoIfPossible(String error) {}
 
-
     /** Whether the changes of this run can still be dropped, and the program be run again. */
     boolean isTentative();
 
@@ -71,7 +70,9 @@ public interface Keyspace {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Makes sure that no later change survives a fault without the changes so far. It may have to {@link #commitSoFar}. */
+    /**
+     * Makes sure that no later change survives a fault without the changes so far. It may have to {@link #commitSoFar}.
+     */
     default CompletionStage<Void> barrier() {
         return commitSoFar();
     }
@@ -82,8 +83,8 @@ public interface Keyspace {
     }
 
     /**
-     * Keeps an effect until the changes so far are durable. If this returns false, {@link #commitSoFar} and then run the
-     * effect.
+     * Keeps an effect until the changes so far are durable. If this returns false, {@link #commitSoFar} and then run
+     * the effect.
      */
     default boolean holdBack(Supplier<CompletionStage<?>> effect, long sizeBytes) {
         return false;

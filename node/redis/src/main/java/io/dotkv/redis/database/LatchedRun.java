@@ -60,11 +60,11 @@ final class LatchedRun {
         this.beganNanos = clock.monotonicNanos();
         this.script = path.scope().script();
         this.deadlocks = deadlocks;
-        
+
         this.run = new ProgramRun(
                 new RunTerms(
                         path.commit(),
- path.takesCommonLatch(deadlocks, beganNanos),
+                        path.takesCommonLatch(deadlocks, beganNanos),
                         deadlocks.hasRecentDeadlock(beganNanos),
                         path.scope().instantMillis()),
                 new Facts());
@@ -78,9 +78,7 @@ final class LatchedRun {
                 _ -> caller.onScheduler(ask(new ProgramStep.Begin(groups)))
                         .thenCompose(_ -> program.run(keyspace))
                         .exceptionally(Errors::of)
-                        .thenCompose(
-                                reply -> ask(new ProgramStep.Finish(reply))
-                                        .thenApply(_ -> reply)));
+                        .thenCompose(reply -> ask(new ProgramStep.Finish(reply)).thenApply(_ -> reply)));
     }
 
     /** Runs a long command as a part of the program. The stage completes on any thread. */
@@ -201,12 +199,12 @@ final class LatchedRun {
             case ProgramEffect.AcquireCommonLatch(LatchRequest acquire) ->
                 sender.start(List.of(acquire), 0, null, _ -> decide(run::commonLatchAcquired));
             case ProgramEffect.Maintain(List<LatchRequest> requests) -> {
- var _ = sender.sendAll(requests)
+                var _ = sender.sendAll(requests)
                         .thenAccept(replies -> decideAt(
                                 clock.monotonicNanos() - beganNanos, nowNanos -> run.maintained(replies, nowNanos)));
             }
             case ProgramEffect.Release(List<LatchRequest> requests) -> {
- var _ = sender.sendAll(requests);
+                var _ = sender.sendAll(requests);
             }
             case ProgramEffect.RisksDeadlock _ -> deadlocks.add(script, beganNanos);
             case ProgramEffect.Answer(List<Executed> results) -> endStep().complete(results);
@@ -245,7 +243,6 @@ final class LatchedRun {
         }
     }
 
-
     private final class Facts implements RunFacts {
 
         @Override
@@ -255,7 +252,7 @@ final class LatchedRun {
 
         @Override
         public boolean mayPlanRemoval(Key key) {
-            return  caller.has(Access.Role.READ_WRITE, sender.database(), key.bytes());
+            return caller.has(Access.Role.READ_WRITE, sender.database(), key.bytes());
         }
 
         @Override

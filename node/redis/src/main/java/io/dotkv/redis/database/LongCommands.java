@@ -56,7 +56,9 @@ record LongCommands(
         if (first.reply().equals(Allowance.POSTPONED)) {
             return run(List.of(command)).thenApply(List::getFirst);
         }
-        return first.reply().hasCause(Reply.Cause.TOO_LONG) && Steps.of(command) != null ? runInSteps(command) : done(first);
+        return first.reply().hasCause(Reply.Cause.TOO_LONG) && Steps.of(command) != null
+                ? runInSteps(command)
+                : done(first);
     }
 
     /** The steps have announced their own changes. The effect here only tells that the key may have changed. */

@@ -34,6 +34,7 @@ record ProgramPath(Scope scope, boolean hasHome) {
     boolean takesCommonLatch(DeadlockHistory deadlocks, long nowNanos) {
         return scope.commit() != CommitMode.EACH_STEP
                 && scope.writes()
-                && (scope.keys().isEmpty() || (!scope.script().isEmpty() && deadlocks.contains(scope.script(), nowNanos)));
+                && (scope.keys().isEmpty()
+                        || (!scope.script().isEmpty() && deadlocks.contains(scope.script(), nowNanos)));
     }
 }

@@ -18,12 +18,7 @@ import java.util.TreeMap;
  * @param script the text or SHA-1 of a script; empty for any other program
  */
 public record Scope(
-        List<Bytes> keys,
-        boolean isSeparable,
-        boolean writes,
-        long instantMillis,
-        CommitMode commit,
- Bytes script) {
+        List<Bytes> keys, boolean isSeparable, boolean writes, long instantMillis, CommitMode commit, Bytes script) {
 
     /** Leaves out the names that no key can have, since there is nothing to isolate. */
     public Scope {

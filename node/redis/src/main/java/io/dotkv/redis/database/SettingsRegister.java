@@ -51,15 +51,11 @@ public final class SettingsRegister implements AgreedSettings {
     private volatile CompletionStage<Void> oldPoliciesEnded = CompletableFuture.completedFuture(null);
 
     /** @param option the strict database that this node was started with */
-    public SettingsRegister(
-            Cluster cluster,
-            Scheduler scheduler,
-            
-            OptionalInt option,
-            DeclaredCaches declared) {
+    public SettingsRegister(Cluster cluster, Scheduler scheduler, OptionalInt option, DeclaredCaches declared) {
+
         this.cluster = cluster;
         this.scheduler = scheduler;
-        
+
         this.option = option;
         this.declared = declared;
     }
@@ -164,8 +160,6 @@ public final class SettingsRegister implements AgreedSettings {
     public KeyspaceSettings current() {
         return newest.value();
     }
-
-
 
     @Override
     public boolean isMoving() {

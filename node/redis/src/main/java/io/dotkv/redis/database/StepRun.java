@@ -70,7 +70,7 @@ final class StepRun {
     /** An error must not look as if the command had changed nothing. */
     private Reply reply() {
         Reply reply = Objects.requireNonNull(steps.reply());
-        if (!hasChanged || !(reply instanceof Reply.Failed(String text, _))) {
+        if (!hasChanged || !(reply instanceof Reply.Failed(String text, var _))) {
             return reply;
         }
         return reply.isFault()

@@ -4,9 +4,9 @@ import io.dotkv.bus.Bus;
 import io.dotkv.bus.Topic;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.Clock;
-import io.dotkv.redis.session.EndedCall;
-import io.dotkv.redis.forward.ProgramStreams.Sender;
 import io.dotkv.redis.forward.ProgramOutcome.NotBegun;
+import io.dotkv.redis.forward.ProgramStreams.Sender;
+import io.dotkv.redis.session.EndedCall;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -224,7 +224,8 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
         } else {
             CompletableFuture<?> room =
                     bus.publishAccepted(message.topic(), message.payload()).room();
-            pending.room = pending.room == null || pending.room.isDone() ? room : CompletableFuture.allOf(pending.room, room);
+            pending.room =
+                    pending.room == null || pending.room.isDone() ? room : CompletableFuture.allOf(pending.room, room);
             if (message.kind() == FromHome.Relayed.Kind.AWAITED) {
                 var _ = pending.room.thenRun(() -> transmit(new ToHome.Proceed(message.id())));
             }

@@ -6,10 +6,10 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.forward.ProgramOutcome.NotBegun;
 import io.dotkv.redis.session.ClientProgram;
 import io.dotkv.redis.session.ProgramRoute;
 import io.dotkv.redis.session.Session;
-import io.dotkv.redis.forward.ProgramOutcome.NotBegun;
 import io.dotkv.security.Voucher;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -109,7 +109,8 @@ public final class ProgramForwarder implements ProgramRoute {
         CompletionStage<Reply> send(ForwardedProgram program, NodeId home, int attempt) {
             Runnable back = scripts.isEmpty()
                     ? () -> {}
-                    : forwarder.ports
+                    : forwarder
+                            .ports
                             .scripts()
                             .left(session, scripts, (killer, request) -> forwarder.kill(killer, request, home));
             return forwarder.send(session, program, home).thenCompose(outcome -> {
@@ -140,8 +141,8 @@ public final class ProgramForwarder implements ProgramRoute {
         }
 
         private static Reply lostAt(NodeId home) {
-            return Reply.Failed.unknown("The outcome is unknown. The script or transaction was sent"
-                    + " to node " + home + ", which has not answered.");
+            return Reply.Failed.unknown("The outcome is unknown. The script or transaction was sent" + " to node "
+                    + home + ", which has not answered.");
         }
     }
 }

@@ -6,13 +6,13 @@ import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.forward.ProgramOutcome.NotBegun;
+import io.dotkv.redis.forward.ProgramStreams.Receiver;
+import io.dotkv.redis.forward.ProgramStreams.Sender;
 import io.dotkv.redis.session.ClientProgram;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.Sessions;
 import io.dotkv.redis.transaction.TransactionCommands;
-import io.dotkv.redis.forward.ProgramStreams.Receiver;
-import io.dotkv.redis.forward.ProgramStreams.Sender;
-import io.dotkv.redis.forward.ProgramOutcome.NotBegun;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.RequestContext;
 import java.util.LinkedHashMap;
@@ -133,12 +133,14 @@ public final class ProgramHost {
         @Override
         public void broken() {
             isBroken = true;
-            scheduler.execute(() -> List.copyOf(hostedPrograms.sequencedValues()).forEach(hostedProgram -> hostedProgram.proceed(false)));
+            scheduler.execute(() -> List.copyOf(hostedPrograms.sequencedValues())
+                    .forEach(hostedProgram -> hostedProgram.proceed(false)));
         }
 
         private void begin(ToHome.Run run) {
             ForwardedProgram forwarded = run.program();
-            HostedProgram hostedProgram = new HostedProgram(run.id(), node, forwarded.client().slowMicros(), answers, scheduler);
+            HostedProgram hostedProgram =
+                    new HostedProgram(run.id(), node, forwarded.client().slowMicros(), answers, scheduler);
             if (databases.clock().monotonicNanos() - run.latestNanos() > 0) {
                 hostedProgram.end(NotBegun.LATE);
                 return;

@@ -110,8 +110,8 @@ final class CopyCommands {
                 return ReplyParts.done(0);
             }
             return requireOneKind(source, keyspace)
-                    .thenCompose(_ ->
-                            copyToMove(source, keyspace, both.getLast().key(), keyspace))
+                    .thenCompose(
+                            _ -> copyToMove(source, keyspace, both.getLast().key(), keyspace))
                     .thenCompose(delete -> keyspace.barrier().thenCompose(_ -> keyspace.require(delete)))
                     .thenApply(_ -> Reply.of(1));
         });
@@ -187,10 +187,7 @@ final class CopyCommands {
                 .thenCompose(both -> both.getFirst().kind() == null
                                 || (!options.replaces && both.getLast().kind() != null)
                         ? ReplyParts.done(0)
-                        : copyAll(both.getFirst(),
-                                        keyspace,
-                                        both.getLast().key(),
-                                        keyspace)
+                        : copyAll(both.getFirst(), keyspace, both.getLast().key(), keyspace)
                                 .thenApply(_ -> Reply.of(1)));
     }
 
@@ -202,10 +199,9 @@ final class CopyCommands {
 
     /**
      * Copies a key, and gives the command that deletes the source. A fault can end the latch of the source, so that
-     * command spares what was written after the copy. 
+     * command spares what was written after the copy.
      */
-    static CompletionStage<Command> copyToMove(
-            Described source, Keyspace from, Key target, Keyspace keyspace) {
+    static CompletionStage<Command> copyToMove(Described source, Keyspace from, Key target, Keyspace keyspace) {
         Destination destination =
                 new Destination(keyspace, target, Objects.requireNonNull(source.kind()), source.expiresMillis());
         return source.readToMove(from, destination::write)

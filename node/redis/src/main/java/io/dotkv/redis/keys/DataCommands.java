@@ -76,7 +76,6 @@ public final class DataCommands {
         long deadlineNanos = databases.deadlineNanos();
         return Requester.repeat(() -> session.database() != 0
                                 && databases.settings().agreed().isMoving()
-                                
                                 && databases.clock().monotonicNanos() - deadlineNanos < 0
                         ? CompletableFuture.supplyAsync(
                                 () -> true, task -> session.scheduler().schedule(task, LOOK_NANOS))

@@ -117,8 +117,7 @@ final class EachKeyCommands {
     private static CompletionStage<Reply> set(
             Session session, List<Bytes> keysAndValues, List<Bytes> options, Keyspace keyspace) {
         int maxValueBytes = session.databases().settings().maxValueBytes();
-        boolean hasPages = !session.caller().isStrict(keyspace.database())
-                ;
+        boolean hasPages = !session.caller().isStrict(keyspace.database());
         List<Command> sets = sets(keysAndValues, options, hasPages ? Slot.maxSetBytes(maxValueBytes) : maxValueBytes);
         return session.caller()
                 .require(
@@ -132,9 +131,10 @@ final class EachKeyCommands {
                     if (failed.orElse(null) instanceof Reply.Failed error) {
                         boolean mayBeApplied = all.stream()
                                 .anyMatch(each -> each.equals(Reply.OK) || each.hasCause(Reply.Cause.UNKNOWN));
- throw new CommandException(mayBeApplied && error.cause() != Reply.Cause.UNKNOWN
-   ? Reply.Failed.unknown("The command was applied in part. " + error.text())
-   : error);
+                        throw new CommandException(
+                                mayBeApplied && error.cause() != Reply.Cause.UNKNOWN
+                                        ? Reply.Failed.unknown("The command was applied in part. " + error.text())
+                                        : error);
                     }
                     return Reply.OK;
                 });

@@ -102,7 +102,7 @@ public final class CommandStatistics {
 
     /** Empty unless the reply is an error. */
     private static String codeOf(Reply reply) {
-        if (!(reply instanceof Reply.Failed(String text, _))) {
+        if (!(reply instanceof Reply.Failed(String text, var _))) {
             return "";
         }
         int end = text.indexOf(' ');

@@ -46,8 +46,10 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
     private static final long ENDING_POLL_MILLIS = 5;
-    private static final Reply NO_ROOM = Reply.Failed.notApplied("The node has no room for a request or reply of this size at present. (OVERLOADED)");
-    private static final Reply UNREAD = Reply.Failed.notApplied("The node has no room for more unread replies. Send shorter pipelines. (OVERLOADED)");
+    private static final Reply NO_ROOM = Reply.Failed.notApplied(
+            "The node has no room for a request or reply of this size at present. (OVERLOADED)");
+    private static final Reply UNREAD = Reply.Failed.notApplied(
+            "The node has no room for more unread replies. Send shorter pipelines. (OVERLOADED)");
 
     private final RedisPort port;
     private final OpenConnection connection;

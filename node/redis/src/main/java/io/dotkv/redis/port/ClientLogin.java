@@ -120,7 +120,9 @@ public final class ClientLogin {
                 ? "This node requires TLS. Use a rediss:// URL, or redis-cli --tls."
                 : denial.getMessage();
         String text = sentence + " (" + denial.reason() + ")";
-        return denial.code() == Code.UNAUTHENTICATED ? new Reply.Failed("NOAUTH " + text) : Reply.Failed.notApplied(text);
+        return denial.code() == Code.UNAUTHENTICATED
+                ? new Reply.Failed("NOAUTH " + text)
+                : Reply.Failed.notApplied(text);
     }
 
     BytesInFlight bytes() {

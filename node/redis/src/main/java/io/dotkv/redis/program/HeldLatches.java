@@ -51,8 +51,10 @@ final class HeldLatches {
 
     private static final long MAX_BYTES = 16 << 20;
     private static final long KEY_OVERHEAD_BYTES = 96;
-    private static final Reply.Failed GAVE_WAY = Reply.Failed.notApplied("The script has met a deadlock over keys that it does not name in KEYS.");
-    private static final Reply.Failed DEADLOCK = Reply.Failed.unknown("The script was ended part way by a deadlock with another script. Name all keys in KEYS.");
+    private static final Reply.Failed GAVE_WAY =
+            Reply.Failed.notApplied("The script has met a deadlock over keys that it does not name in KEYS.");
+    private static final Reply.Failed DEADLOCK = Reply.Failed.unknown(
+            "The script was ended part way by a deadlock with another script. Name all keys in KEYS.");
 
     private final RunFacts facts;
     private final boolean expectsDeadlock;
@@ -161,12 +163,12 @@ final class HeldLatches {
     void taken(List<Executed> results) {
         for (Executed each : results) {
             if (each.reply() instanceof Reply.Failed error) {
- throw new CommandException(error);
+                throw new CommandException(error);
             }
         }
         untaken = untaken.subList(results.size(), untaken.size());
         untakenGroups = Math.min(untakenGroups, untaken.size());
-        
+
         takenAtMillis = results.getLast().reply() instanceof Reply.Int(long millis) ? millis : 0;
     }
 
@@ -314,7 +316,8 @@ final class HeldLatches {
         List<LatchRequest> requests = new ArrayList<>(groups.size() + keys.size());
         for (Map.Entry<Bytes, Key> group : groups.sequencedEntrySet()) {
             Key key = group.getValue();
-            requests.add(new LatchRequest(action, key.bytes().equals(group.getKey()) ? Target.KEY : Target.TAG, key, note));
+            requests.add(
+                    new LatchRequest(action, key.bytes().equals(group.getKey()) ? Target.KEY : Target.TAG, key, note));
         }
         keys.forEach(key -> requests.add(new LatchRequest(action, Target.KEY, key, note)));
         return requests;

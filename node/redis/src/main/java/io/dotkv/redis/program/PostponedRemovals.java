@@ -99,11 +99,12 @@ final class PostponedRemovals {
         }
         for (int at = 0; at < taken.size(); at++) {
             if (replies.get(at) instanceof Reply.Failed error) {
- throw new CommandException(error);
+                throw new CommandException(error);
             }
             CommandException.unless(
                     replies.get(at).equals(Reply.of(taken.get(at).arguments().size() - 1)),
-                    Reply.Failed.unknown("The script was applied in part: an element that it has taken was gone at its end."));
+                    Reply.Failed.unknown(
+                            "The script was applied in part: an element that it has taken was gone at its end."));
         }
         replies.clear();
         return true;

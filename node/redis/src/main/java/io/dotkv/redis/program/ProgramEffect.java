@@ -18,7 +18,7 @@ public sealed interface ProgramEffect {
      * @param staged takes the changes of the commands; null if each command waits until its change is durable
      */
     record Send(
- List<? extends KeyRequest> requests,
+            List<? extends KeyRequest> requests,
             long instantMillis,
             @Nullable StagedWrites staged) implements ProgramEffect {}
 

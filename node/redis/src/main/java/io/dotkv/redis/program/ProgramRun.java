@@ -96,7 +96,8 @@ public final class ProgramRun {
         step = next;
         task = null;
         results = List.of();
-        List<ProgramEffect> before = next instanceof ProgramStep.Finish && commonLatch != null ? commonLatch.end() : List.of();
+        List<ProgramEffect> before =
+                next instanceof ProgramStep.Finish && commonLatch != null ? commonLatch.end() : List.of();
         try {
             if (fatalError != null) {
                 throw new CommandException(fatalError);
@@ -111,7 +112,8 @@ public final class ProgramRun {
     private void fillAgenda(ProgramStep next) {
         switch (next) {
             case ProgramStep.Begin _ -> doNext(Task.ACQUIRE_COMMON_LATCH, Task.ADD_GROUPS, Task.HOLD);
-            case ProgramStep.Run _ -> doNext(Task.MAKE_ROOM, Task.ACQUIRE_COMMON_LATCH, Task.TAKE_SEEN_REMOVALS, Task.ADD_KEYS);
+            case ProgramStep.Run _ ->
+                doNext(Task.MAKE_ROOM, Task.ACQUIRE_COMMON_LATCH, Task.TAKE_SEEN_REMOVALS, Task.ADD_KEYS);
             case ProgramStep.CommitSoFar _ -> commitMidway();
             case ProgramStep.Barrier _ -> {
                 if (!uncommitted.staged().isOrdered()) {
@@ -319,8 +321,7 @@ public final class ProgramRun {
             uncommitted.executed(run.commands().get(at), results.get(at), run.origin());
             hasMetFault |= results.get(at).reply().isFault();
             if (hasMetFault && isAtomic()) {
-                throw new CommandException(
-                        undone((Reply.Failed) results.get(at).reply()));
+                throw new CommandException(undone((Reply.Failed) results.get(at).reply()));
             }
         }
     }
@@ -382,7 +383,9 @@ public final class ProgramRun {
     }
 
     private List<ProgramEffect> endStep(ProgramEffect end) {
-        return both(step instanceof ProgramStep.Finish ? latches.release(new Reply.Failed(ENDED)) : List.of(), List.of(end));
+        return both(
+                step instanceof ProgramStep.Finish ? latches.release(new Reply.Failed(ENDED)) : List.of(),
+                List.of(end));
     }
 
     /** When {@link #rang} is due, or {@link #NEVER}. */

@@ -37,7 +37,6 @@ final class UncommittedChanges {
         this.staged = new StagedWrites(mode);
     }
 
-
     StagedWrites staged() {
         return staged;
     }

@@ -4,8 +4,8 @@
  * each event with {@link io.dotkv.redis.program.ProgramEffect effects}. Its shell is {@code LatchedRun}.
  *
  * <p>A run may first wait for its {@link CommonLatch}. It then takes its {@link HeldLatches}, which look for deadlocks
- * with a {@link DeadlockProbe}. The commands of a script leave {@link UncommittedChanges} and {@link PostponedRemovals},
- * which the run commits at its end. Only then does anybody get its
+ * with a {@link DeadlockProbe}. The commands of a script leave {@link UncommittedChanges} and
+ * {@link PostponedRemovals}, which the run commits at its end. Only then does anybody get its
  * {@link io.dotkv.redis.program.Announcement announcements}.
  *
  * <p>All times of this package are in nanoseconds since the run began.

@@ -36,7 +36,7 @@ public final class ReplyEncoder {
             case Reply.Bulk(Bytes bytes) -> bulk(bytes.array());
             case Reply.Status(String text) -> line('+', text);
             case Reply.Int(long value) -> head(':', value);
-            case Reply.Failed(String text, _) -> line('-', text);
+            case Reply.Failed(String text, var _) -> line('-', text);
             case Reply.Nil _ when isResp3 -> line('_', "");
             case Reply.Nil(boolean isArray) -> head(isArray ? '*' : '$', -1);
             case Reply.Real(double value) when isResp3 -> line(',', Doubles.format(value));

@@ -35,7 +35,7 @@ public record SessionLibraryLoader(Sessions sessions, Supplier<Scheduler> schedu
     }
 
     private static Result<Boolean> resultOf(Reply reply) {
-        if (!(reply instanceof Reply.Failed(String error, _))) {
+        if (!(reply instanceof Reply.Failed(String error, var _))) {
             return new Result.Done<>(true);
         }
         String sentence = error.substring(error.indexOf(' ') + 1);

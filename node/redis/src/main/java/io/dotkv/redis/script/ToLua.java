@@ -13,7 +13,7 @@ record ToLua(LuaStack stack, boolean isResp3) {
         stack.reserve();
         switch (reply) {
             case Reply.Status(String text) -> wrap("ok", () -> stack.pushString(Bytes.utf8(text)));
-            case Reply.Failed(String text, _) -> wrap("err", () -> stack.pushString(Bytes.utf8(text)));
+            case Reply.Failed(String text, var _) -> wrap("err", () -> stack.pushString(Bytes.utf8(text)));
             case Reply.Int(long value) -> stack.pushNumber((double) value);
             case Reply.Real(double value) when isResp3 -> wrap("double", () -> stack.pushNumber(value));
             case Reply.Real(double value) -> stack.pushString(Bytes.utf8(Doubles.format(value)));

@@ -36,7 +36,8 @@ public final class Tracker implements ReadListener {
     /** So much may always wait for the end of a command. */
     private static final long SMALL_BYTES = 16 << 10;
 
-    private static final Reply UNSERVED = Reply.Failed.notApplied("Tracking needs an answer of every live node, and one does not answer.");
+    private static final Reply UNSERVED =
+            Reply.Failed.notApplied("Tracking needs an answer of every live node, and one does not answer.");
 
     private final Session session;
     private final TrackingTable table;

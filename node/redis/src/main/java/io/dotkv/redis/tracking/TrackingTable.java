@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 public final class TrackingTable implements BusListener {
 
     private static final long ENTRY_BYTES = 384;
-    private static final Reply.Failed NO_ROOM = Reply.Failed.notApplied("The node has no room to track more. (OVERLOADED)");
+    private static final Reply.Failed NO_ROOM =
+            Reply.Failed.notApplied("The node has no room to track more. (OVERLOADED)");
 
     private final Bus bus;
     private final ByteBudget keyRoom;

@@ -81,5 +81,4 @@ class DatabasesTest {
         bystander.expect("INCR n > 2\nSELECT 1 > OK\nLLEN q > 1");
         assertThat(waiter.hasReply()).isFalse();
     }
-
 }

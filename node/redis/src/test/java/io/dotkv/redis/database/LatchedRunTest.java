@@ -77,7 +77,10 @@ class LatchedRunTest {
                 return page;
             }
             List<? extends KeyRequest> commands = ((RunCommands) operation).requests();
-            commands.forEach(request -> verbs.add(request instanceof LatchRequest latch ? latch.action().name() : ((Command) request).verb().name()));
+            commands.forEach(request -> verbs.add(
+                    request instanceof LatchRequest latch
+                            ? latch.action().name()
+                            : ((Command) request).verb().name()));
             if (areKeysTaken && verbs.getLast().equals("ACQUIRE")) {
                 return new CompletableFuture<>();
             }

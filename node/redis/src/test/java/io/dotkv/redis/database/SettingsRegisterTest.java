@@ -31,7 +31,7 @@ class SettingsRegisterTest {
     private final SettingsRegister register = registerWith(DeclaredCaches.NONE);
 
     private SettingsRegister registerWith(DeclaredCaches caches) {
-        return new SettingsRegister(cluster, scheduler,  OptionalInt.empty(), caches);
+        return new SettingsRegister(cluster, scheduler, OptionalInt.empty(), caches);
     }
 
     @Test

@@ -13,7 +13,6 @@ class FieldExpiryTest {
     @AutoClose
     private final SimulatedRedis redis = new SimulatedRedis();
 
-
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void fieldsEndOneByOneAlsoAfterARenameAndTheLastEndsTheKey(int database) {

@@ -299,8 +299,7 @@ class ProgramRunTest {
     }
 
     private List<String> ownNoteReturns() {
-        Bytes note = Objects.requireNonNull(maintained)
-                .requests().getFirst().note();
+        Bytes note = Objects.requireNonNull(maintained).requests().getFirst().note();
         return lines(run.maintained(List.of(Reply.of(note)), nowNanos));
     }
 
@@ -349,7 +348,8 @@ class ProgramRunTest {
                 !results.isEmpty() && results.getFirst().reply() instanceof Reply.Int(long value)
                         ? "answer " + value
                         : "answer";
-            case ProgramEffect.Fail(Reply.Failed(String error, _)) -> "fail " + error.substring(0, error.indexOf(' '));
+            case ProgramEffect.Fail(Reply.Failed(String error, var _)) ->
+                "fail " + error.substring(0, error.indexOf(' '));
         };
     }
 

@@ -112,7 +112,7 @@ final class ChannelRolesTest {
                     items.items().stream().map(Client::shown).collect(Collectors.joining(" "));
                 case Reply.Bulk(Bytes bytes) -> new String(bytes.array(), StandardCharsets.UTF_8);
                 case Reply.Int(long value) -> Long.toString(value);
-                case Reply.Failed(String text, _) -> text.substring(0, text.indexOf(' '));
+                case Reply.Failed(String text, var _) -> text.substring(0, text.indexOf(' '));
                 case Reply.Status _, Reply.Real _, Reply.Nil _ -> reply.toString();
             };
         }

@@ -196,7 +196,8 @@ final class CollectionRequest {
                         new Failure(
                                 Failure.Reason.WRONG_KIND,
                                 refusal + "it holds another kind. Describe it, or use another key.");
-                    case String _ when reply.equals(Allowance.REPLY_TOO_LARGE) ->
+                    case String _
+                    when reply.equals(Allowance.REPLY_TOO_LARGE) ->
                         new Failure(
                                 Failure.Reason.ANSWER_TOO_LARGE,
                                 refusal + "the answer has more than 16 MiB. Ask for less.");

@@ -61,7 +61,6 @@ public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step st
      */
     public record Remove(long version, DotSet drained) implements Step {}
 
-
     /** About how much memory it holds. */
     public long sizeBytes() {
         return switch (step) {
@@ -71,7 +70,7 @@ public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step st
                                 .mapToLong(promise -> promise.row().weightBytes())
                                 .sum();
             case Accept accept -> 512 + accept.row.weightBytes();
-            case Prepare _, Await _, Drain _, Remove _-> 512;
+            case Prepare _, Await _, Drain _, Remove _ -> 512;
         };
     }
 }

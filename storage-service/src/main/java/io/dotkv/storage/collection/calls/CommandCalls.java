@@ -62,10 +62,13 @@ public final class CommandCalls {
                 yield it.answeredBy(done(true));
             }
             case HomeCall.ListUnreplicated it -> it.answeredBy(done(programs.unreplicated()));
-            case HomeCall.ReportLoad it -> it.answeredBy(done(loads.report(it.member(), it.commands(), clock.monotonicNanos())));
-            case HomeCall.Drain it when it.placement() < state.placement() ->
+            case HomeCall.ReportLoad it ->
+                it.answeredBy(done(loads.report(it.member(), it.commands(), clock.monotonicNanos())));
+            case HomeCall.Drain it
+            when it.placement() < state.placement() ->
                 CompletableFuture.completedFuture(Outcome.refused(state.stale(it.placement())));
-            case HomeCall.Drain it -> it.answeredBy(shared.drain().drain(state, it.placement()).thenApply(Outcome::done));
+            case HomeCall.Drain it ->
+                it.answeredBy(shared.drain().drain(state, it.placement()).thenApply(Outcome::done));
         };
     }
 
@@ -83,7 +86,8 @@ public final class CommandCalls {
         } else if (!done.isEmpty()) {
             return done(done);
         }
-        return switch (CommandTask.find(state, request, request.requests().getFirst().key())) {
+        return switch (CommandTask.find(
+                state, request, request.requests().getFirst().key())) {
             case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
             case StorageState.Found found -> {
                 CommandTask task = new CommandTask(found, request, shared, hasRoom.getAsBoolean());
@@ -96,14 +100,12 @@ public final class CommandCalls {
     /** The reads before a write go to the shard with it, so that they cost no call of their own. */
     private static boolean writes(Requests.Execute request) {
         for (int at = 0; at < request.requests().size(); at++) {
- if (request.requests().get(at).writes()) {
+            if (request.requests().get(at).writes()) {
                 return true;
             }
         }
         return false;
     }
-
-
 
     /** Runs the first requests on this thread, as far as they need no shard. */
     private List<Execution> runAtOnce(StorageState state, Requests.Execute request) {
@@ -136,7 +138,8 @@ public final class CommandCalls {
     private static @Nullable Reply latchAtOnce(StorageState.Found found, long holder, LatchRequest latch) {
         try {
             return found.state().actor() == null
-                            || (latch.action().acquires() && found.replica().holds().latches().hasWaiters())
+                            || (latch.action().acquires()
+                                    && found.replica().holds().latches().hasWaiters())
                     ? null
                     : LatchCalls.run(latch, holder, found);
         } catch (NotServedException e) {
@@ -153,7 +156,8 @@ public final class CommandCalls {
      * its key waits there, because other replicas may have acknowledged that write. A holder announces its write to the
      * shard before it releases the key, so the holders are asked first.
      */
-    private @Nullable Reply readAtOnce(StorageState.Found found, Requests.Execute request, Command command, CommandId id) {
+    private @Nullable Reply readAtOnce(
+            StorageState.Found found, Requests.Execute request, Command command, CommandId id) {
         if (request.holder() != 0 || needsShard(command)) {
             return null;
         }
@@ -162,7 +166,8 @@ public final class CommandCalls {
         Key key = command.key();
         long version = holders.version(holds, Holders.Access.QUICK_READ);
         try {
-            Row row = holders.blocker(holds, key, Holders.Access.QUICK_READ) != null || found.shard().mayHaveWriteOf(key)
+            Row row = holders.blocker(holds, key, Holders.Access.QUICK_READ) != null
+                            || found.shard().mayHaveWriteOf(key)
                     ? null
                     : found.replica().read(key, true);
             return row == null
@@ -172,10 +177,16 @@ public final class CommandCalls {
                             || holders.blocker(holds, key, Holders.Access.QUICK_READ) != null
                             || holders.version(holds, Holders.Access.QUICK_READ) != version
                     ? null
-                    : found.replica().commands().read(command, row, id, CommandSteps.instantOf(request, found.shard().clock().wallMillis(), 0));
+                    : found.replica()
+                            .commands()
+                            .read(
+                                    command,
+                                    row,
+                                    id,
+                                    CommandSteps.instantOf(
+                                            request, found.shard().clock().wallMillis(), 0));
         } catch (DamagedRowException | EngineException e) {
             return null;
         }
     }
-
 }

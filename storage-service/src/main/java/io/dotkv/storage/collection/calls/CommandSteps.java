@@ -36,7 +36,7 @@ final class CommandSteps {
     private final CommandTask.Shared shared;
     private final boolean mayAdd;
     private boolean awaitsBatch;
- private @Nullable Blocker blocker;
+    private @Nullable Blocker blocker;
 
     CommandSteps(StorageState.Found first, Requests.Execute request, CommandTask.Shared shared, boolean mayAdd) {
         this.first = first;
@@ -69,11 +69,9 @@ final class CommandSteps {
         return Objects.requireNonNull(blocker);
     }
 
-
     private boolean isUndoable(Command command) {
         return request.mode().isUndoable() && command.verb().writes();
     }
-
 
     /**
      * When the commands take place. Expired values are kept for a grace period, and as long as their key is latched. A
@@ -96,7 +94,7 @@ final class CommandSteps {
      * also covers the lost events of a retired actor.
      */
     private Execution confirm(Dot dot, Replica replica, Actor own) {
- if (!dot.actor().equals(own) || !replica.has(dot)) {
+        if (!dot.actor().equals(own) || !replica.has(dot)) {
             return Execution.unchanged(Reply.NIL);
         }
         awaitsBatch |= !replica.reading().clock().contains(dot);
@@ -112,7 +110,8 @@ final class CommandSteps {
         Holds holds = replica.holds();
         Latches latches = holds.latches();
         if (command.verb().equals(ObjectVerbs.EVICT)
-                && (holders.blocker(holds, key, Holders.Access.EVICTION) != null || !shared.caches().isVictim(key))) {
+                && (holders.blocker(holds, key, Holders.Access.EVICTION) != null
+                        || !shared.caches().isVictim(key))) {
             return Execution.unchanged(Reply.of(false));
         }
         long nowNanos = request.holder() == 0 ? 0 : shard.clock().monotonicNanos();
@@ -125,14 +124,15 @@ final class CommandSteps {
         try {
             Execution execution = execute(command, id, found, own, heldNanos);
             // A read from memory must not miss a write that another node or client can know of before it is durable.
- if (execution.delta() != null && (request.holder() != 0
+            if (execution.delta() != null
+                    && (request.holder() != 0
                             || request.mode().storesWriteIds()
                             || request.onStaged() != null
                             || request.requests().size() > 1
                             || holds.claims().has(key))) {
- shard.announce(key);
+                shard.announce(key);
             }
-            
+
             if (execution.delta() != null && request.mode().isDeferred()) {
                 latches.written(key);
             }

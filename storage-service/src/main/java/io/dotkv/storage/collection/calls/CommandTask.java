@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  * belong to several shards, the task runs in a {@linkplain JointRounds joint round}, so they take effect together. If
  * the very first request has to wait for a holder of its key, the task is queued again when that may have gone.
  *
- * <p>The task answers when all that the commands have seen and done is durable. A deferred request does not wait for the
- * changes of its own holder.
+ * <p>The task answers when all that the commands have seen and done is durable. A deferred request does not wait for
+ * the changes of its own holder.
  */
 final class CommandTask implements Task {
 
@@ -86,7 +86,7 @@ final class CommandTask implements Task {
         Set<Shard> used = new LinkedHashSet<>();
         used.add(first.shard());
         for (KeyRequest command : request.requests()) {
- if (!(command instanceof LatchRequest)
+            if (!(command instanceof LatchRequest)
                     && first.state().find(first.state().partitionOf(command.key()))
                             instanceof StorageState.Found found) {
                 used.add(found.shard());
@@ -128,7 +128,7 @@ final class CommandTask implements Task {
     @Override
     public boolean isLong() {
         for (KeyRequest command : request.requests()) {
- if (command.argumentCount() >= MANY_ELEMENTS) {
+            if (command.argumentCount() >= MANY_ELEMENTS) {
                 return true;
             }
         }
@@ -184,13 +184,12 @@ final class CommandTask implements Task {
             answer.complete(Outcome.refused(refusal));
         } else if (done.isEmpty()) {
             awaited = steps.blocker();
- awaited.await(this::resume);
+            awaited.await(this::resume);
         } else if (!steps.awaitsBatch()) {
             answerDone();
         }
         return steps.awaitsBatch() ? first.replica() : null;
     }
-
 
     private void endWait() {
         if (awaited != null) {
@@ -206,7 +205,7 @@ final class CommandTask implements Task {
 
     /**
      * Adds the execution of the next command to those that are done, unless the command is refused or has to
- * wait.
+     * wait.
      */
     private @Nullable Refusal run(StorageState.Found found, Actor own) {
         Replica replica = found.replica();
@@ -235,7 +234,7 @@ final class CommandTask implements Task {
 
     /**
      * A change that carries other leaves or a share leaves only when it is durable. Those may hold additions whose
- * write ids a crash would lose, so that their retries would count twice.
+     * write ids a crash would lose, so that their retries would count twice.
      */
     @Override
     public boolean tellsWhenStaged() {
@@ -272,8 +271,7 @@ final class CommandTask implements Task {
      */
     private void answerDone() {
         for (int index = 0; index < done.size() && !request.mode().isDeferred(); index++) {
-            if (done.get(index).delta() != null
-                    || request.requests().get(index)instanceof ConfirmRequest) {
+            if (done.get(index).delta() != null || request.requests().get(index) instanceof ConfirmRequest) {
                 done.set(index, done.get(index).durable(replicas.get(index).fence()));
             }
         }

@@ -40,9 +40,9 @@ final class CommitTask implements Task {
     static CompletionStage<Outcome<HomeCall.Verdict>> start(
             StorageState state, HomeCall.Commit request, CommandTask.Shared shared) {
         StagedProgram program = shared.programs().renew(request.holder());
- if (shared.drain().refuses(state, request)) {
- return CompletableFuture.completedFuture(Outcome.refused(state.homeMoves()));
- } else if (program == null) {
+        if (shared.drain().refuses(state, request)) {
+            return CompletableFuture.completedFuture(Outcome.refused(state.homeMoves()));
+        } else if (program == null) {
             return CompletableFuture.completedFuture(UNDONE);
         }
         CommitTask task = new CommitTask(state, request, shared.programs(), program);

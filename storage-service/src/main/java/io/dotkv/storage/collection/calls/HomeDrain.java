@@ -68,9 +68,10 @@ final class HomeDrain {
         return clock.monotonicNanos() - drain.untilNanos < 0;
     }
 
-
     private static boolean hasLatch(StorageState state, long holder) {
-        return holder != 0 && state.held().stream().anyMatch(replica -> replica.holds().latches().isAnyHeldBy(holder));
+        return holder != 0
+                && state.held().stream()
+                        .anyMatch(replica -> replica.holds().latches().isAnyHeldBy(holder));
     }
 
     /**
@@ -80,7 +81,9 @@ final class HomeDrain {
     CompletionStage<Boolean> drain(StorageState state, long placement) {
         lease(placement, false);
         return afterAllShards(state).thenCompose(isFlushed -> {
-            if (!isFlushed || !state.held().stream().allMatch(replica -> replica.holds().areNone())) {
+            if (!isFlushed
+                    || !state.held().stream()
+                            .allMatch(replica -> replica.holds().areNone())) {
                 return CompletableFuture.completedFuture(false);
             }
             lease(placement, true);
@@ -101,7 +104,6 @@ final class HomeDrain {
                                         && before.isDrained
                                         && isLeased(before))));
     }
-
 
     /** Completes with true when all that the shards have staged so far is durable. */
     private static CompletionStage<Boolean> afterAllShards(StorageState state) {

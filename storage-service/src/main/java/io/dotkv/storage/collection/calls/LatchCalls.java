@@ -24,7 +24,8 @@ final class LatchCalls {
         long nowNanos = clock.monotonicNanos();
         return switch (request.action()) {
             case ACQUIRE -> latches.take(key, holder, nowNanos) ? Reply.of(clock.wallMillis()) : null;
-            case TRY_ACQUIRE -> latches.take(key, holder, nowNanos) ? Reply.of(found.state().shardCount()) : Reply.NIL;
+            case TRY_ACQUIRE ->
+                latches.take(key, holder, nowNanos) ? Reply.of(found.state().shardCount()) : Reply.NIL;
             case RENEW -> Reply.of(latches.renew(key, holder, request.note(), nowNanos));
             case RELEASE -> {
                 latches.release(key, holder);

@@ -62,13 +62,13 @@ public final class CacheCodec {
 
     public static GetFullnessResponse encode(StorageFullness fullness) {
         GetFullnessResponse.Builder response = GetFullnessResponse.newBuilder().setPercent(fullness.percent());
-        
-            response.setReportsCaches(true);
-            fullness.caches()
-                    .forEach((partition, sizes) -> response.addCachesBuilder()
-                            .setPartition(partition.number())
-                            .addAllSizes(sizes.stream().map(CacheCodec::encode).toList()));
- return response.build();
+
+        response.setReportsCaches(true);
+        fullness.caches()
+                .forEach((partition, sizes) -> response.addCachesBuilder()
+                        .setPartition(partition.number())
+                        .addAllSizes(sizes.stream().map(CacheCodec::encode).toList()));
+        return response.build();
     }
 
     public static StorageFullness decode(GetFullnessResponse response) throws MalformedException {

@@ -30,12 +30,15 @@ import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Converts calls of commands and their executions to messages and back. On the wire, a request on a latch and a confirmation have the form of a command, whose verb begins with a dot. */
+/**
+ * Converts calls of commands and their executions to messages and back. On the wire, a request on a latch and a
+ * confirmation have the form of a command, whose verb begins with a dot.
+ */
 public final class CommandCodec {
 
     private static final String CONFIRM = ".confirm";
 
- private CommandCodec() {}
+    private CommandCodec() {}
 
     public static ExecuteRequest encode(Requests.Execute request, long nowNanos) {
         ExecuteRequest.Builder message = ExecuteRequest.newBuilder()
@@ -86,13 +89,17 @@ public final class CommandCodec {
         return switch (request) {
             case Command command -> message(command.verb().name(), command.key(), command.arguments());
             case LatchRequest latch ->
-                message(verbOf(latch.action()), latch.key(), latch.note().isEmpty() ? List.of() : List.of(latch.note()));
+                message(
+                        verbOf(latch.action()),
+                        latch.key(),
+                        latch.note().isEmpty() ? List.of() : List.of(latch.note()));
             case ConfirmRequest confirm -> message(CONFIRM, confirm.key(), List.of(encode(confirm.event())));
         };
     }
 
     static io.dotkv.proto.storage.v1.Command message(String verb, Key key, List<Bytes> arguments) {
-        var message = io.dotkv.proto.storage.v1.Command.newBuilder().setVerb(verb).setKey(AlgebraCodec.encode(key.bytes()));
+        var message =
+                io.dotkv.proto.storage.v1.Command.newBuilder().setVerb(verb).setKey(AlgebraCodec.encode(key.bytes()));
         arguments.forEach(argument -> message.addArguments(AlgebraCodec.encode(argument)));
         return message.build();
     }
@@ -147,9 +154,7 @@ public final class CommandCodec {
     public static ExecuteResponse encode(List<Execution> executions, List<? extends KeyRequest> known) {
         ExecuteResponse.Builder message = ExecuteResponse.newBuilder();
         for (Execution execution : executions) {
-            List<Bytes> arguments = known.isEmpty()
-                    ? List.of()
-                    : argumentsOf(known.get(message.getExecutionsCount()));
+            List<Bytes> arguments = known.isEmpty() ? List.of() : argumentsOf(known.get(message.getExecutionsCount()));
             var encoded = message.addExecutionsBuilder()
                     .setReply(ReplyCodec.encode(execution.reply()))
                     .setFence(execution.fence());

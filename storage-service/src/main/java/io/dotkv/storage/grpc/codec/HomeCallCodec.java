@@ -64,24 +64,35 @@ public final class HomeCallCodec {
                 Bytes event = CommandCodec.encode(it.program().event());
                 yield it.answeredBy(transport.send(
                         key,
-                        request(it, COMMIT, key, event, Argument.of(it.writes()), it.holdsBack() ? HOLD_BACK : Bytes.EMPTY)
+                        request(
+                                        it,
+                                        COMMIT,
+                                        key,
+                                        event,
+                                        Argument.of(it.writes()),
+                                        it.holdsBack() ? HOLD_BACK : Bytes.EMPTY)
                                 .setHolder(it.holder())
                                 .build(),
-                        (reply, fence) -> reply.equals(Reply.OK) ? new Verdict.Committed(fence) : new Verdict.Undone()));
+                        (reply, fence) ->
+                                reply.equals(Reply.OK) ? new Verdict.Committed(fence) : new Verdict.Undone()));
             }
             case HomeCall.Replicated it -> {
                 Key key = it.program().key();
                 Bytes event = CommandCodec.encode(it.program().event());
-                yield it.answeredBy(transport.send(key, request(it, REPLICATED, key, event).build(), (_, _) -> true));
+                yield it.answeredBy(
+                        transport.send(key, request(it, REPLICATED, key, event).build(), (_, _) -> true));
             }
             case HomeCall.ListUnreplicated it ->
-                it.answeredBy(transport.send(NO_KEY, request(it, UNREPLICATED, NO_KEY).build(), (reply, _) -> programsIn(reply)));
+                it.answeredBy(transport.send(
+                        NO_KEY, request(it, UNREPLICATED, NO_KEY).build(), (reply, _) -> programsIn(reply)));
             case HomeCall.Drain it ->
-                it.answeredBy(transport.send(NO_KEY, request(it, DRAIN, NO_KEY).build(), (reply, _) -> numberIn(reply) == 1));
+                it.answeredBy(
+                        transport.send(NO_KEY, request(it, DRAIN, NO_KEY).build(), (reply, _) -> numberIn(reply) == 1));
             case HomeCall.ReportLoad it ->
                 it.answeredBy(transport.send(
                         NO_KEY,
-                        request(it, REPORT_LOAD, NO_KEY, Argument.of(it.member()), Argument.of(it.commands())).build(),
+                        request(it, REPORT_LOAD, NO_KEY, Argument.of(it.member()), Argument.of(it.commands()))
+                                .build(),
                         (reply, _) -> numberIn(reply)));
         };
     }
@@ -104,12 +115,13 @@ public final class HomeCallCodec {
             throw new MalformedException("the reply is no list");
         }
         return AlgebraCodec.decodeAll(
-                listed.items(), each -> PackedWrites.decode(each instanceof Reply.Bulk(Bytes writes) ? writes : Bytes.EMPTY));
+                listed.items(),
+                each -> PackedWrites.decode(each instanceof Reply.Bulk(Bytes writes) ? writes : Bytes.EMPTY));
     }
 
     /** The side of the server: gives the call in a request to a storage. Null if the request has ordinary commands. */
-    public static @Nullable CompletionStage<Outcome<Execution>> serve(ExecuteRequest request, long deadlineNanos, Storage storage)
-            throws MalformedException {
+    public static @Nullable CompletionStage<Outcome<Execution>> serve(
+            ExecuteRequest request, long deadlineNanos, Storage storage) throws MalformedException {
         if (request.getCommandsCount() != 1) {
             return null;
         }
@@ -129,25 +141,32 @@ public final class HomeCallCodec {
                                 ? Execution.unchanged(Reply.OK).durable(fence)
                                 : Execution.unchanged(Reply.NIL));
             case REPLICATED ->
-                reply(storage.call(new HomeCall.Replicated(placement, programIn(command), deadlineNanos)), _ -> Reply.OK);
+                reply(
+                        storage.call(new HomeCall.Replicated(placement, programIn(command), deadlineNanos)),
+                        _ -> Reply.OK);
             case UNREPLICATED ->
                 reply(
                         storage.call(new HomeCall.ListUnreplicated(placement, deadlineNanos)),
-                        programs -> Reply.array(programs.stream().map(writes -> Reply.of(writes.encode())).toList()));
+                        programs -> Reply.array(programs.stream()
+                                .map(writes -> Reply.of(writes.encode()))
+                                .toList()));
             case DRAIN -> reply(storage.call(new HomeCall.Drain(placement, deadlineNanos)), Reply::of);
             case REPORT_LOAD ->
                 reply(
-                        storage.call(new HomeCall.ReportLoad(placement, number(command, 0), number(command, 1), deadlineNanos)),
+                        storage.call(new HomeCall.ReportLoad(
+                                placement, number(command, 0), number(command, 1), deadlineNanos)),
                         Reply::of);
             default -> null;
         };
     }
 
-    private static <T> CompletionStage<Outcome<Execution>> reply(CompletionStage<Outcome<T>> call, Function<T, Reply> encode) {
+    private static <T> CompletionStage<Outcome<Execution>> reply(
+            CompletionStage<Outcome<T>> call, Function<T, Reply> encode) {
         return answer(call, encode.andThen(Execution::unchanged));
     }
 
-    private static <T> CompletionStage<Outcome<Execution>> answer(CompletionStage<Outcome<T>> call, Function<T, Execution> encode) {
+    private static <T> CompletionStage<Outcome<Execution>> answer(
+            CompletionStage<Outcome<T>> call, Function<T, Execution> encode) {
         return call.thenApply(outcome -> outcome.map(encode));
     }
 

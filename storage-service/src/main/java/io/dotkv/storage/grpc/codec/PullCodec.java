@@ -1,7 +1,7 @@
 package io.dotkv.storage.grpc.codec;
 
-import com.google.protobuf.TextFormat;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
 import com.google.protobuf.UnsafeByteOperations;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
@@ -142,7 +142,6 @@ public final class PullCodec {
                 StorageRequestCodec.placement(clock.getPlacement()),
                 clock.hasResume() ? Optional.of(decode(clock.getResume())) : Optional.empty(),
                 clock.getFence(),
-                
                 clock.getVotesLocally());
     }
 

@@ -8,8 +8,6 @@ import io.dotkv.storage.api.Refusal.Cause;
 final class RefusalCauses {
     private static final String PREFIX = "REFUSAL_CAUSE_";
 
-
-
     private RefusalCauses() {}
 
     static RefusalCause encode(Cause cause) {

@@ -16,7 +16,7 @@ public final class ReplyCodec {
         CommandReply.Builder message = CommandReply.newBuilder();
         switch (reply) {
             case Reply.Status(String text) -> message.setStatus(text);
-            case Reply.Failed(String text, _) -> message.setError(text);
+            case Reply.Failed(String text, var _) -> message.setError(text);
             case Reply.Int(long value) -> message.setInteger(value);
             case Reply.Real(double value) -> message.setReal(value);
             case Reply.Bulk(Bytes bytes) -> message.setBulk(AlgebraCodec.encode(bytes));

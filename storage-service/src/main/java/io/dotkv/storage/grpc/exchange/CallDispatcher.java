@@ -99,7 +99,10 @@ final class CallDispatcher {
                     if (lateNanos > Requests.Execute.LATE_NANOS) {
                         answer.late(lateNanos);
                     } else {
-                        execute(call.getExecute(), limits.deadline(call.getExecute().getTimeoutMicros(), now), answer);
+                        execute(
+                                call.getExecute(),
+                                limits.deadline(call.getExecute().getTimeoutMicros(), now),
+                                answer);
                     }
                 }
                 case MUTATE -> {

@@ -70,7 +70,8 @@ final class ExchangeReply {
                         reply.orLost(reply().setPaxos(PaxosCodec.encode(step)).build()));
     }
 
-    void ofExecute(List<? extends KeyRequest> known, @Nullable Outcome<List<Execution>> outcome, @Nullable Throwable failure) {
+    void ofExecute(
+            List<? extends KeyRequest> known, @Nullable Outcome<List<Execution>> outcome, @Nullable Throwable failure) {
         answer(
                 outcome,
                 failure,

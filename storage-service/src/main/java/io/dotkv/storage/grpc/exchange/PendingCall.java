@@ -83,9 +83,11 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
     }
 
     /** A {@link HomeCall}, which its codec has given the form of a call of commands. */
-    public static <T> SingleCall<?, T> home(ExecuteRequest request, HomeCallCodec.Answer<T> answer, long deadlineNanos) {
+    public static <T> SingleCall<?, T> home(
+            ExecuteRequest request, HomeCallCodec.Answer<T> answer, long deadlineNanos) {
         CallForm<ExecuteRequest, T> form = new CallForm<>(
-                (call, sent, now) -> call.setExecute(sent.toBuilder().setTimeoutMicros(TimeLimits.microsLeft(deadlineNanos, now))),
+                (call, sent, now) ->
+                        call.setExecute(sent.toBuilder().setTimeoutMicros(TimeLimits.microsLeft(deadlineNanos, now))),
                 Reply.AnswerCase.EXECUTED,
                 (reply, _) -> answer.decode(reply.getExecuted()),
                 _ -> false,

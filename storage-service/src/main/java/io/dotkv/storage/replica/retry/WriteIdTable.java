@@ -57,7 +57,6 @@ public final class WriteIdTable {
     /** The own node, if the long keys of other nodes' writes are omitted; else 0. */
     private int omittingNode;
 
-
     /** The name that was looked for in vain last: it is looked for again when its write is taken. */
     private @Nullable WriteId absent;
 
@@ -93,8 +92,6 @@ public final class WriteIdTable {
     public void keepLongKeysOf(int ownNode) {
         omittingNode = ownNode;
     }
-
-
 
     /** Whether a write of this key is known to have got the events of several tries. */
     public boolean hasDuplicate(Key key) {

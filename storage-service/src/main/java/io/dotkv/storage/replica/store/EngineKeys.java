@@ -180,7 +180,6 @@ public final class EngineKeys extends RebuildKeys {
         return place(PLACEMENT, 0).array();
     }
 
-
     public byte[] elementIndex(Key control) {
         return place(ELEMENT_INDEX, control.bytes().array());
     }

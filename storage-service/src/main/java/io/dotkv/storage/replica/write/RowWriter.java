@@ -50,7 +50,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     private final SiblingCount siblings = new SiblingCount();
     private final HotRows hot;
     private final Staging staging;
- private final Holds holds;
+    private final Holds holds;
     private final ResidualSweep residuals;
     private final WriteIdTable writes;
     private final WriteIds writeIds;
@@ -71,7 +71,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         this.hot = hot;
         this.staging = new Staging(recent, siblings, hot);
         this.holds = new Holds(staging.rollbackLog()::covers);
- this.engine = engine;
+        this.engine = engine;
         this.store = store;
         this.log = log;
         this.retired = retired;
@@ -104,11 +104,11 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     }
 
     /** What holds the keys of the replica. */
- public Holds holds() {
- return holds;
- }
+    public Holds holds() {
+        return holds;
+    }
 
- public Staging staging() {
+    public Staging staging() {
         return staging;
     }
 

@@ -70,7 +70,7 @@ public final class PaxosCalls {
     }
 
     public CompletionStage<Outcome<PaxosReply>> call(StorageState state, PaxosCall call) {
-        
+
         Actor own = state.actor();
         // The boot gives the floor for the promises of earlier processes.
         if (own == null) {
@@ -104,7 +104,7 @@ public final class PaxosCalls {
             case PaxosCall.Prepare _ -> prepare(found, call);
             case PaxosCall.Await step -> await(found, call, step);
             case PaxosCall.Accept step -> accept(found, own, call, step);
-            
+
             case PaxosCall.Propose step -> propose(found, own, call, step);
             case PaxosCall.Remove step ->
                 submit(found, own, call, () -> Outcome.done(proposer.remove(own, clock, call, step)));
@@ -117,7 +117,6 @@ public final class PaxosCalls {
                                 new PaxosReply.Drained(proposer.promise().ballot(), proposer.events(), own.boot())));
         };
     }
-
 
     private CompletionStage<Outcome<PaxosReply>> prepare(StorageState.Found found, PaxosCall call) {
         BallotPromise promise = found.replica().proposer().promise();

@@ -38,7 +38,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Latches, confirmations and calls to a home keep the verbs and words that nodes of the last release send and expect. */
+/**
+ * Latches, confirmations and calls to a home keep the verbs and words that nodes of the last release send and expect.
+ */
 class CallsOnTheWireTest {
     private static final Key KEY = Key.of("k");
     private static final Dot EVENT = new Dot(new Actor(1, 2), 3);
@@ -63,7 +65,8 @@ class CallsOnTheWireTest {
                 new LatchRequest(Action.RENEW, LatchRequest.Target.KEY, KEY, Bytes.utf8("note")),
                 new LatchRequest(Action.RELEASE, KEY),
                 new ConfirmRequest(KEY, EVENT));
-        Requests.Execute.Mode mode = new Requests.Execute.Mode(Requests.Execute.Retries.ANYWHERE, Requests.Execute.Durability.UNDOABLE)
+        Requests.Execute.Mode mode = new Requests.Execute.Mode(
+                        Requests.Execute.Retries.ANYWHERE, Requests.Execute.Durability.UNDOABLE)
                 .with(Requests.Execute.Option.LOCAL);
         Requests.Execute call = new Requests.Execute(1, requests, new CommandId(1, 1), 7, 0, mode, DEADLINE);
 
@@ -71,13 +74,15 @@ class CallsOnTheWireTest {
         note(message);
 
         assertThat(lines).containsExactly(".hold", ".tryhold", ".renew note", ".release", ".confirm \\001\\002\\003");
-        assertThat(List.of(message.getDeferred(), message.getUndoable(), message.getLocal())).containsOnly(true);
+        assertThat(List.of(message.getDeferred(), message.getUndoable(), message.getLocal()))
+                .containsOnly(true);
         assertThat(CommandCodec.decode(message, DEADLINE)).isEqualTo(call);
     }
 
     @Test
     void eachCallToAHomeAndItsAnswerCross() {
-        PackedWrites writes = new PackedWrites(List.of(new PackedWrites.Write(new Delta(KEY, List.of(), DotSet.of(List.of(EVENT)), List.of(EVENT)), "")));
+        PackedWrites writes = new PackedWrites(List.of(
+                new PackedWrites.Write(new Delta(KEY, List.of(), DotSet.of(List.of(EVENT)), List.of(EVENT)), "")));
 
         cross(new HomeCall.Commit(1, 7, PROGRAM, 2, true, DEADLINE), new HomeCall.Verdict.Committed(5));
         cross(new HomeCall.Commit(1, 7, PROGRAM, 2, false, DEADLINE), new HomeCall.Verdict.Undone());
@@ -111,14 +116,17 @@ class CallsOnTheWireTest {
     private <R> void cross(HomeCall<R> call, R answer) {
         CompletionStage<Outcome<R>> got = HomeCallCodec.send(call, new HomeCallCodec.Transport() {
             @Override
-            public <T> CompletionStage<Outcome<T>> send(Key key, ExecuteRequest request, HomeCallCodec.Answer<T> decoder) {
+            public <T> CompletionStage<Outcome<T>> send(
+                    Key key, ExecuteRequest request, HomeCallCodec.Answer<T> decoder) {
                 note(request);
                 try {
-                    Outcome<Execution> served = Objects.requireNonNull(HomeCallCodec.serve(request, DEADLINE, new FixedAnswer(call, answer)))
+                    Outcome<Execution> served = Objects.requireNonNull(
+                                    HomeCallCodec.serve(request, DEADLINE, new FixedAnswer(call, answer)))
                             .toCompletableFuture()
                             .join();
                     List<Execution> executions = List.of(((Outcome.Done<Execution>) served).value());
-                    return CompletableFuture.completedFuture(Outcome.done(decoder.decode(CommandCodec.encode(executions, List.of()))));
+                    return CompletableFuture.completedFuture(
+                            Outcome.done(decoder.decode(CommandCodec.encode(executions, List.of()))));
                 } catch (MalformedException e) {
                     throw new AssertionError(e);
                 }
@@ -142,7 +150,8 @@ class CallsOnTheWireTest {
         }
 
         @Override
-        public CompletionStage<Outcome<Integer>> pull(Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
+        public CompletionStage<Outcome<Integer>> pull(
+                Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
             throw new UnsupportedOperationException();
         }
 

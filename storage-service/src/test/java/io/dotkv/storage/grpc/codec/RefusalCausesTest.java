@@ -18,7 +18,6 @@ class RefusalCausesTest {
         }
     }
 
-
     @Test
     void aCauseThatOnlyANewerPeerHasIsNone() {
         assertThat(received(Reason.OVERLOADED, Room.FULL, 99)).isEqualTo(Cause.NONE);

@@ -114,7 +114,7 @@ public final class LoggedKey {
                         Allowance.MAX_BYTES)
                 .reply();
         if (reply instanceof Reply.Failed error) {
- throw new CommandException(error);
+            throw new CommandException(error);
         }
         return reply;
     }

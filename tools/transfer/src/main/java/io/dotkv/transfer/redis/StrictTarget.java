@@ -60,7 +60,7 @@ final class StrictTarget implements ImportTarget {
             elements += key.elementsIn(page);
             if (value.run(commandOf(key.kind(), page), 1, new CommandId(0, elements), MAX_BYTES)
                             .reply()
-                    instanceof Reply.Failed(String error, _)) {
+                    instanceof Reply.Failed(String error, var _)) {
                 throw new NotImported(NotImported.Why.REFUSED, error);
             }
         }

@@ -20,13 +20,13 @@ import io.dotkv.proto.program.v1.Words;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Footprint;
 import io.dotkv.redis.database.Requester;
-import io.dotkv.redis.session.ClientProgram;
-import io.dotkv.redis.session.EndedCall;
+import io.dotkv.redis.forward.ForwardedProgram;
 import io.dotkv.redis.forward.FromHome;
 import io.dotkv.redis.forward.ProgramOutcome;
 import io.dotkv.redis.forward.ProgramOutcome.NotBegun;
 import io.dotkv.redis.forward.ToHome;
-import io.dotkv.redis.forward.ForwardedProgram;
+import io.dotkv.redis.session.ClientProgram;
+import io.dotkv.redis.session.EndedCall;
 import io.dotkv.security.Voucher;
 import io.dotkv.storage.grpc.codec.ReplyCodec;
 import io.dotkv.wire.AlgebraCodec;
@@ -265,6 +265,4 @@ final class ProgramCodec {
                 new Footprint(result.getCopies(), fed, writes, result.getWriteCopies()),
                 result.getCompiledList());
     }
-
-
 }
