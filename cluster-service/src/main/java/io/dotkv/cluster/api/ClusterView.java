@@ -14,7 +14,7 @@ import java.util.OptionalInt;
 /**
  * The view that one member has of the cluster at one moment.
  *
- * @param self the member that sees it
+ * @param self the member that has this view
  * @param expect how many nodes must meet to form the cluster
  * @param agreement what is agreed, once the cluster has formed
  * @param members everybody known, the member itself included, in ascending order of name
@@ -24,7 +24,7 @@ public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement
         members = members.stream().sorted(Comparator.comparing(Member::node)).toList();
     }
 
-    /** The node that sees it. */
+    /** The identity of the member that has this view. */
     public NodeIdentity identity() {
         return new NodeIdentity(agreement.map(Agreement::clusterId).orElse(""), self.name());
     }
@@ -90,8 +90,8 @@ public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement
     }
 
     /**
-     * Whether no live member has a smaller number than this one. That member does what one of them has to do. Two may
-     * believe it of themselves for a time.
+     * Whether no live member has a smaller number than this one. That member does the work that only one member has to
+     * do. For a time, two members may both believe that they are the first.
      */
     public boolean isFirstAlive() {
         if (agreement.isEmpty()) {

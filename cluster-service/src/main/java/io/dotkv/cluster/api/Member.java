@@ -19,7 +19,7 @@ import java.util.TreeSet;
  * @param boot the highest boot number of its storage that is known, 0 for none
  * @param noticedBy who noticed the last change of health
  * @param reason why, in words
- * @param sinceMillis wall time of this observer when the health changed, in milliseconds since 1970; never travels
+ * @param sinceMillis wall time of this observer when the health changed, in milliseconds since 1970; never sent
  * @param accusers of a suspect, those who found on their own that it does not answer, in order of name: the first
  *     {@value #MAX_ACCUSERS} names, since more make no difference; else empty
  * @param format the {@linkplain Feature format} of this incarnation. Unknown if the member announces none
@@ -36,7 +36,7 @@ public record Member(
         long sinceMillis,
         List<NodeId> accusers,
         int format) {
-    /** The first accuser, and as many who confirm what it says as make a difference. */
+    /** The first accuser of a suspect, and as many further accusers as still make a difference. */
     public static final int MAX_ACCUSERS = 4;
 
     /** The largest incarnation; far beyond what a node reaches, and room to grow by one. */
@@ -105,7 +105,7 @@ public record Member(
                 : merged.with(merged.boot, merged.sinceMillis, allAccusers(other), merged.format);
     }
 
-    /** Whether this knows something that the other record of the same member does not. */
+    /** Whether this record knows something that the other record of the same member does not. */
     public boolean isNewsTo(Member other) {
         int order = PRECEDENCE.compare(this, other);
         return boot > other.boot
@@ -155,7 +155,7 @@ public record Member(
         return newBoot == boot ? this : with(newBoot, sinceMillis, accusers, format);
     }
 
-    /** The same with another health, for a reason; who suspects it is its accuser. */
+    /** This record with another health. If that is a suspicion, the noticer becomes its accuser. */
     public Member withHealth(Health newHealth, NodeId noticer, String why) {
         List<NodeId> accuser = newHealth == Health.SUSPECT ? List.of(noticer) : List.of();
         return inState(incarnation, newHealth, noticer.name(), why, accuser);
@@ -181,12 +181,12 @@ public record Member(
         return inState(incarnation, Health.SUSPECT, noticedBy, reason, List.of());
     }
 
-    /** Where its cluster layer is; empty for a record that came without. */
+    /** The address of the member's cluster layer; empty if the record has none. */
     public String clusterAddress() {
         return addresses.cluster().orElse("");
     }
 
-    /** Whether it is believed to be there: alive, or only suspected. */
+    /** Whether the member is believed to run: alive, or only suspected. */
     public boolean isLive() {
         return health == Health.ALIVE || health == Health.SUSPECT;
     }

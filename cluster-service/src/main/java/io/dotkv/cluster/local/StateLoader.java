@@ -21,8 +21,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores the state of a node from its disk. It durably raises the incarnation before it is used, and also the start
- * of an acceptor whose disk may have forgotten something.
+ * Restores the state of a node from its disk. The incarnation is raised durably before its use. So is the start number
+ * of an acceptor whose disk is a copy, because a copy may have forgotten promises.
  */
 final class StateLoader {
     private static final int INSTANCE_BYTES = 16;
@@ -35,7 +35,7 @@ final class StateLoader {
         this.ports = ports;
     }
 
-    /** A form of a document that decodes it or refuses. */
+    /** Decodes one kind of document. */
     interface Form<T> {
         T decode(byte[] content) throws MalformedException;
     }
@@ -46,7 +46,7 @@ final class StateLoader {
      * @param state what was saved, its incarnation already raised for this start
      * @param agreed the agreement that was saved, if any was
      * @param acceptor the record of its acceptor, on disk already
-     * @param grants the boots that it has given to others
+     * @param grants the boots that this node has given to other nodes
      * @param life 64 random bits of this process
      */
     record Start(
@@ -66,7 +66,7 @@ final class StateLoader {
                 ? Optional.empty()
                 : Optional.of(decoded(chosen.get(), RegisterFormat::decodeAccepted));
         KeptGrants grants = grants();
-        // The record first: an instance without one has forgotten what it promised.
+        // The acceptor is saved first: members without an acceptor's record mean that promises were lost.
         AcceptorRecord acceptor = acceptor(state.instance(), members.isPresent());
         ports.store().save(Document.MEMBERS, state.encode());
         return new Start(state.with(SavedFormats.read(ports.store())), agreed, acceptor, grants, randomLong());
@@ -87,8 +87,8 @@ final class StateLoader {
     }
 
     /**
-     * Whether there is the record of an acceptor that has done anything: it is saved before the members when a disk is
-     * new.
+     * Whether the disk has the record of an acceptor that has done anything. An empty record proves nothing, because a
+     * new disk gets it before the members.
      */
     private boolean hasPromised() throws IOException {
         Optional<Saved> saved = ports.store().load(Document.ACCEPTOR);

@@ -39,7 +39,7 @@ public final class JoinAdmission {
 
     /**
      * Refuses a node of a release that is too old, with a reason at which that release stops. A cluster that still has
-     * such members lets it pass, because they may serve while this node waits for their upgrade.
+     * such members lets the node pass, because they may serve while this node waits for their upgrade.
      */
     private void checkFormat(Member sender) {
         if (sender.isTooOld() && table.isUpgraded()) {
@@ -50,7 +50,7 @@ public final class JoinAdmission {
         }
     }
 
-    /** Refuses those that are members no more. */
+    /** Refuses a node that has left the cluster or was removed. */
     void checkDeparted(Member sender) {
         table.departure(sender).ifPresent(gone -> {
             ClusterState state = table.state().orElseThrow();
@@ -73,7 +73,7 @@ public final class JoinAdmission {
         return !clusterId.isEmpty() && !table.clusterId().isEmpty() && !clusterId.equals(table.clusterId());
     }
 
-    /** Refuses those who mean another node. */
+    /** Refuses a call that is meant for another node. */
     void checkTarget(NodeId target) {
         if (!target.equals(self())) {
             throw new PeerRefusedException(Reason.NOT_THIS_NODE, "this is node " + self() + ", not " + target);

@@ -60,14 +60,14 @@ public final class MemberTable {
             return before.map(Member::boot).orElse(0) != after.boot();
         }
 
-        /** Whether those to gossip with have changed. */
+        /** Whether the peers for gossip, or their addresses, have changed. */
         boolean isOfPeers() {
             return before.isEmpty()
                     || before.get().isLive() != after.isLive()
                     || !before.get().addresses().equals(after.addresses());
         }
 
-        /** Whether people and other layers see it: everything but one more accuser. */
+        /** Whether operators and other layers see the change. They see all changes except a further accuser. */
         boolean isVisible() {
             return before.isEmpty()
                     || isDurable()
@@ -76,7 +76,7 @@ public final class MemberTable {
         }
     }
 
-    /** Replaces the record as it is. */
+    /** Replaces the record of a member, without a merge. */
     void put(Member member) {
         Member before = members.put(member.node(), member);
         hash.replace(before, member, kept);
@@ -94,7 +94,6 @@ public final class MemberTable {
         }
     }
 
-    /** Forgets the member. */
     void remove(NodeId node) {
         Member before = members.remove(node);
         hash.replace(before, null, kept);
@@ -104,7 +103,7 @@ public final class MemberTable {
         aliveOthers = null;
     }
 
-    /** These members count, dead or alive, and are never forgotten; of others only the live ones do. */
+    /** These nodes count for the hash, dead or alive, and are never forgotten. Others count only while live. */
     void keep(Collection<NodeId> nodes) {
         kept = new TreeSet<>(nodes);
         hash.reset();
@@ -144,13 +143,13 @@ public final class MemberTable {
         return agreement == null ? 0 : agreement.state().version();
     }
 
-    /** The same in all nodes that know the same; never 0. */
+    /** A hash of the records and the cluster id, by which two nodes compare what they know; never 0. */
     public long stateHash() {
         long state = hash() + clusterId().hashCode();
         return state == 0 ? 1 : state;
     }
 
-    /** That this life of a node is a member no more, if it is so. */
+    /** The agreed departure of this instance of a node, if it has left or was removed. */
     public Optional<DepartedMember> departure(Member member) {
         return agreement == null ? Optional.empty() : agreement.state().departure(member.node(), member.instance());
     }
@@ -205,7 +204,7 @@ public final class MemberTable {
         return heard.health() == Health.DEAD && !isLegal ? heard.asSuspicion() : heard;
     }
 
-    /** Whether a node of another region has judged one of this region. After a cut, it takes all of these for dead. */
+    /** Whether a node of another region has called a member of this region dead, as it does after a cut. */
     private boolean isFarVerdict(Member heard) {
         if (heard.health() != Health.DEAD
                 || agreement == null
@@ -227,7 +226,7 @@ public final class MemberTable {
         return members.size();
     }
 
-    /** The same in all nodes that know the same: an order-independent hash of the records that count. */
+    /** An order-independent hash of the records that count, so nodes with equal records have equal hashes. */
     long hash() {
         return hash.value();
     }
@@ -236,7 +235,7 @@ public final class MemberTable {
         return List.copyOf(members.values());
     }
 
-    /** All that are alive, the node itself among them. */
+    /** The members that are alive, including this node. */
     public List<Member> alive() {
         return members.values().stream()
                 .filter(member -> member.health() == Health.ALIVE)
@@ -248,17 +247,16 @@ public final class MemberTable {
         return get(self).orElseThrow();
     }
 
-    /** All suspects. */
     List<Member> suspects() {
         return suspects.isEmpty() ? List.of() : List.copyOf(suspects.values());
     }
 
-    /** All that are dead or have left. */
+    /** The members that are dead or have left. */
     public List<Member> gone() {
         return gone.isEmpty() ? List.of() : List.copyOf(gone.values());
     }
 
-    /** All others that are alive. */
+    /** The other members that are alive. */
     public List<Member> aliveOthers() {
         if (aliveOthers == null) {
             aliveOthers = others(member -> member.health() == Health.ALIVE);
@@ -266,7 +264,7 @@ public final class MemberTable {
         return aliveOthers;
     }
 
-    /** All others that are believed to be there. */
+    /** The other members that are alive or only suspected. */
     public List<Member> liveOthers() {
         if (liveOthers == null) {
             liveOthers = others(Member::isLive);

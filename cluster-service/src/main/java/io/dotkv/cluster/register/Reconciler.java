@@ -95,12 +95,12 @@ final class Reconciler {
         return effects;
     }
 
-    /** Whether this member was asked to leave, when it was last known to be one. */
+    /** Whether this member was asked to leave, when it was last known to be a member. */
     boolean isLeaving() {
         return isLeaving;
     }
 
-    /** Whether it was free to leave, when it was last known to be a member. */
+    /** Whether this node was free to leave, when it was last known to be a member. */
     boolean hasHandedOver() {
         return hasHandedOver;
     }
@@ -114,7 +114,7 @@ final class Reconciler {
         return retry.propose(proposals, change, now);
     }
 
-    /** Takes what became of a proposal of its own; gives back any other. */
+    /** Handles the outcome of a proposal that this class has made. Any other outcome is returned as an effect. */
     List<RegisterEffect> decided(RegisterEffect.Decided decided) {
         if (joining.ends(decided.id())) {
             return joined(decided.outcome());
@@ -195,8 +195,8 @@ final class Reconciler {
 
     private List<RegisterEffect> keepAcceptors(ClusterState state, Now now) {
         if (metNanos == Long.MAX_VALUE) {
-            // Who was alive before this node's start may be dead by now: an acceptor that is not there is worse than
-            // none.
+            // A member that was alive before this node's start may be dead by now. The pause lets that show, because a
+            // dead acceptor is worse than none.
             metNanos = now.nanos();
             upkeep.pauseUntil(now.nanos() + SETTLE_NANOS);
         }
@@ -214,7 +214,7 @@ final class Reconciler {
                 .orElse(List.of());
     }
 
-    /* Whoever had a value chosen may be gone before it could tell; those who accepted it find out. */
+    /* A proposer may die before it tells of a chosen value. An acceptor learns the value by an empty proposal. */
     private List<RegisterEffect> learn(Now now) {
         if (!register.isAhead()) {
             aheadSinceNanos = Long.MAX_VALUE;

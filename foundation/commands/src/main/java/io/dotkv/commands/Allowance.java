@@ -58,7 +58,7 @@ public final class Allowance {
                 .anyMatch(each -> each.text().equals(text));
     }
 
-    /** Refuses at once what is known to be too many. */
+    /** Refuses a command early if so many further items are sure to exceed the allowance. */
     public void expect(long moreItems) {
         if (moreItems > MAX_ITEMS - items) {
             throw new CommandException(error);

@@ -39,7 +39,7 @@ public record Claim(Bytes token, Bytes pop, Removal removal) {
                 pop.arguments().getFirst());
     }
 
-    /** Reads the reply to such a command. Null for an error, and for a pop that is too large to be claimed. */
+    /** Reads the reply to the first step. Null for an error, and for a pop that is too large to be claimed. */
     public static @Nullable Claim madeBy(Command claiming, Reply reply) {
         if (!(reply instanceof Reply.Items)) {
             return null;
@@ -59,7 +59,7 @@ public record Claim(Bytes token, Bytes pop, Removal removal) {
         return command.verb().equals(END) && END.takes(command.arguments().size());
     }
 
-    /** Of either step. */
+    /** The token in the command of either step. */
     public static Bytes tokenOf(Command step) {
         return step.arguments().getFirst();
     }
@@ -84,7 +84,7 @@ public record Claim(Bytes token, Bytes pop, Removal removal) {
                 : new Command(END, ending.key(), ending.arguments().subList(0, NAMES_AT));
     }
 
-    /** The command that removes its elements. */
+    /** The second step, which removes the claimed elements. */
     public Command carriedOut(Key key) {
         return new Command(
                 END,
@@ -92,7 +92,7 @@ public record Claim(Bytes token, Bytes pop, Removal removal) {
                 Stream.concat(Stream.of(token, pop), removal.names().stream()).toList());
     }
 
-    /** The same without the values of its elements. */
+    /** This claim without the values of its elements, which the replica need not keep. */
     public Claim withoutReply() {
         return new Claim(
                 token,
@@ -100,7 +100,7 @@ public record Claim(Bytes token, Bytes pop, Removal removal) {
                 new Removal(Reply.NIL, removal.kind(), removal.names(), removal.deletesKey(), removal.hasExpiry()));
     }
 
-    /** The command that frees them. */
+    /** The second step in the form that frees the claimed elements and removes none. */
     public Command givenUp(Key key) {
         return Command.of(END, key, token, pop);
     }

@@ -29,7 +29,7 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) implements KeyR
         }
     }
 
-    /** What a user must be allowed. {@code SET} and {@code ZADD} tell what the key held only with some options. */
+    /** The effect decides the role that a user needs. {@code SET} and {@code ZADD} read only with some options. */
     public Verb.Effect effect() {
         return verb.behavior(arguments).effect;
     }
@@ -48,7 +48,7 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) implements KeyR
         return verb.behavior(arguments).retry == Behavior.Retry.ANY_REPLICA;
     }
 
-    /** Whether its change may serve clients that are blocked on the key. */
+    /** Whether the command's change may serve clients that are blocked on the key. */
     public boolean wakesWaiters() {
         return verb.behavior(arguments).waiters == Behavior.Waiters.WOKEN;
     }

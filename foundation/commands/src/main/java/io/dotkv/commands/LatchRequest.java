@@ -15,9 +15,9 @@ public record LatchRequest(Action action, Target target, Key key, Bytes note) im
 
     /** What is done to the latch, and what the replica replies. */
     public enum Action {
-        /** Waits until the latch is free, and takes it. The reply is the wall time of the replica. */
+        /** Waits until the latch is free, and acquires it. The reply is the wall time of the replica. */
         ACQUIRE,
-        /** Takes the latch if it is free. The reply is the storage's number of shards then, and otherwise nil. */
+        /** Acquires the latch if it is free, and replies the storage's number of shards. Otherwise replies nil. */
         TRY_ACQUIRE,
         /** Extends the lease of the latch, and never waits. If another holder has the latch, the reply is its note. */
         RENEW,

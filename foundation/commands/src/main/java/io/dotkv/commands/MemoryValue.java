@@ -37,10 +37,10 @@ public final class MemoryValue implements KeyState {
     private long changes;
     private final LinkedHashMap<Bytes, Element> byName = new LinkedHashMap<>();
 
-    /** Built when it is first needed, and then kept up to date. */
+    /** The elements in their order. The index is built when it is first needed, and then kept up to date. */
     private @Nullable NavigableMap<Bytes, Element> byOrder;
 
-    /** The same. */
+    /** The elements by the digests of their names, for scans. This index is also built on first use. */
     private @Nullable NavigableMap<Bytes, Element> byDigest;
 
     /** An absent key. */
@@ -55,8 +55,8 @@ public final class MemoryValue implements KeyState {
     /**
      * The key that holds {@linkplain #encode these bytes}. Any bytes that are no encoded collection are a string.
      *
-     * @param expiresMillis its {@link #endMillis}
-     * @param version what {@link #version} returns until it is changed
+     * @param expiresMillis the {@link #endMillis} of the stored value
+     * @param version what {@link #version} returns until the key is changed
      */
     public static MemoryValue decode(Bytes stored, long expiresMillis, Bytes version) {
         MemoryValue value = new MemoryValue(version);
@@ -93,7 +93,7 @@ public final class MemoryValue implements KeyState {
     /**
      * The times at which a stored hash loses fields and keeps others. Any other value has none.
      *
-     * @param expiresMillis its {@link #endMillis}
+     * @param expiresMillis the {@link #endMillis} of the stored value
      */
     public static long[] fieldExpiriesBeforeEnd(Bytes stored, long expiresMillis) {
         if (!stored.startsWith(ValueFormat.EXPIRING_HASH_MARK)) {
@@ -107,7 +107,7 @@ public final class MemoryValue implements KeyState {
                 .toArray();
     }
 
-    /** What it holds, without the expiry: a string as it is, a collection as one value. Null if it is absent. */
+    /** The stored form, without the expiry: a string as it is, a collection as one value. Null for an absent key. */
     public @Nullable Bytes encode() {
         return kind == null ? null : ValueFormat.write(kind, this);
     }
@@ -143,12 +143,12 @@ public final class MemoryValue implements KeyState {
         return expiresMillis == 0 ? last : Math.min(last, expiresMillis);
     }
 
-    /** Whether a command or its expiry has changed it since it was made. */
+    /** Whether a command or an expiry has changed the key since this object was made. */
     public boolean isChanged() {
         return changes > 0;
     }
 
-    /** Lets it expire if it is due, runs a command, and applies what that changes. */
+    /** Lets the key expire if it is due, runs a command, and applies the edit of that command. */
     public Executed run(Command command, long nowMillis, CommandId id, int maxValueBytes) {
         if (expiresMillis != 0 && expiresMillis <= nowMillis) {
             clear();
@@ -162,7 +162,7 @@ public final class MemoryValue implements KeyState {
         return new Executed(reply, reply instanceof Reply.Failed ? Executed.Effect.NONE : apply(edit), 0);
     }
 
-    /** This counts as no change, because a user who may only read could not store it. */
+    /** Removes the expired fields. That counts as no change, because a user who may only read could not store it. */
     private void expireFields(long nowMillis) {
         Edit due = new Edit();
         fieldsDueMillis = Long.MAX_VALUE;

@@ -57,7 +57,7 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
                 parts.get(2).equals(Reply.of(true)));
     }
 
-    /** The command that carries it out. */
+    /** The command that removes the planned elements. */
     public Command on(Key key) {
         return new Command(REMOVE, key, withFirst(kind.name(), names));
     }
@@ -67,7 +67,7 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
         return command.verb().equals(REMOVE);
     }
 
-    /** What the planned command has done once this is carried out. */
+    /** What the planned command has done once this removal is carried out. */
     public Executed executed() {
         Executed.Effect effect = deletesKey ? Executed.Effect.DELETED : Executed.Effect.CHANGED;
         return new Executed(reply, names.isEmpty() ? Executed.Effect.NONE : effect, 0);
@@ -82,7 +82,7 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
         return verb.equals(kind == Kind.LIST ? Verbs.LLEN : kind == Kind.SET ? Verbs.SCARD : Verbs.ZCARD);
     }
 
-    /** Such a command replies with a size, which still counts the elements of this removal. */
+    /** Subtracts the elements of this removal from the size that a commuting command has replied. */
     public Reply corrected(Reply size) {
         return size instanceof Reply.Int(long elements) ? Reply.of(Math.max(0, elements - names.size())) : size;
     }

@@ -81,7 +81,7 @@ public sealed interface Reply {
 
     record Int(long value) implements Reply {}
 
-    /** A bulk string in RESP2. */
+    /** A floating-point number. RESP2 shows it as a bulk string. */
     record Real(double value) implements Reply {}
 
     record Bulk(Bytes bytes) implements Reply {}
@@ -89,7 +89,6 @@ public sealed interface Reply {
     /** @param isArray whether RESP2 has a null array for it, instead of a null bulk string */
     record Nil(boolean isArray) implements Reply {}
 
-    /** Several replies. */
     record Items(Shape shape, List<Reply> items) implements Reply {}
 
     /** What the items of a reply are in RESP3. In RESP2 they are one flat array. */
@@ -105,7 +104,7 @@ public sealed interface Reply {
         /** Keys and values in turn. Unlike the other shapes, it is {@link #PAIRS} in RESP2. */
         PAIRED_MAP;
 
-        /** What a protocol shows of it. */
+        /** The shape that RESP3 or RESP2 shows for this one. */
         public Shape in(boolean isResp3) {
             return isResp3 ? this : this == PAIRED_MAP ? PAIRS : ARRAY;
         }

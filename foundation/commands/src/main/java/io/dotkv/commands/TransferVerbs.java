@@ -134,7 +134,7 @@ final class TransferVerbs {
                 Stream.of(Kind.values()).filter(slot.state()::has).count() < 2, CommandException.SEVERAL_KINDS);
     }
 
-    /** After a fault, another replica reads the next pages. So the context has only what each of them had. */
+    /** After a fault, another replica reads the next pages. So the context keeps only what all these replicas had. */
     private static Reply pageToMove(List<Bytes> words, Slot slot) {
         Kind kind = kindOf(words.getFirst());
         CopyContext context = slot.holds(kind) ? slot.state().copyContext(kind) : CopyContext.NONE;
@@ -248,7 +248,7 @@ final class TransferVerbs {
         return Reply.of(write(kind, triples, new SlotElements(slot, kind, extendsOld), slot));
     }
 
-    /** It takes any string that commands can make, also one beyond the limit of a value. */
+    /** Loads any string that commands can make, also a string beyond the limit of a value. */
     private static Reply loadString(Bytes string, Slot slot) {
         if (string.length() > slot.maxValueBytes()) {
             slot.patchString(Patches.Type.WHOLE, 0, string);

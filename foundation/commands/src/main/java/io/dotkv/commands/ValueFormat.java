@@ -86,7 +86,7 @@ final class ValueFormat {
         out.writeBytes(part.array());
     }
 
-    /** The edit that makes the value of an absent key. */
+    /** Decodes a stored value into the edit that gives this value to an absent key. */
     static Edit read(Bytes stored) {
         if (stored.startsWith(MARK) && stored.length() > MARK.length() + 1) {
             ByteBuffer in = ByteBuffer.wrap(stored.array()).position(MARK.length());

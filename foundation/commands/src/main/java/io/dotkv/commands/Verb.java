@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** What can be done with one key. Each verb exists once, in {@link Verbs}. */
 public final class Verb {
 
-    /** What a user must be allowed. */
+    /** What a command does to its key, which decides the role that a user needs. */
     public enum Effect {
         READ,
         /** Changes the key, and tells nothing of what it held but how much was changed. */

@@ -41,7 +41,7 @@ public record Leaf(
                     Leaf::renewal, Comparator.nullsFirst(Comparator.<Renewal>naturalOrder()))
             .thenComparingLong(leaf -> leaf.expiresMillis == 0 ? Long.MAX_VALUE : leaf.expiresMillis);
 
-    /** The bound stands here, so that it is the same for a leaf that is written, stored, sent or restored. */
+    /** The expiry is bounded here, so that a leaf has one expiry whether it is written, stored, sent or restored. */
     public Leaf {
         expiresMillis = boundedExpiry(expiresMillis);
     }
@@ -66,12 +66,11 @@ public record Leaf(
         this(dot, path, time, payload, 0);
     }
 
-    /** The same with another expiry. */
+    /** This leaf with another expiry, and the renewal that has set it. */
     public Leaf expiring(long millis, @Nullable Renewal by) {
         return new Leaf(dot, path, time, payload, millis, by, role);
     }
 
-    /** The same with another role. */
     public Leaf as(ExpiryRole other) {
         return other.equals(role) ? this : new Leaf(dot, path, time, payload, expiresMillis, renewal, other);
     }
@@ -104,7 +103,6 @@ public record Leaf(
         return newest;
     }
 
-    /** The same with another payload. */
     public Leaf holding(Bytes other) {
         return new Leaf(dot, path, time, other, expiresMillis, renewal, role);
     }

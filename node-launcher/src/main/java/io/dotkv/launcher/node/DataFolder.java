@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the data folder of a node before any layer opens it. It belongs to the engine that made it, and nobody but the
- * user who runs the node may read it: it holds all values, and the key of the cluster.
+ * Checks the data folder of a node before any layer opens it. The folder belongs to the engine that made it. Only the
+ * user who runs the node may read it, because it holds all values and the key of the cluster.
  */
 final class DataFolder {
     private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
@@ -23,17 +23,17 @@ final class DataFolder {
     }
 
     /**
-     * Makes it when it is missing.
+     * Checks the folder, creates it if it is missing, and makes it private.
      *
-     * @throws IOException when it was made by another engine or a later release, and then nothing was touched, or it
-     *     cannot be made
+     * @throws IOException if the folder cannot be created, or was made by another engine or a later release. In the
+     *     last two cases nothing was touched
      */
     static void prepare(NodeSettings settings) throws IOException {
         check(settings);
         new DataFolder(settings).makePrivate();
     }
 
-    /** Only reads. */
+    /** Refuses a folder of another engine or a later release, and changes nothing. */
     static void check(NodeSettings settings) throws IOException {
         FolderFormat.check(settings.data());
         if (settings.runs(Service.STORAGE)) {

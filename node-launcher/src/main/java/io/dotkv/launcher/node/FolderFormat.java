@@ -19,7 +19,7 @@ import java.util.Optional;
  * Folders of the formats 1 and 2 have none, and their releases go by the format of the identity file.
  */
 final class FolderFormat {
-    /** A release raises it if it writes anything to disk that the release before cannot read. */
+    /** A release raises this number if it writes anything to disk that the release before cannot read. */
     static final int CURRENT = 7;
 
     private static final List<Service> LAYERS = List.of(Service.STORAGE, Service.CLUSTER);
@@ -28,7 +28,7 @@ final class FolderFormat {
     private FolderFormat() {}
 
     /**
-     * Changes nothing.
+     * Refuses a folder of a later release, and changes nothing.
      *
      * @throws IOException when a later release has used the folder
      */
@@ -67,7 +67,7 @@ final class FolderFormat {
         return new DurableFile(data.resolve(layer.toString()).resolve("format"), FILE_FORMAT);
     }
 
-    /** 0 when there is no file. What follows the number is left to later releases. */
+    /** The format in a file; 0 if there is no file. What follows the number is left to later releases. */
     private static long read(DurableFile file) throws IOException {
         Optional<byte[]> content = file.read();
         try {

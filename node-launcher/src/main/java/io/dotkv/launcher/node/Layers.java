@@ -61,9 +61,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The layers of one process with what they need of it, put together by the {@link NodeAssembly}, and their gRPC
- * services. A layer that another one needs is the local form when it runs here and its gRPC client when it runs
- * elsewhere.
+ * The layers of one process, put together by the {@link NodeAssembly}, and their gRPC services. A layer calls another
+ * directly if that runs in this process, and otherwise through its gRPC client.
  */
 final class Layers {
     private static final Logger LOG = LoggerFactory.getLogger(Layers.class);
@@ -130,7 +129,7 @@ final class Layers {
         if (settings.runs(Service.REPLICATION)) {
             buildReplication();
         } else if (settings.remote().cluster().isPresent()) {
-            // Only to learn the users.
+            // This process follows the cluster only to learn the users and their roles.
             var _ = attach();
         }
         metrics.identify(this::clusterId);
@@ -165,7 +164,7 @@ final class Layers {
         return self;
     }
 
-    /** Empty until a layer of this process knows it. */
+    /** The id of the cluster; empty until a layer of this process knows it. */
     String clusterId() {
         return self.clusterId().isEmpty() && storage != null
                 ? storage.identity().clusterId()
@@ -183,12 +182,12 @@ final class Layers {
         ports.security().follow(members);
     }
 
-    /** Begins to work, once other nodes can call. */
+    /** Starts the work of the layers. Call it when other nodes can reach this one. */
     void start() {
         assembly.start();
     }
 
-    /** A pod runs all layers. */
+    /** Gives the layers to the supervisor of a pod, whose process always runs all layers. */
     void startSupervisor(PodSupervisor pod) {
         pod.start(
                 Objects.requireNonNull(cluster),
@@ -196,7 +195,7 @@ final class Layers {
                 Objects.requireNonNull(replication).admin());
     }
 
-    /** Of a process with all layers: see {@link Node#isReadyWith}. */
+    /** See {@link Node#isReadyWith}. Only for a process with all layers. */
     CompletionStage<Boolean> isReadyWith(Set<String> members) {
         return Objects.requireNonNull(storage)
                 .call(new Requests.Describe())
@@ -211,27 +210,26 @@ final class Layers {
                                                 .isPresent()));
     }
 
-    /** The services to offer. */
     List<LayerService> services() {
         return services;
     }
 
-    /** With all its wrappers. Of a process with the replication layer. */
+    /** The client API with all its wrappers. Only for a process with the replication layer. */
     ClientApi clientApi() {
         return Objects.requireNonNull(clientApi);
     }
 
-    /** Of a process with the replication layer. */
+    /** Only for a process with the replication layer. */
     Bus bus() {
         return Objects.requireNonNull(bus);
     }
 
-    /** Of a process with the replication layer. It takes programs only once it has a host. */
+    /** Only for a process with the replication layer. The service takes programs only once it has a host. */
     ProgramGrpcService programService() {
         return Objects.requireNonNull(programService);
     }
 
-    /** Of a process with the replication layer. */
+    /** Only for a process with the replication layer. */
     TransferGrpcService transferService() {
         return Objects.requireNonNull(transferService);
     }
@@ -240,7 +238,7 @@ final class Layers {
         return channels;
     }
 
-    /** Of a process with the replication layer. */
+    /** Only for a process with the replication layer. */
     Cluster members() {
         return Objects.requireNonNull(followed);
     }
@@ -374,7 +372,7 @@ final class Layers {
         offer(programService, this::self);
     }
 
-    /** Also without the Redis port: keys expire here that clients of other nodes want to hear of. */
+    /** A node without the Redis port needs the bus too: clients of other nodes want to hear of keys expiring here. */
     private void buildBus(Cluster members, LocalReplication local) {
         Bus own = new Bus(
                 new BusPorts(settings.name(), ports.clock(), ports.watches(), channels::replication),

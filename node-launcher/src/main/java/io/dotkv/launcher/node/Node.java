@@ -118,7 +118,7 @@ final class Node {
         settings.live().logs().format().install(settings.name().name());
         LogQueue log = LogQueue.install();
         try (Signals signals = new Signals()) {
-            // Tools send it to have files read again, and a service manager would not restart a node that it stopped.
+            // Tools send SIGHUP to have files read again. A service manager would not restart a node that ends on it.
             signals.on(Signal.HUP, () -> LOG.info("node {} ignores SIGHUP; SIGTERM stops it", settings.name()));
             return run(settings, pod, log);
         } finally {
@@ -215,14 +215,15 @@ final class Node {
         return "Is it an address of this machine, and may this user take the port? Choose another";
     }
 
-    /** The opening of a durable engine can be cut short. One in memory has to save what it has loaded. */
+    /** A shutdown may cut the opening of a durable engine short. An engine in memory has to save what it has loaded. */
     private static void endOfProcess(NodeSettings settings, CompletableFuture<Optional<Node>> built, LogQueue log) {
         Optional<Node> node = settings.storage().engine().isDurable() ? built.getNow(Optional.empty()) : built.join();
         node.ifPresent(running -> running.stopAndHalt(log));
     }
 
     /**
-     * The exit code of a process that a signal ends is the signal's; one that stopped as it was told to ends with 0.
+     * The exit code of a process that a signal ends would be that of the signal. The halt gives a node that has stopped
+     * in order the code 0.
      */
     private void stopAndHalt(LogQueue log) {
         pod.ifPresent(PodSupervisor::awaitStop);
@@ -284,12 +285,12 @@ final class Node {
         return redis.map(RedisServices::port).orElse(0);
     }
 
-    /** The port on which it listens, once it has started. */
+    /** The gRPC port, once the node has started. */
     int port() {
         return server.port();
     }
 
-    /** Whether it serves and coordinates writes, all its replicas vote, and it knows that these members are alive. */
+    /** Whether the node serves and coordinates writes, all its replicas vote, and it sees these members alive. */
     CompletionStage<Boolean> isReadyWith(Set<String> members) {
         return isServing() ? layers.isReadyWith(members) : CompletableFuture.completedStage(false);
     }
@@ -369,7 +370,7 @@ final class Node {
         ended.countDown();
     }
 
-    /** A disk that fails at the end is one more reason to say so, and none to leave the rest open. */
+    /** Closes the layers. A failure of the disk is logged and not thrown, so that the caller closes the rest. */
     private void close() {
         try {
             layers.close();

@@ -164,7 +164,7 @@ final class RedisServices {
                 layers.bus());
     }
 
-    /** Elements return in the name of the node, so no roles are checked. */
+    /** The node itself pushes the elements of unconfirmed pops back, so no roles are checked. */
     private UnconfirmedPops unconfirmedPops(
             Layers layers, Ports ports, DatabaseSettings settings, Databases.Listeners listeners) {
         LocalReplication layer = Objects.requireNonNull(layers.replication());
@@ -189,7 +189,7 @@ final class RedisServices {
                         storage::databases, () -> storage.statistics().expiredRows(), evicted);
     }
 
-    /** What is true of a node in the words of Redis. */
+    /** The parameters of {@code CONFIG}, which describe this node in the terms of Redis. */
     private List<ConfigParameter> parameters(NodeFacts facts, KeyspaceEvents events) {
         boolean isDurable = facts.disk() != NodeFacts.Disk.NONE;
         boolean isSynced = facts.disk() == NodeFacts.Disk.SYNCED;
@@ -240,7 +240,7 @@ final class RedisServices {
                 new HostPort(address().host(), port()));
     }
 
-    /** On which it listens, once it has started. */
+    /** The number of the Redis port; 0 until the port has started. */
     int port() {
         SidePort open = listening;
         return open == null ? 0 : open.port();

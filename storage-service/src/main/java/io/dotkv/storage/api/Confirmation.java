@@ -5,7 +5,7 @@ package io.dotkv.storage.api;
  *
  * @param placement the placement number that the storage knows
  * @param fence a version of the agreed state that is not below the boot of any replica which has caught up from this
- *     one without the write. That replica may have confirmed the write before, and lost it
+ *     replica without the write. That replica may have confirmed the write before, and lost it
  */
 public record Confirmation(long placement, long fence) {
     /** The fence of a process that has no boot yet: it has forgotten who caught up from the process before it. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a command has done at the replica that ran it.
  *
- * @param delta its change, which is to be sent to the other replicas once it is durable there; null if it made none
+ * @param delta the change, to be sent to the other replicas once it is durable at this one; null if there is none
  * @param requestId to be sent with the change
  * @param fence as that of a {@link Confirmation}
  * @param undoBytes about how much memory the replica holds to undo the change

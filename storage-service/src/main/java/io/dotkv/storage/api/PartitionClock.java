@@ -18,7 +18,7 @@ import java.util.Optional;
  *     the random id of the start of its process
  * @param voting whether the replica takes part in quorums
  * @param promises what it has promised about retired actors, durably
- * @param unnamed those of its events whose names it does not know and wants to be told, so that they are sent once more
+ * @param unnamed the events whose write ids the replica does not know. Peers send these events once more
  * @param placement the placement number that it knows durably: it refuses requests made under an older one
  * @param resume where an interrupted full answer can continue
  * @param fence of a replica without a vote: the epoch of its boot. A donor first refuses all ballots from before
@@ -68,7 +68,7 @@ public record PartitionClock(
         this(partition, clock, replica, voting, promises, unnamed, placement, Optional.empty(), 0);
     }
 
-    /** The clock of a replica that knows the names of all its events. */
+    /** The clock of a replica that knows the write ids of all its events. */
     public PartitionClock(PartitionId partition, DotSet clock, String replica, boolean voting, List<Promise> promises) {
         this(partition, clock, replica, voting, promises, DotSet.EMPTY, 0);
     }
@@ -79,7 +79,7 @@ public record PartitionClock(
     }
 
     /**
-     * It takes no dot of the node's actors before this one that is not among the ends of the attempt to retire them.
+     * A replica's promise to take no dot of a node's earlier actors beyond the ends of one attempt to retire them.
      *
      * @param first the actor of the first boot that stays
      */

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of the storage layer. Each of the data path carries the placement number, the version of the layout that
- * it was made under, and a deadline in monotonic nanoseconds of this process.
+ * The requests of the storage layer. Each request of the data path carries its placement number, which is the version
+ * of the layout that it was made under, and a deadline in monotonic nanoseconds of this process.
  */
 public final class Requests {
     private Requests() {}
@@ -267,8 +267,8 @@ public final class Requests {
     }
 
     /**
-     * If no write is kept for another node, none with an event of these actors is taken any more. The answer is how
-     * many are kept, plus the number of partitions that the storage has yet to hand over.
+     * If the storage keeps no hints, it takes no hint with an event of these actors any more. The answer is how many
+     * hints are kept, plus the number of partitions that the storage has yet to hand over.
      *
      * @param first the actors are the earlier boots of its node
      */
@@ -291,7 +291,7 @@ public final class Requests {
      * requests, at least one, and comes when all that they have seen and done is durable. The others have not begun.
      *
      * @param id of the first request
-     * @param holder the transaction that takes the latches of the keys; 0 for none
+     * @param holder the transaction that acquires the latches of the keys; 0 for none
      * @param instantMillis the wall time at which the commands take place; 0 for the replica's present time
      * @param onStaged for a single command at a storage {@linkplain Storage#isInProcess in this process}: is told of
      *     its change before the answer, if other replicas may have that change before it is durable here
@@ -353,9 +353,9 @@ public final class Requests {
             UNDOABLE
         }
 
-        /** What the coordinator knows or allows beyond the usual. */
+        /** What the coordinator knows or allows for one call. */
         public enum Option {
-            /** The replica runs the commands although it may lack elements of their keys. No other has done better. */
+            /** The replica runs the commands even if it may lack elements of their keys. No replica did better. */
             ACCEPTS_LAG,
             /** The commands need only see the writes of the replica's own region. */
             LOCAL,
@@ -423,15 +423,13 @@ public final class Requests {
     /** A step of the protocol for strict keys. */
     public record Paxos(PaxosCall call) implements StorageCall<PaxosReply> {}
 
-    /**
-     * Takes some of the rows of strict keys in which something expires, or which can go. Those that stay come again.
-     */
+    /** Takes some rows of strict keys in which something expires, or which can go. A row that stays is listed again. */
     public record DueGroups() implements StorageCall<List<Key>> {}
 
     /** Asks for the durable clocks of these partitions, or of all held ones when none are named. */
     public record Clocks(Set<PartitionId> partitions) implements StorageCall<List<PartitionClock>> {}
 
-    /** Takes one message of a pull from another replica. The answer is the number of news. */
+    /** Takes one message of a pull from another replica. The answer is the number of new events. */
     public record Absorb(PullMessage message) implements StorageCall<Integer> {}
 
     /** Asks for the keys whose rows are known to be damaged and wait to be replaced, a thousand at most. */

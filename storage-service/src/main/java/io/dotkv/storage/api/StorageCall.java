@@ -3,7 +3,7 @@ package io.dotkv.storage.api;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A call to a {@link Storage} that has one answer. {@link Requests} and {@link HomeCall} have all of them.
+ * A call to a {@link Storage} that has one answer. {@link Requests} and {@link HomeCall} have all such calls.
  *
  * @param <R> what it answers when it is done
  */

@@ -23,21 +23,20 @@ import org.jspecify.annotations.Nullable;
  * write.
  */
 public record WriteId(long firstHalf, long secondHalf) {
-    /** Travels in place of the request id of a write that nobody retries. An empty id would make its delta a repair. */
+    /** Is sent in place of the request id of a write that nobody retries. An empty id would make its delta a repair. */
     public static final String WITHOUT_NAME = "\0";
 
-    /** How many bytes its encoding has. */
     public static final int BYTES = 16;
 
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle CHARS = MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /** What travels with the delta of a write that has this request id, which is empty if it has none. */
+    /** The request id to send with the delta of a write. The argument is empty for a write without an id. */
     public static String toSend(String requestId) {
         return requestId.isEmpty() ? WITHOUT_NAME : requestId;
     }
 
-    /** The name of a request for a key, or null when the request has no id: it is then never a retry. */
+    /** The write id of a request for a key, or null when the request has no id: such a request is never a retry. */
     public static @Nullable WriteId of(String requestId, Key key) {
         if (requestId.isEmpty()) {
             return null;
@@ -53,15 +52,16 @@ public record WriteId(long firstHalf, long secondHalf) {
 
     /**
      * The request id for an element row or a control row of a write. Only attempts that write the same paths share it.
-     *  Empty for an empty id.
+     * Empty for an empty id.
      */
     public static String ofShape(String requestId, Delta delta) {
         return ofShape(requestId, delta, delta.events());
     }
 
     /**
-     * The name of what a write does to an element row or a control row. An addition first removes the deleted leaves
-     * that its replica still has. That is left out of its name, so that all its attempts share one.
+     * The write id of what a write does to an element row or a control row. An addition first removes the deleted
+     * leaves that its replica still has. That removal is left out of the hash, so that all attempts have the same write
+     * id.
      */
     public static @Nullable WriteId ofPart(String requestId, Delta part) {
         AttemptFacts facts = part.attempt();
@@ -101,7 +101,7 @@ public record WriteId(long firstHalf, long secondHalf) {
         return new WriteId(Long.reverseBytes(hash.first()), Long.reverseBytes(hash.second()));
     }
 
-    /** Of so many bytes at least. */
+    /** Decodes the first {@link #BYTES} bytes. */
     public static WriteId decode(byte[] encoded) {
         ByteBuffer halves = ByteBuffer.wrap(encoded);
         return new WriteId(halves.getLong(), halves.getLong());

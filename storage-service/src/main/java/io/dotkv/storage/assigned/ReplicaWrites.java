@@ -33,14 +33,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the requests with which other replicas change those of this node. Each is checked, queued at the shard of its
- * replica, and checked again when it runs. Any thread; never blocks.
+ * Handles the requests with which other replicas change the replicas of this node. Each is checked, queued at the shard
+ * of its replica, and checked again when it runs. Any thread; never blocks.
  */
 public final class ReplicaWrites {
     /** About what a message of a pull holds besides its deltas. */
     private static final long MESSAGE_BYTES = 1000;
 
-    /** A call ends before its caller gives up. If that sends the message again, it continues where it ended. */
+    /** A call ends before its caller gives up. If the caller sends the message again, the work continues. */
     private static final long MESSAGE_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     /** A call that ends after fewer parts has spent its time waiting, and not on many rows. */
@@ -148,7 +148,7 @@ public final class ReplicaWrites {
                         && replica.maintenance().peers().isFar(event.actor().node()));
     }
 
-    /** Stages a delta; the replica that has taken it. */
+    /** Stages a delta, and returns the replica that has taken it. */
     public static Outcome<Replica> apply(StorageState.Found found, Requests.Apply request) throws DamagedRowException {
         Delta delta = request.delta();
         Refusal refusal = refusal(found, delta, request.placement(), request.deadlineNanos());
@@ -231,7 +231,7 @@ public final class ReplicaWrites {
                     .thenAccept(this::taken);
         }
 
-        /** What a message has to wait for. One with a whole range also changes the rows that it does not name. */
+        /** What a message has to wait for. A message with a whole range also changes rows that it does not list. */
         private @Nullable Blocker blockerOf(StorageState.Lookup lookup, PullMessage message) {
             if (!(lookup instanceof StorageState.Found found)
                     || !found.replica().rollbackLog().hasOpenPrograms()
@@ -264,7 +264,7 @@ public final class ReplicaWrites {
         }
     }
 
-    /** Whether a message names events of this very process that it never issued: it was made up, or is of another's. */
+    /** Whether a message names events of this very process that it never issued, and so cannot be trusted. */
     private static boolean namesOwnFuture(PullMessage message, StorageState.Found found) {
         return switch (message) {
             case PullMessage.Rows rows ->
@@ -348,7 +348,7 @@ public final class ReplicaWrites {
         return submit(lookup, queue, sizeBytes, false, change);
     }
 
-    /** @param isCopied whether a replica without a vote gets it once more from others if it is lost */
+    /** @param isCopied whether a replica without a vote would pull the change again if it is lost */
     private <T> CompletionStage<Outcome<T>> submit(
             StorageState.Lookup lookup,
             BiConsumer<Shard, ShardCall<T>> queue,

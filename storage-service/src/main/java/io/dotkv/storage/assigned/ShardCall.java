@@ -34,9 +34,8 @@ public final class ShardCall<T> implements Task {
 
     private record Wait(Supplier<@Nullable Blocker> blocker, Shard shard, long deadlineNanos) {}
 
-    /** What is done. */
     public interface Body<T> {
-        /** Does it on the shard's thread; the answer, or why nothing was done. */
+        /** Does the work on the shard's thread. Returns the answer, or why nothing was done. */
         Outcome<T> run() throws DamagedRowException;
     }
 
@@ -64,14 +63,14 @@ public final class ShardCall<T> implements Task {
         return new ShardCall<>(state, null, 0, body, key -> {});
     }
 
-    /** The same for a change that others still have if it is lost. */
+    /** Lets the change do without a sync if it is repeatable: other replicas still have it if it is lost. */
     public ShardCall<T> withoutSync(boolean isRepeatable) {
         needsSync = !isRepeatable;
         return this;
     }
 
     /**
-     * The same with an answer before the change is durable.
+     * Makes this call answer before the change is durable.
      *
      * @param written is completed when a change that was staged is durable, or has failed
      */
@@ -80,7 +79,7 @@ public final class ShardCall<T> implements Task {
         return this;
     }
 
-    /** The same for a call that is answered only when all earlier tasks of the shard are durable. */
+    /** Makes this call answer only when all earlier tasks of the shard are durable. */
     public ShardCall<T> overtakingNothing() {
         mayOvertake = false;
         return this;
@@ -107,7 +106,7 @@ public final class ShardCall<T> implements Task {
         return blocker != null;
     }
 
-    /** The same for a write that other replicas may acknowledge first. */
+    /** Announces the key to readers of the shard, because other replicas may acknowledge the write first. */
     ShardCall<T> announcing(Key key) {
         announcedKey = key;
         return this;
@@ -139,7 +138,7 @@ public final class ShardCall<T> implements Task {
         return answer;
     }
 
-    /** The same for a change of so many element rows. */
+    /** Marks this call as long if it changes many element rows. */
     ShardCall<T> ofElements(int count) {
         isLong = count >= MANY_ELEMENTS;
         return this;
@@ -181,7 +180,7 @@ public final class ShardCall<T> implements Task {
         }
     }
 
-    /** What could be taken is staged all the same. */
+    /** Refuses the call, but returns the replica, because the changes before the damage stay staged. */
     private @Nullable Replica damaged(Exception damage) {
         answer.complete(Outcome.refused(state.damaged(damage)));
         return replica;

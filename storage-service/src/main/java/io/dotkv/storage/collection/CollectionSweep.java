@@ -45,11 +45,11 @@ import java.util.function.Predicate;
  *   <li>The head of a string whose header is gone becomes a clear mark.
  * </ol>
  *
- * <p>The node that wrote a leaf acts on it. The others begin a minute later, in case it is gone. They leave the
- * rows to it for as long as it is at work, since their events would only repeat its own.
+ * <p>The node that wrote a leaf acts on that leaf. The other nodes begin a minute later, in case the writer is gone.
+ * They leave the rows to the writer while it is at work, since their events would only repeat the writer's.
  *
- * <p>Peers get the events by pulls. While one lacks more of them than the log is sure to keep, the sweep takes only one
- * step a second.
+ * <p>Peers get the events by pulls. While a peer lacks more events than the log is sure to keep, the sweep takes only
+ * one step a second.
  */
 public final class CollectionSweep {
 
@@ -74,7 +74,7 @@ public final class CollectionSweep {
 
     private final CollectionPorts ports;
 
-    /** The events by which it has deleted rows, as far as the log has them. */
+    /** The events by which this sweep has deleted rows, as far as the log has them. */
     private DotSet issued = DotSet.EMPTY;
 
     private long steppedMillis;
@@ -87,7 +87,7 @@ public final class CollectionSweep {
     public record Turn(Actor own, long nowMillis, long passedMillis, int limit, Consumer<Key> onDamage) {}
 
     /**
-     * @param rows how many it has looked at
+     * @param rows how many rows the step has looked at
      * @param againMillis when to go on; 0 if nothing is left
      */
     public record Progress(int rows, long againMillis) {}
@@ -126,7 +126,7 @@ public final class CollectionSweep {
         return new Progress(0, areMarksDone ? 0 : turn.nowMillis + pauseMillis(control));
     }
 
-    /** Returns whether the deadline may count. Concurrent commands can leave another one than the key's expiry. */
+    /** Returns whether the deadline may count. After concurrent commands it can differ from the key's expiry. */
     private boolean mendDeadline(ElementIndex index, Row control, boolean isFirstLook, Turn turn)
             throws DamagedRowException {
         List<Leaf> heads = LargeCollections.decidingHeads(
@@ -143,8 +143,8 @@ public final class CollectionSweep {
     }
 
     /**
-     * Deletes the elements of the heads that are about to leave the row of a key, unless a deadline will. They would
-     * get a new head otherwise. The pages of a string are to get one, since its header may live on.
+     * Deletes the elements of the heads that are about to leave the row of a key, unless a deadline will. The elements
+     * would get a new head otherwise. The pages of a string must get a new head, since its header may live on.
      */
     public void clearEnded(Key key, Row row, List<Leaf> ended, Turn turn) throws DamagedRowException {
         if (!LargeCollections.hasHead(row)) {

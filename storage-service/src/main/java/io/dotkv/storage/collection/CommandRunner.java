@@ -112,7 +112,7 @@ public final class CommandRunner {
         return ports.rows().staging().keys().contains(key);
     }
 
-    /** The next command belongs to a program. What earlier changes call for is staged before, and is no part of it. */
+    /** The next command belongs to a program. Cancels that earlier changes need are staged first, outside of it. */
     public void beginUndoable(RollbackLog.Writer program, Actor own) {
         sweep.cancelClearedShares(own);
         ports.rows().staging().rollbackLog().beginWrite(program);
@@ -182,7 +182,7 @@ public final class CommandRunner {
         return LongStream.concat(ofKey, ofFields).anyMatch(millis -> millis != 0 && millis < safeMillis);
     }
 
-    /** A verb stages nothing. So its defect ends the command, and not the shard. */
+    /** A verb stages nothing. So a bug in a verb fails only the command, and does not stop the shard. */
     private static Reply replyOf(Command command, Slot slot) {
         try {
             return command.run(slot);
@@ -226,7 +226,7 @@ public final class CommandRunner {
         return row;
     }
 
-    /** Events of other regions are always on their way, so a local command does not wait for those. */
+    /** Events of other regions are always on their way, so a local command does not wait for such events. */
     private boolean lacksEvents(DotSet wanted, boolean isLocal) {
         DotSet clock = ports.rows().clock();
         if (clock.containsAll(wanted)) {
@@ -279,7 +279,7 @@ public final class CommandRunner {
         private final StoredKey state;
         private final Edit edit;
         private final Attempt attempt;
-        /** Trims and consumers write small records. They go on in a full storage, which they help to empty. */
+        /** Trims and consumers of a stream write small records. They go on in a full storage, which they help empty. */
         private final boolean drainsStream;
 
         private String requestId;
@@ -329,7 +329,7 @@ public final class CommandRunner {
             return ports.indexes().of(new ElementRows(key, kind)).hasOnlyExpired(attempt.nowMillis);
         }
 
-        /** The short path of a string that replaces a plain row. Null if the edit is none. */
+        /** The short path of a string that replaces a plain row. Null for any other edit. */
         private @Nullable Delta plainPut() {
             Bytes value = edit.string();
             if (value == null
@@ -385,7 +385,7 @@ public final class CommandRunner {
             return write.stageInline(delta, requestId);
         }
 
-        /** A folder of format 5 has such a write under another name, and may have the first attempt of a retry. */
+        /** A folder of format 5 has such a write under another write id, and may have the first attempt of a retry. */
         private void requireNoAttemptOfFormat5(Delta delta) {
             if (attempt.mode.mayBeRetry()) {
                 requireUnknown(WriteId.ofShape(requestId, delta), key, attempt);

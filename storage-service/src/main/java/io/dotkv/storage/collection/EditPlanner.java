@@ -74,7 +74,7 @@ final class EditPlanner {
                                 && !leaf.isExpiredAt(state.nowMillis()));
     }
 
-    /** The role of a leaf that sets it. */
+    /** The role of a leaf that sets the expiry. */
     private ExpiryRole setting() {
         return keeping.isOwn() ? keeping : ExpiryRole.SETS;
     }
@@ -226,7 +226,7 @@ final class EditPlanner {
 
     /**
      * In the row of the key, the expiry of a leaf is that of the key, so a field with its own cannot be there. Records
-     * of a stream would stay there for good, and be written again with each head.
+     * of a stream would stay there for ever, and be written again with each head.
      */
     private boolean needsRows(Kind kind) {
         return kind == Kind.STREAM

@@ -145,8 +145,8 @@ final class ElementIndex {
     }
 
     /**
-     * Whether a clock without gaps has the whole of each write that made an element. A write changes the row of its key
-     * last, so the next event of its actor must be there.
+     * Whether a clock without gaps has all events of each write that made an element. A write changes the row of its
+     * key last, so the next event of its actor must be there.
      */
     boolean hasWholeWrites(DotSet clock) {
         return header.highest.actors().stream()

@@ -38,9 +38,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One write of a key, which may change the rows of its large collections. All rows are read while it is put together,
- * so that {@link #stage} cannot fail halfway. That stages control rows, then element rows, then the row of the key: the
- * clock in a head so has all that the write has done.
+ * One write of a key, which may change the rows of its large collections. All rows are read while the write is put
+ * together, so that {@link #stage} cannot fail halfway. Control rows are staged first, then element rows, then the row
+ * of the key, so that the clock in a head has all that the write has done.
  */
 final class KeyWrite {
 
@@ -60,7 +60,7 @@ final class KeyWrite {
         final Part control;
         boolean isCleared;
 
-        /** The leaves that it deletes, if these need not be all. */
+        /** The dots of the element leaves that the write deletes, if it may spare others. */
         @Nullable
         DotSet moved;
 
@@ -85,7 +85,7 @@ final class KeyWrite {
     private Function<Key, @Nullable Row> known = _ -> null;
     private boolean replacesAll;
 
-    /** The leaves of an earlier life of the key, which it removes besides. */
+    /** The leaves of an earlier life of the key, which the write also removes. */
     private DotSet ended = DotSet.EMPTY;
 
     KeyWrite(CollectionPorts ports, Writer writer, Key key, Row row) {
@@ -157,7 +157,7 @@ final class KeyWrite {
      * after all other changes.
      *
      * @param isAbsent whether the key had no value. An expiry that is still to come is then of an earlier life too
-     * @throws NotServedException if the writer doubts the end of a leaf that it would not replace anyway
+     * @throws NotServedException if the writer may lack a later expiry of a leaf that it would not replace anyway
      */
     void deleteEnded(boolean isAbsent) {
         List<Leaf> going = new ArrayList<>(0);
@@ -196,12 +196,12 @@ final class KeyWrite {
         }
     }
 
-    /** The dot that it will take first. */
+    /** The first dot that this write will take. */
     Dot firstEvent() {
         return ports.rows().next(writer.own);
     }
 
-    /** Names this write. It is newer than the leaves in the row of the key. */
+    /** The stamp of this write, which is newer than the leaves in the row of the key. */
     WriteStamp stamp() {
         return new WriteStamp(timeOf(main), writer.own);
     }
@@ -245,9 +245,9 @@ final class KeyWrite {
     }
 
     /**
-     * A collection whose time has passed is deleted first.
+     * Adds a collection to those that the write changes. An expired collection is deleted first.
      *
-     * @throws NotServedException if the writer doubts that time
+     * @throws NotServedException if the writer may lack a later expiry of the collection
      */
     private Touched touch(Kind kind) {
         return touched.computeIfAbsent(kind, _ -> {
@@ -277,7 +277,7 @@ final class KeyWrite {
         });
     }
 
-    /** Whether it changes the row of the key alone. */
+    /** Whether the write changes only the row of the key. */
     boolean isInline() {
         return touched.isEmpty();
     }
@@ -294,7 +294,7 @@ final class KeyWrite {
         return delta(main, requestId);
     }
 
-    /** @param requestId names it for retries; empty for no name */
+    /** @param requestId identifies the write for retries; empty if the write gets no write id */
     Delta stage(String requestId) {
         List<Delta> parts = new ArrayList<>();
         for (Touched collection : touched.values()) {
@@ -336,8 +336,8 @@ final class KeyWrite {
     }
 
     /**
-     * A replica that lacks what a head's writer had may lack elements, so it leaves a head. Returns whether one is
-     * left.
+     * Writes or removes the head, and returns whether a head is left. A replica that lacks events of a head's writer
+     * may lack elements, so it leaves a head.
      */
     private boolean editHead(Touched collection) {
         Kind kind = collection.index.keys().kind();
@@ -381,9 +381,9 @@ final class KeyWrite {
     }
 
     /**
-     * What follows the facts depends on the replica, and must not make two attempts of one write unlike.
+     * The delta of one row. Removals that depend on the replica come after the facts, so all attempts stay alike.
      *
-     * @param requestId empty if the write has no name, and so needs no facts
+     * @param requestId empty if the write has no write id, and so needs no facts
      */
     private Delta delta(Part part, String requestId) {
         Draft draft = checkedDraft(part);

@@ -109,7 +109,7 @@ public final class LargeUpdates {
         if (place != ElementPlace.ROW) {
             write.inline().apply(step, expiresMillis);
         }
-        // Asked in any case, because it makes the write renew the head.
+        // This is asked in any case, because the call makes the write renew the head.
         boolean hasRow = write.hasRow(kind, name);
         if (place == ElementPlace.ROW || (place == ElementPlace.BOTH && hasRow)) {
             write.element(kind, name).apply(step, expiresMillis);

@@ -95,9 +95,10 @@ public final class StoredKey implements KeyState, AutoCloseable {
     }
 
     /**
-     * The pages of such a string.
+     * The pages of a string that is stored in pages.
      *
-     * @throws NotServedException while pages that it has had from the start are on their way, also from another region
+     * @throws NotServedException while pages that the string has had from the start are on their way, also from another
+     *     region
      */
     StoredPages pages() {
         PagedString string = Objects.requireNonNull(paged());
@@ -256,7 +257,7 @@ public final class StoredKey implements KeyState, AutoCloseable {
                 live().stream().filter(Cancels::isShare).toList());
     }
 
-    /** A change writes or removes a leaf, or renews one. That of an element row writes the head. */
+    /** Each change writes, removes or renews a leaf of the key's row. A change of an element row writes the head. */
     @Override
     public Bytes version() {
         return kind() == null ? Bytes.EMPTY : Victims.versionOf(live());

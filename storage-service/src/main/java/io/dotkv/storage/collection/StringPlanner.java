@@ -12,8 +12,8 @@ import io.dotkv.kernel.types.WriteStamp;
 /**
  * Decides how the change of a string is stored: as a whole value, as pages in the header, or as pages in element rows.
  *
- * <p>Changes of bits go to pages at any length, so that they merge. Changes of bytes do when the string is long. A key
- * with a history keeps its string in one row as long as it can, because the history has only whole rows.
+ * <p>Changes of bits go to pages at any length, so that they merge. Changes of bytes go to pages when the string is
+ * long. A key with a history keeps its string in one row as long as it can, because the history has only whole rows.
  */
 final class StringPlanner {
     /** Up to this length, a change of bytes writes a whole value again. */
@@ -43,7 +43,7 @@ final class StringPlanner {
             // An increment cannot add to pages.
             edit.putString(result);
         } else if (edit.expiry().isPresent() && !edit.clears() && state.paged() != null) {
-            // A new expiry writes the head. That of a replica which lacks pages would no longer name them.
+            // A new expiry writes the head. A replica that lacks pages must refuse, or its head would omit them.
             var _ = state.pages();
         }
     }

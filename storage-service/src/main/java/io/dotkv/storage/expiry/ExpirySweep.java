@@ -113,7 +113,7 @@ public final class ExpirySweep {
      */
     public int sweep(Actor own, long nowMillis, Passed passed, int limit, Consumer<Key> onDamage) {
         long passedMillis = passed.insideMillis();
-        // While more rows expire, their writes cause compactions. After the last ones nothing else would.
+        // While more rows expire, their writes cause compactions. After the last rows, nothing else would.
         if (removed >= MANY_ROWS && index.isEmpty()) {
             removed = 0;
             reclaim.run();
@@ -122,7 +122,7 @@ public final class ExpirySweep {
         try {
             marks = index.take(passedMillis, limit);
         } catch (DamagedDataException e) {
-            // The engine has noted it, and is rebuilt at the next start.
+            // The engine has noted the damage, and is rebuilt at the next start.
             return 0;
         }
         // A mark can be made for a time that is long past, but it cannot have been due before it was made.
@@ -211,14 +211,14 @@ public final class ExpirySweep {
         return stillDueMillis != 0 && stillDueMillis <= passedMillis ? later(stillDueMillis, passedMillis) : 0;
     }
 
-    /** Returns the row afterwards. What waits for a peer stays in it. */
+    /** Returns the row afterwards. Leaves that wait for a peer stay in the row. */
     private Row removeDue(Key key, Row row, CollectionSweep.Turn turn) throws DamagedRowException {
         long endMillis = turn.passedMillis() - ExpiryIndex.GRACE_MILLIS;
         DueLeaves due = new DueLeaves(row);
         List<Leaf> remaining = due.remainingAt(endMillis, this::isOver);
         boolean needsEvent = due.needsEvent(remaining, endMillis);
         Leaf setter = KeyExpiry.setterIn(row.leaves());
-        // A peer that has not heard of the expiry would go on with the key, and that would then never end.
+        // A peer that has not heard of the expiry would go on with the key, which would then never end.
         if (setter != null
                 && (needsEvent || Marks.isExpiry(setter))
                 && !remaining.contains(setter)
@@ -252,8 +252,8 @@ public final class ExpirySweep {
     }
 
     /**
-     * When to look again at what waits for other replicas. The longer it has waited, the longer is the pause. A wall
-     * clock can jump, so the wait counts only as far as one of them has been silent.
+     * When to look again at a row that waits for other replicas. The pause grows with the wait. A wall clock can jump,
+     * so the wait counts only as far as a peer has been silent.
      */
     private long later(long dueMillis, long passedMillis) {
         long waitedMillis = Math.min(passedMillis - dueMillis, peers.silenceMillis());

@@ -57,8 +57,8 @@ import java.util.function.Function;
  * {@code OVERLOADED}, {@code EXPIRED}) when it was never given to the stream, and unknown when it was. Calls end within
  * their deadline and a short grace.
  *
- * <p>Any thread may call. Answers arrive on a thread of the transport or of the scheduler. The channel stays its
- * owner's, who closes it after this.
+ * <p>Any thread may call. Answers arrive on a thread of the transport or of the scheduler. The owner of the channel
+ * closes it, after closing this storage.
  */
 public final class RemoteStorage implements Storage {
     private final String peer;
@@ -76,7 +76,7 @@ public final class RemoteStorage implements Storage {
         this(peer, ExchangeRoutes.of(channel, ports), settings);
     }
 
-    /** The same with a stream on each of several connections. */
+    /** Begins to connect, with a stream on each of several connections. */
     public RemoteStorage(String peer, ExchangeRoutes routes, ExchangeSettings settings) {
         this.peer = peer;
         this.ports = routes.connections().getFirst().ports();
@@ -268,7 +268,7 @@ public final class RemoteStorage implements Storage {
                 failure -> StorageStatus.outcome(failure, peer, readOnly));
     }
 
-    /** What is left until its deadline, if it has one; at least a little, since a call with less is none. */
+    /** The time left until the deadline of a call, if it has one. It is at least 1 ms, so that the call is made. */
     private long timeoutNanos(StorageCall<?> call) {
         return call instanceof StorageCall.Timed<?> timed
                 ? Math.max(1_000_000, leftNanos(timed.deadlineNanos()))

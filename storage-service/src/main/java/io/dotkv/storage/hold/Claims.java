@@ -152,7 +152,7 @@ public final class Claims {
         }
     }
 
-    /** Ends the claims whose time has passed, and wakes all waiting tasks, so that those see their own deadlines. */
+    /** Ends the claims whose time has passed, and wakes all waiting tasks, so that each sees its own deadline. */
     void endDue(long nowNanos) {
         end(held -> nowNanos - held.untilNanos >= 0);
     }

@@ -116,8 +116,8 @@ public final class Holders {
     }
 
     /**
-     * Takes the latch of a command's key if the command has a holder, and tells what the command has to wait for; null
-     * if it may run. On the thread of the shard.
+     * Acquires the latch of a command's key if the command has a holder, and tells what the command has to wait for;
+     * null if it may run. On the thread of the shard.
      *
      * @param holder 0 outside of scripts and transactions
      * @param isUndoable whether the command is a write of an atomic program
@@ -157,8 +157,8 @@ public final class Holders {
     }
 
     /**
-     * A number for a reader that takes no lock. If it is another after the read than before, the row may show what a
-     * holder has hidden from this access, although that holder has gone again.
+     * A number for a reader that takes no lock. If the number changes during the read, the row may show what a holder
+     * has hidden from this access, although that holder has gone again.
      */
     public long version(Holds holds, Access access) {
         long undone = programs.undone();

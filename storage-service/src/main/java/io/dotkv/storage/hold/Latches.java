@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a replica that transactions hold, and the commands that wait for them. They are only in memory. A latch
- * ends when its holder releases it, or has not touched it for {@value Requests.Execute#LATCH_MILLIS} ms.
+ * The keys of a replica that transactions hold, and the commands that wait for them. Latches are only in memory. A
+ * latch ends when its holder releases it, or has not touched it for {@value Requests.Execute#LATCH_MILLIS} ms.
  *
  * <p>Any thread.
  */
@@ -57,7 +57,7 @@ public final class Latches {
     private volatile long taken;
     private final AtomicInteger waiters = new AtomicInteger();
 
-    /** How many latches were taken so far. */
+    /** How many latches were acquired so far. */
     long taken() {
         return taken;
     }
@@ -72,7 +72,7 @@ public final class Latches {
         }
     }
 
-    /** Takes or renews the latch of a key. Returns false if another holder has it. */
+    /** Acquires or renews the latch of a key. Returns false if another holder has it. */
     public synchronized boolean take(Key key, long holder, long nowNanos) {
         Latch latch = held.get(key);
         if (latch == null) {
@@ -110,13 +110,12 @@ public final class Latches {
         }
     }
 
-    /** Whether any key is held. */
     boolean isAnyHeld() {
         return isAnyHeld;
     }
 
     /**
-     * The latch of a key as a write of another region waits for it; null unless its holder has used the key. Such a
+     * What a write of another region waits for on a key; null unless the holder of the latch has used the key. Such a
      * write is woken before all commands.
      */
     @Nullable
@@ -160,7 +159,7 @@ public final class Latches {
         return waiters.get() > 0;
     }
 
-    /** The latch of a key as commands wait for it. They are woken at the next {@link #endDue} at the latest. */
+    /** What commands wait for on a latched key. They are woken at the next {@link #endDue} at the latest. */
     public Blocker blocker(Key key) {
         return new Blocker() {
             @Override
@@ -201,7 +200,7 @@ public final class Latches {
         woken.forEach(Runnable::run);
     }
 
-    /** Ends the latches whose time has passed, and wakes all waiting tasks, so that those see their own deadlines. */
+    /** Ends the latches whose time has passed, and wakes all waiting tasks, so that each sees its own deadline. */
     void endDue(long nowNanos) {
         end(latch -> nowNanos - latch.untilNanos >= 0);
     }

@@ -62,8 +62,8 @@ import java.util.function.Supplier;
  * The local storage layer. Shards write the replicas, and any thread can read them.
  *
  * <p>Reads of what is in memory are answered on the caller's thread and never wait behind writes; what is on the disk
- * is read by a few readers. Writes wait in the bounded queue of their shard. Who shards and readers are is the
- * {@link Workers}' affair.
+ * is read by a few readers. Writes wait in the bounded queue of their shard. The {@link Workers} provide the threads of
+ * shards and readers.
  */
 public final class LocalStorage implements Storage {
     private static final int DAMAGED_AT_ONCE = 1_000;
@@ -219,7 +219,7 @@ public final class LocalStorage implements Storage {
         });
     }
 
-    /** The node that it works for; unknown before its first assignment, and the same ever after. */
+    /** The node that this storage works for. It is unknown before the first assignment, and never changes later. */
     public NodeIdentity identity() {
         StorageState state = assigned.state();
         return state == null
@@ -334,7 +334,7 @@ public final class LocalStorage implements Storage {
                 StorageDescriber.health(quarantine, engine, loss.sentence()))));
     }
 
-    /** Refused until the storage has its assignment. */
+    /** An overview of the replicas. It is refused until the storage has its assignment. */
     public CompletionStage<Outcome<StorageOverview>> overview(boolean withSizes) {
         return byReader(state -> Outcome.done(StorageDescriber.overview(
                 state, engine, withSizes, environment.clock().monotonicNanos())));

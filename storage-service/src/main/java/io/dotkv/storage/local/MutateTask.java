@@ -49,10 +49,10 @@ final class MutateTask implements Task {
     private @Nullable StampedWrite stamped;
 
     /**
-     * Whether the event goes out only when it is durable. That of an earlier try does, since it goes with its whole
-     * row. And an addition does: its share holds the additions before it, whose names would be lost in a crash, so that
-     * their retries would count twice. So does a put or delete that carries other leaves, which may be such shares. A
-     * restored row does, so that no replica has it unless this one refuses a second try.
+     * Whether the event is sent only when it is durable. That holds for a repeated attempt, which carries its whole
+     * row. It holds for an addition, and for a put or delete that carries other leaves: a share holds earlier
+     * additions, whose write ids a crash would lose, so that their retries would count twice. And it holds for a
+     * restored row, so that no replica has the row unless this replica refuses a second attempt.
      */
     private boolean durableFirst;
 
@@ -213,7 +213,7 @@ final class MutateTask implements Task {
 
     /** Why the write cannot run for the first time; null if it can. */
     private @Nullable Refusal checkContent() throws DamagedRowException {
-        // Without a context it replaces what is there, and cannot add to it.
+        // A put without a context replaces all values, so it cannot add a sibling.
         if (request.payload().isPresent() && request.context().isPresent()) {
             String tooMuch = replica.localWrites()
                     .tooMuchAfterPut(
@@ -254,7 +254,7 @@ final class MutateTask implements Task {
         tell(() -> listener.ended(outcome));
     }
 
-    /** What a listener throws is its own affair: the batch goes on. */
+    /** Logs what a listener throws, because the rest of the batch must go on. */
     private static void tell(Runnable news) {
         try {
             news.run();

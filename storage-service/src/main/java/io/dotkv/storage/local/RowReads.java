@@ -53,7 +53,7 @@ final class RowReads {
      * A repair would carry a part of a program to another replica, so such a row is read again when the program is
      * over.
      *
-     * @param version that of the holders before the read
+     * @param version the {@link Holders#version} before the read
      */
     private CompletionStage<Outcome<Row>> exported(
             Outcome<Row> read, long version, StorageState.Found found, Requests.Read request) {

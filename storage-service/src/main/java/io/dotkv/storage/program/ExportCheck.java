@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Finds out whether what was read of some partitions may leave the storage. It is made before the read, and asked after
- * it. It waits only for the programs that the read can have seen, so later ones do not starve it.
+ * Finds out whether what was read of some partitions may leave the storage. Create the check before the read, and ask
+ * it afterwards. It waits only for the programs that the read can have seen, so later programs do not starve it.
  *
  * <p>Any thread.
  */

@@ -49,7 +49,7 @@ public final class StagedPrograms implements Holders.Programs {
     /** For this many ticks, only its coordinator sends a committed program to other replicas. */
     private static final int COORDINATOR_TICKS = 2;
 
-    /** When all programs together hold this many bytes, only small ones can write more. At twice as many, none can. */
+    /** When all programs together hold this many bytes, only small ones may write more. At twice as many, none can. */
     private static final long FULL_BYTES = 64 << 20;
 
     private static final long SMALL_BYTES = 1 << 20;
@@ -63,8 +63,8 @@ public final class StagedPrograms implements Holders.Programs {
     private final Map<Key, StagedProgram> byKey = new ConcurrentHashMap<>();
     private final Set<StagedProgram> all = new LinkedHashSet<>();
     /**
-     * The programs that earlier processes have committed. Two of them can have the same key, because an obsolete record
-     * stays on disk for a moment.
+     * The programs that earlier processes have committed. Two programs can have the same key, because an obsolete
+     * record stays on disk for a moment.
      */
     private final List<StagedProgram> recovered = new CopyOnWriteArrayList<>();
 

@@ -32,7 +32,7 @@ final class DuplicateWrites {
         this.history = history;
     }
 
-    /** Stages what is to be done. */
+    /** Stages the removal or cancelling of surplus attempts, for each write that may have some. */
     void settle(Actor own, long wallMillis) {
         rows.writes().unsettled().forEach((key, names) -> {
             try {

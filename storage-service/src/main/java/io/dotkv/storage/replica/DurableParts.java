@@ -16,8 +16,8 @@ import io.dotkv.storage.replica.write.Staging;
 /**
  * The parts of a replica whose changes go into one atomic batch.
  *
- * <p>Most batches change only rows, the log, and the names of writes. The {@link RareParts} report their changes, so
- * such a batch does not look at them. With hundreds of replicas, each look would be a miss in the processor's cache.
+ * <p>Most batches change only rows, the log, and write ids. The {@link RareParts} report their changes, so such a batch
+ * does not look at them. With hundreds of replicas, each look would be a miss in the processor's cache.
  *
  * <p>One thread, the shard's. A rare part may report a change from any thread.
  */

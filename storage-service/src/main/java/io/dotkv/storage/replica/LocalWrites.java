@@ -57,7 +57,7 @@ public final class LocalWrites {
         this.limits = limits;
     }
 
-    /** This process has issued events up to this one before, when it held the partition. Before any other use. */
+    /** Sets the last counter that this process issued when it held the partition before. Call this first. */
     public void continuesAfter(long counter) {
         rows.continuesAfter(counter);
     }
@@ -90,7 +90,7 @@ public final class LocalWrites {
         return rows.plainPuts().coordinate(key, value, old, name, attemptOf(write, ranking));
     }
 
-    /** The same for any row. */
+    /** The general path of {@link #replace}, which reads the row and joins the write into it. */
     StampedWrite replaceByJoin(
             Actor own, HybridTime now, Key key, Mutation.Replace<DotSet> write, @Nullable WriteId name, Ranking ranking)
             throws DamagedRowException {
@@ -164,7 +164,7 @@ public final class LocalWrites {
         }
 
         Delta delta = draft.delta(peers.everywhere(rows.clock()));
-        // The leaves of a restore, and the copies of a renewal, keep their old times. So these can have no rank.
+        // The leaves of a restore, and the copies of a renewal, keep their old times. So such writes have no rank.
         AttemptFacts facts = name == null || update.isRestore() || update.isRenewal()
                 ? null
                 : attemptOf(new Mutation.Typed<>(update), ranking)
@@ -184,7 +184,7 @@ public final class LocalWrites {
      * Stages a delete or an update that concerns element rows, or needs them because the key's row is full. Returns
      * null for any other mutation.
      *
-     * @throws NotServedException when one of those rows is damaged, or a deadline has passed that the origin doubts
+     * @throws NotServedException when one of those rows is damaged, or the replica may lack a later expiry
      */
     public @Nullable StampedWrite mutateLarge(Key key, Mutation<DotSet> mutation, LargeUpdates.Origin origin)
             throws DamagedRowException, ImpossibleChangeException {
@@ -216,7 +216,7 @@ public final class LocalWrites {
         return limits.refusalOfPut(rows.row(key).leaves(), context, payload);
     }
 
-    /** The events that an earlier try of a write got, all applied here; none when no such try is known. */
+    /** The events that an earlier attempt of a write got, all applied here; none if no such attempt is known. */
     public List<Dot> known(@Nullable WriteId name) {
         WriteRecord.Try earlier = name == null ? null : rows.writes().known(name, rows.clock());
         return earlier == null ? List.of() : earlier.dots();
@@ -230,13 +230,13 @@ public final class LocalWrites {
         return name == null ? null : rows.writes().known(name, rows.clock(), each -> !history.awaits(key, each.dot(0)));
     }
 
-    /** The events of an earlier try for the same key, as the whole row that their effect is part of. */
+    /** Repeats an earlier attempt: its events, with the whole row that contains their effect. */
     public StampedWrite repeat(WriteRecord.Try earlier, Key key, Mutation<DotSet> mutation) throws DamagedRowException {
         Delta whole = repeat(earlier.dots(), key).delta();
         return new StampedWrite(whole.withAttempt(earlier.facts()).withParts(large.rowsOf(key, mutation)), 0, true);
     }
 
-    /** The same for a write of one row, without its facts. */
+    /** Repeats the events of a write of one row, without the facts of its attempt. */
     StampedWrite repeat(List<Dot> dots, Key key) throws DamagedRowException {
         Row filled = rows.row(key).fill(rows.clock());
         DotSet context = filled.context().union(DotSet.of(dots));

@@ -25,15 +25,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which events the peers of a replica have, from the clocks in their pulls. By that the log is pruned,
- * and operators are told how far each peer is behind.
+ * Records which events the peers of a replica have, from the clocks in their pulls. These clocks decide how far the log
+ * is pruned, and operators are told how far each peer is behind.
  *
- * <p>For the last, a peer's clock is compared with the own clocks of the last seconds, of which one sample is kept for
- * each second. The newest sample that a peer's clock contains is a moment up to which it has everything. So the age
- * that is told is never less than the true age of the oldest write here that was not in the clock which the peer sent
- * last, and more by a second at the most; by more only while a peer that was behind for longer than the samples reach
- * has caught up with a part, and while one misses what it had before (a lost disk): how old that is, nobody has noted.
- * Ages count from the first call.
+ * <p>To tell the lag, a peer's clock is compared with samples of the own clock, one for each of the last seconds. The
+ * peer has everything up to the newest sample that its clock contains. So the reported age is never less than the true
+ * age of the oldest write that the peer's last clock lacks, and at most a second more. It can be higher in two cases,
+ * where no sample tells the age: a peer that was behind for longer than the samples reach has caught up in part, or a
+ * peer has lost its disk. Ages count from the first call.
  *
  * <p>A sample is a reference to an immutable clock; a sample and a report cost one comparison, and nothing looks at
  * data. Any thread.
@@ -41,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerProgress implements CollectionPorts.Peers {
     private static final long SAMPLE_NANOS = 1_000_000_000L;
 
-    /** What has been here for so long and is not there is missing, and not on its way. */
+    /** An event that has been here for so long, and that a peer lacks, counts as missing and not as on its way. */
     private static final long ON_ITS_WAY_NANOS = 2_000_000_000L;
 
     /** A peer that has not pulled for three usual intervals is taken to be away. */
@@ -75,13 +74,13 @@ public final class PeerProgress implements CollectionPorts.Peers {
         private PartitionClock reported;
         private long reportedNanos;
 
-        /** Its wall time up to which the own replica has all of its events. */
+        /** The peer's wall time up to which the own replica has all events of the peer. */
         private long wallMillis;
 
-        /** The next such time, once the own replica has its events. A newer one would keep moving away. */
+        /** The next such time, until the own replica has its events. Taking newer reports might never catch up. */
         private @Nullable Moment pending;
 
-        /** Its clock at that time. */
+        /** The peer's clock at {@link #wallMillis}. */
         private DotSet settled = DotSet.EMPTY;
 
         private long hasAllOfNanos;
@@ -139,7 +138,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
         return regional.isPresent() && !regional.get().far().isEmpty();
     }
 
-    /** The own clock is this now. */
+    /** Takes a sample of the own clock, at most once a second. */
     public synchronized void sample(DotSet clock, long nowNanos) {
         if (!newestFirst.isEmpty() && nowNanos - newestFirst.getFirst().nanos() < SAMPLE_NANOS) {
             return;
@@ -166,7 +165,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
         }
     }
 
-    /** A peer has all of this, durably. */
+    /** Records the durable clock that a peer has reported. */
     public synchronized void reported(int node, PartitionClock theirs, long nowNanos) {
         begin(nowNanos);
         if (!others.contains(node)) {
@@ -174,7 +173,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
         }
         Peer peer = peers.computeIfAbsent(node, any -> new Peer(theirs, beganNanos));
         if (!theirs.clock().containsAll(peer.reported.clock())) {
-            // It has lost what it had.
+            // The peer has lost events that it had.
             peer.hasAllOfNanos = beganNanos;
             peer.awaited = null;
             peer.pending = null;
@@ -185,7 +184,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
         compare(peer, theirs.clock(), nowNanos);
     }
 
-    /** A peer had this wall time before it reported its clock. One without a vote may have lost renewals. */
+    /** A peer had this wall time before it reported its clock. A peer without a vote may have lost renewals. */
     public synchronized void reportedTime(int node, long wallMillis) {
         Peer peer = peers.get(node);
         if (peer != null && peer.reported.votesLocally() && peer.pending == null) {
@@ -233,7 +232,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
         return passed;
     }
 
-    /** The same with no region left out. */
+    /** The {@link #passedMillis} for all regions. */
     synchronized long passedEverywhere(long ownMillis, DotSet clock) {
         knownMillis = passedMillis(ownMillis, clock, _ -> false);
         return knownMillis;
@@ -310,7 +309,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
         }
     }
 
-    /** The events of a clock that all peers have with their names; none while one of them has not said what it has. */
+    /** The events of a clock that all peers have with their write ids; none until each peer has reported. */
     synchronized DotSet confirmed(DotSet clock) {
         return shared(clock, PartitionClock::complete);
     }
@@ -326,7 +325,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
         return confirmed;
     }
 
-    /** The events that all peers have, with or without their names, and those of retired actors. */
+    /** The events that all peers have, with or without their write ids, and those of retired actors. */
     @Override
     public synchronized DotSet everywhere(DotSet clock) {
         return shared(clock, PartitionClock::clock).union(clock.wholeBoots());
@@ -341,7 +340,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
                 .orElse(0);
     }
 
-    /** After a start, a peer has some time for its first report. */
+    /** Whether a peer votes and has reported lately. After a start, a peer has some time for its first report. */
     @Override
     public synchronized boolean isAtWork(int node) {
         Peer peer = peers.get(node);

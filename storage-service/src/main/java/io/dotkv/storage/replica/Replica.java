@@ -152,7 +152,7 @@ public final class Replica {
         return partition;
     }
 
-    /** Whether it votes, or when it will. */
+    /** Whether the replica votes, or when it will. */
     public CatchUp catchUp() {
         return catchUp;
     }
@@ -164,7 +164,7 @@ public final class Replica {
      */
     public boolean abandon() {
         if (isAtRest()) {
-            // In this order: who still reads the rows finds out that they may be gone.
+            // The flag is set first, so that a reader in progress finds out that the rows may be gone.
             forgotten = true;
             readers.show(ReplicaView.NOTHING);
             abandoned = true;
@@ -178,7 +178,7 @@ public final class Replica {
         return rows.staging().isEmpty() && !rollbackLog().hasOpenPrograms();
     }
 
-    /** Whether its rows may be gone. Whoever has read some has learned nothing from it. Any thread. */
+    /** Whether the rows may be gone. A reader that sees true must discard what it has read. Any thread. */
     public boolean knowsNothing() {
         return forgotten;
     }
@@ -200,7 +200,7 @@ public final class Replica {
         return abandoned;
     }
 
-    /** Whether it takes no change any more. Any thread. */
+    /** Whether the replica takes no change any more. Any thread. */
     public boolean isAbandoned() {
         return abandoned;
     }
@@ -235,25 +235,25 @@ public final class Replica {
         fence.bootedIn(epoch);
     }
 
-    /** What its fence follows from. */
+    /** The state from which {@link #fence} is computed. */
     public ReplicaFence fencing() {
         return fence;
     }
 
     /**
      * See {@link Confirmation#fence}. To be read when the write is durable: a donor raises its promise and then takes
-     * its snapshot, so one of the two sees the other. Any thread.
+     * its snapshot, so either the fence has the promise or the snapshot has the write. Any thread.
      */
     public long fence() {
         return fence.present();
     }
 
-    /** Its part in the protocol for strict keys. */
+    /** The replica's part in the protocol for strict keys. */
     public GroupProposer proposer() {
         return proposer;
     }
 
-    /** Its groups of strict keys that are due soon. */
+    /** The groups of strict keys that are due soon. */
     public DueGroups dueGroups() {
         return expiry.index().groups();
     }
@@ -265,7 +265,6 @@ public final class Replica {
         proposer.waits().endDue(clock.monotonicNanos());
     }
 
-    /** What removes expired values. */
     public ExpirySweep expiry() {
         return expiry;
     }
@@ -275,12 +274,12 @@ public final class Replica {
         memory.share(replicas);
     }
 
-    /** The decoded rows that it has in memory. */
+    /** The decoded rows in memory. */
     HotRows hotRows() {
         return rows.hotRows();
     }
 
-    /** Whether it uses memory to walk around removed elements. */
+    /** Whether the replica uses memory to walk around removed elements. */
     public boolean hasGaps() {
         return indexes.hasGaps();
     }
@@ -290,17 +289,17 @@ public final class Replica {
         memory.shareGaps(shares);
     }
 
-    /** What happened with siblings here. Any thread. */
+    /** The statistics of siblings. Any thread. */
     public SiblingCount siblings() {
         return rows.siblings();
     }
 
-    /** The placement number under which it was made; 0 when that is not known. Any thread. */
+    /** The placement number under which the replica was made; 0 when that is not known. Any thread. */
     public long madeUnder() {
         return life.placement().made();
     }
 
-    /** Whether it does not know this placement number yet. Any thread. */
+    /** Whether the replica does not know this placement number yet. Any thread. */
     public boolean isStaleAfter(long placement) {
         return reading().placement() < placement;
     }
@@ -322,7 +321,7 @@ public final class Replica {
         return life.placement().known();
     }
 
-    /** What clients ask this replica to write. */
+    /** Handles the writes that begin at this replica. */
     public LocalWrites localWrites() {
         return localWrites;
     }
@@ -340,12 +339,11 @@ public final class Replica {
         return rollback;
     }
 
-    /** What other replicas send. */
+    /** Handles the changes that other replicas send. */
     public ReplicatedWrites replicatedWrites() {
         return replicatedWrites;
     }
 
-    /** What is done now and then without being asked for. */
     public ReplicaMaintenance maintenance() {
         return maintenance;
     }
@@ -360,7 +358,7 @@ public final class Replica {
         return log.clock().contains(dot);
     }
 
-    /** Whether it holds events of retired actors that it has not retired: some of them may have been discarded. */
+    /** Whether the replica has events of retired actors that it has not retired. Some may have been discarded. */
     public boolean holdsRetiredEvents(Retirements retirements) {
         return RetiredActors.isOutdated(reading().clock().union(rows.answers().comingFloors()), partition, retirements);
     }
@@ -391,7 +389,7 @@ public final class Replica {
         return true;
     }
 
-    /** Whether the last flush has looked at more than rows, their marks, the log, and the names of writes. */
+    /** Whether the last flush has looked at more than rows, their marks, the log, and write ids. */
     boolean hasFlushedRareParts() {
         return parts.hasRare();
     }

@@ -70,7 +70,7 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * Whether its jobs may have something to do in this second. Called once for each second.
+     * Whether the replica's jobs may have something to do in this second. Called once for each second.
      *
      * @param view what readers see now, which is another object after each batch
      */
@@ -99,13 +99,13 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * Stages what the clock allows to be forgotten of residual contexts, for up to so many rows. Skips damaged ones:
-     * whoever reads them is told.
+     * Stages what the clock allows to be forgotten of residual contexts, for up to so many rows. Damaged rows are
+     * skipped, because their readers report them.
      *
      * @return how many rows it looked at
      */
     public int strip(int limit) {
-        // The rows of a copy are stripped once, at its end. So are those of any answer, if they are many.
+        // The rows of a copy are stripped once, at its end. So are the rows of any answer, if they are many.
         boolean areMany = rows.residualCount() > MANY_RESIDUALS;
         boolean isCopying =
                 (!catchUp.isVoting() || areMany) && rows.answers().resumePoint().isPresent();
@@ -181,7 +181,7 @@ public final class ReplicaMaintenance {
         }
     }
 
-    /** Stages what is to be done about writes that got the events of several tries. */
+    /** Stages the removal or cancelling of the surplus attempts of retried writes. */
     public void settleDuplicates(long wallMillis) {
         Actor own = agreed.own();
         if (own != null && rows.staging().isEmpty() && catchUp.vote() != Vote.NONE) {
@@ -189,7 +189,7 @@ public final class ReplicaMaintenance {
         }
     }
 
-    /** Stages the cancels that the changes of this batch call for. They so become durable together. */
+    /** Stages the cancels that the changes of this batch call for. Both then become durable together. */
     void cancelClearedShares() {
         Actor own = sweepingActor();
         if (own != null) {

@@ -24,7 +24,7 @@ import java.util.Optional;
  * @param logRecords how many events are in the log
  * @param changes what the batch that is being written does to rows
  * @param retired the promises about retired actors, all durable
- * @param unnamed the events whose names are not known here and may be known elsewhere
+ * @param unnamed the events whose write ids are not known here and may be known elsewhere
  * @param placement the placement number, durable: no request made under an older one is served
  * @param resume where an interrupted full answer can continue
  */
@@ -41,7 +41,7 @@ public record ReplicaView(
     static final ReplicaView NOTHING =
             new ReplicaView(DotSet.EMPTY, Vote.NONE, 0, Map.of(), List.of(), DotSet.EMPTY, 0, Optional.empty());
 
-    /** What there is while no batch is being written. */
+    /** The view while no batch is being written. */
     static ReplicaView of(EventLog log, Vote vote, RetiredActors retired, RowWriter rows, long placement) {
         return new ReplicaView(
                 log.clock(),
@@ -54,12 +54,11 @@ public record ReplicaView(
                 rows.answers().resumePoint());
     }
 
-    /** Whether it has the full vote. */
     public boolean voting() {
         return vote == Vote.FULL;
     }
 
-    /** Whether it has at least the vote in its own region. */
+    /** Whether the replica has at least the vote in its own region. */
     public boolean votesLocally() {
         return vote != Vote.NONE;
     }
@@ -83,17 +82,17 @@ public record ReplicaView(
                 votesLocally());
     }
 
-    /** The same of a replica that takes no part in reads. */
+    /** This view for a replica that takes no part in reads. */
     ReplicaView withoutVote() {
         return new ReplicaView(clock, Vote.NONE, logRecords, changes, retired, unnamed, placement, resume);
     }
 
-    /** The same after a batch that has changed only rows and the log. */
+    /** This view after a batch that has changed only rows and the log. */
     ReplicaView after(EventLog log) {
         return new ReplicaView(log.clock(), vote, log.size(), Map.of(), retired, unnamed, placement, resume);
     }
 
-    /** The same while a batch is being written. */
+    /** This view while a batch is being written. */
     ReplicaView during(Map<Key, RowChange> batch) {
         return new ReplicaView(clock, vote, logRecords, batch, retired, unnamed, placement, resume);
     }

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 
 /**
  * The background jobs of a shard, and the replicas for which it does them. The {@link JobScheduler} decides their
- * order. Most jobs visit only the replicas that {@linkplain ReplicaMaintenance#isDue may have something due}. Those
- * that keep time for clients look at each replica, which costs them a few comparisons.
+ * order. Most jobs visit only the replicas that {@linkplain ReplicaMaintenance#isDue may have something due}. The jobs
+ * that keep time for clients look at each replica, which costs a few comparisons.
  *
  * <p>The shard's thread; {@link #own} and {@link #delayNanos} from any.
  */

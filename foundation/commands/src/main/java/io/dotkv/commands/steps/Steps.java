@@ -65,8 +65,8 @@ public abstract class Steps {
     }
 
     /**
-     * Commands to try on an absent key before the first step. The error of one is the reply, so that a malformed
-     * argument near the end of a long command changes nothing.
+     * Commands to try on an absent key before the first step. If a trial fails, its error is the reply, so that a
+     * malformed argument near the end of a long command changes nothing.
      */
     public List<Command> trials() {
         return List.of();
@@ -78,9 +78,7 @@ public abstract class Steps {
     /** Takes the reply of a step that has succeeded. */
     abstract void advance(Reply ofStep);
 
-    /**
-     * Takes the reply of the step. One that was too long, because its elements are large, is tried again with fewer.
-     */
+    /** Takes the reply of the step. If large elements made the step too long, it is tried again with fewer. */
     public final void took(Reply ofStep) {
         if (size > 1 && ofStep.hasCause(Reply.Cause.TOO_LONG)) {
             size = Math.ceilDiv(size, 4);

@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A step costs a look at each leaf of the key. One thread.
  */
 public final class Draft {
-    /* The contexts of the steps are not joined one by one, since each names all that it spares. A dot that is dead in
-     * the row, or that a step replaces, is in the context of that step; a leaf that is live in the end is in none. So
-     * the context of the delta follows from what is left, and from how far the steps reach. */
+    /* The contexts of the steps are not joined one by one, since each lists all dots that it spares. A dot that is
+     * dead in the row, or that a step replaces, is in the context of that step; a leaf that is live in the end is in
+     * none. So the context of the delta follows from what is left, and from how far the steps reach. */
     private final Key key;
     private final HybridTime time;
 
@@ -101,7 +101,7 @@ public final class Draft {
         return keepsCopies;
     }
 
-    /** How many dots it has taken. */
+    /** How many dots the steps have taken. */
     int steps() {
         return (int) (next - first);
     }
@@ -172,12 +172,12 @@ public final class Draft {
         write(path, since == next ? share : Spans.with(since, share), ExactContext.own(own));
     }
 
-    /** What its steps have added to counters. */
+    /** What the steps have added to counters. */
     public List<AttemptFacts.Amount> amounts() {
         return amounts;
     }
 
-    /** The mark of a removal stays: additions that it hides must not appear. */
+    /** The expiry of a new leaf. The removal from a remove-wins set never expires, or hidden additions would show. */
     private long expiryOf(Bytes path, Bytes payload) {
         return expiresMillis == 0 || RemoveWinsSet.isRemoval(path, payload) ? 0 : expiresMillis;
     }
@@ -254,10 +254,10 @@ public final class Draft {
     }
 
     /**
-     * The delta of all steps, with the leaves that must travel with it.
+     * The delta of all steps, with the leaves that must be sent with it.
      *
      * <p>A step that covers dead dots covers those of the key's other parts too, since nothing tells them apart. A
-     * replica that lacks the leaf which replaced such a dot would then have neither, and for good if that leaf is lost.
+     * replica that lacks the leaf which replaced such a dot would then have neither, and for ever if that leaf is lost.
      * So the delta brings the leaves that a replica may lack.
      *
      * @param everywhere the events that all replicas have durably

@@ -10,7 +10,7 @@ import java.util.List;
  * A client's update of one key. All steps become one delta, so a replica applies all of them or none.
  *
  * @param steps 1 to {@value #MAX_STEPS}, in order; each sees what those before it did
- * @param expiresMillis when the leaves that it writes expire; 0 for never
+ * @param expiresMillis when the leaves that the update writes expire; 0 for never
  */
 public record Update(List<Step> steps, long expiresMillis) {
     /** The most steps of an update; each takes a dot. */
@@ -33,17 +33,17 @@ public record Update(List<Step> steps, long expiresMillis) {
         return new Update(List.of(new Step(Place.PLAIN, new TypeChange.Renew(true))), expiresMillis);
     }
 
-    /** Whether it changes the expiry of what the coordinating replica has. */
+    /** Whether the update changes the expiry of the leaves that the coordinating replica has. */
     public boolean isRenewal() {
         return steps.getFirst().change() instanceof TypeChange.Renew;
     }
 
-    /** Whether it writes a row of a backup. */
+    /** Whether the update writes a row of a backup. */
     public boolean isRestore() {
         return steps.getFirst().change() instanceof TypeChange.Restore;
     }
 
-    /** A hash of its steps. Their order does not count, because clients send the fields of a map in any order. */
+    /** A hash of the steps. Their order does not count, because clients send the fields of a map in any order. */
     public int digest() {
         int sum = 0;
         for (Step step : steps) {
@@ -52,7 +52,6 @@ public record Update(List<Step> steps, long expiresMillis) {
         return sum;
     }
 
-    /** About how many bytes it has. */
     public long sizeBytes() {
         long size = 0;
         for (Step step : steps) {
@@ -62,7 +61,7 @@ public record Update(List<Step> steps, long expiresMillis) {
     }
 
     /**
-     * Does it at the coordinating replica.
+     * Builds the delta of this update at the coordinating replica.
      *
      * @param exported the row of the key, as the replica exports it
      * @param next the actor's next dot; each step takes one
@@ -75,8 +74,8 @@ public record Update(List<Step> steps, long expiresMillis) {
     }
 
     /**
-     * The same for a row whose leaves may be attempts of one write. Two attempts with equal times look like copies, and
-     * a renewal must not remove one of them: the other would follow it.
+     * As {@link #draft}, for a row whose leaves may be attempts of one write. Two attempts with equal times look like
+     * copies, and a renewal must not remove one attempt, because the other would then be removed too.
      */
     public Draft draftKeepingCopies(Key key, Row exported, Dot next, HybridTime time, long wallMillis)
             throws ImpossibleChangeException {

@@ -40,7 +40,6 @@ public final class PolicyRegister {
         onChange = listener;
     }
 
-    /** Begins to follow. */
     public void follow(Cluster cluster) {
         var _ = cluster.watch(view -> {
             isUpgraded = view.agreement().isPresent() && view.tooOld().isEmpty();
@@ -69,12 +68,12 @@ public final class PolicyRegister {
         return Optional.ofNullable(newest).map(PolicyView::policy);
     }
 
-    /** The same, or a refusal that can be retried. */
+    /** The newest policy. While none is known, throws a refusal that can be retried. */
     public AccessPolicy current() {
         return view().policy;
     }
 
-    /** Whether all members know the databases of a grant. An older one would apply the grant to database 0. */
+    /** Whether all members know the databases of a grant. An older member would apply the grant to database 0. */
     public boolean areDatabasesKnown() {
         return isUpgraded;
     }

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
-/** Counts the reads and writes of clients, and how long they took. It is on whether or not metrics are. Any thread. */
+/** Counts the reads and writes of clients, and how long they took. It also counts without metrics. Any thread. */
 public final class RequestTally {
     private static final int[] BOUNDS = {
         100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000, 1_000_000, 2_000_000,
@@ -47,7 +47,7 @@ public final class RequestTally {
         this.startNanos = clock.monotonicNanos();
     }
 
-    /** Belongs inside of the wrapper that takes batches apart. */
+    /** Wraps an API to count its requests. Batches are not counted, so an outer wrapper must take them apart. */
     public ClientApi counted(ClientApi next) {
         return new ClientApi() {
             @Override
@@ -110,7 +110,7 @@ public final class RequestTally {
         }
     }
 
-    /** Since the start. */
+    /** The counts since the start of the process. */
     public RequestCounts counts() {
         RequestCounts.Builder counts = RequestCounts.newBuilder()
                 .setUptimeMillis(TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - startNanos))

@@ -43,7 +43,7 @@ public record HistoryRecord(KeyChange change, DotSet past) {
         return new Key(prefix(partition).concat(Bytes.wrap(dot.array())));
     }
 
-    /** Whether it is the key of a record or of a {@link HistoryWatermark}. */
+    /** Whether a key is that of a record or of a {@link HistoryWatermark}. */
     public static boolean isOfHistory(Key key) {
         int dotBytes = key.bytes().length() - PREFIX.length() - 2;
         return (dotBytes == 0 || dotBytes == DOT_BYTES) && key.bytes().startsWith(PREFIX);
@@ -60,7 +60,7 @@ public record HistoryRecord(KeyChange change, DotSet past) {
         return new Dot(new Actor(dot.getInt(), dot.getInt()), dot.getLong());
     }
 
-    /** The delta that writes it with this dot. */
+    /** The delta that writes this record with this dot. */
     public Delta delta(PartitionId partition, Dot dot, long keepMillis) {
         ByteWriter out = new ByteWriter((int) change.sizeBytes());
         out.writeBytes(change.key().bytes());

@@ -9,15 +9,15 @@ import java.util.List;
  * A call of the protocol for strict keys to one replica. {@code docs/internals/decisions/0034-strict-keys.md} has the
  * protocol.
  *
- * @param placement the version of the layout that it was made under
+ * @param placement the version of the layout that the call was made under
  * @param key the row of the group
- * @param ballot the replica promises it first, and from then on confirms no lower one
+ * @param ballot the replica first promises this ballot, and from then on confirms no lower one
  */
 public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step step, long deadlineNanos) {
     /** What the replica does. */
     public sealed interface Step {}
 
-    /** Answers its row. With {@link PartitionBallot#NONE} this is a read. */
+    /** Answers the replica's row of the group. With {@link PartitionBallot#NONE} this is a read. */
     public record Prepare() implements Step {}
 
     /**
@@ -27,8 +27,8 @@ public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step st
     public record Await(long version) implements Step {}
 
     /**
-     * Applies a transaction and proposes the result. It takes a ballot of its own if it has none, unless it knows a
-     * ballot of another node that the caller does not know.
+     * Applies a transaction and proposes the result. The replica takes a ballot of its own if it has none, unless it
+     * knows a ballot of another node that the caller does not know.
      *
      * @param epoch the version of the agreed state that the caller has
      * @param partitionPlacement the version of the partition's placement in that state
@@ -50,7 +50,7 @@ public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step st
      */
     public record Accept(Row row, long deletedVersion) implements Step {}
 
-    /** Answers all events that it has, also those not yet written. A former replica answers once it has no data. */
+    /** Answers all events of the replica, also the staged ones. A former replica answers once it has no data. */
     public record Drain() implements Step {}
 
     /**
@@ -61,7 +61,7 @@ public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step st
      */
     public record Remove(long version, DotSet drained) implements Step {}
 
-    /** About how much memory it holds. */
+    /** About how much memory the call holds. */
     public long sizeBytes() {
         return switch (step) {
             case Propose propose ->

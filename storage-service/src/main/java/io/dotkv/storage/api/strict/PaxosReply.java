@@ -9,7 +9,7 @@ public sealed interface PaxosReply {
     /** The highest ballot that the replica has promised. */
     PartitionBallot ballot();
 
-    /** The row that it carries, if any. */
+    /** The row in the reply; empty if the reply has none. */
     default Row row() {
         return Row.EMPTY;
     }
@@ -18,12 +18,12 @@ public sealed interface PaxosReply {
      * The answer to a prepare. The ballot was read after the row.
      *
      * @param clock covers all proposals that the replica has confirmed; empty for a read
-     * @param deletedVersion the highest version of a group without keys that it has accepted
-     * @param ages what it knows of the age of proposals; empty for a read
+     * @param deletedVersion the highest version of a group without keys that the replica has accepted
+     * @param ages what the replica knows of the age of proposals; empty for a read
      */
     record Promised(PartitionBallot ballot, Row row, DotSet clock, long deletedVersion, List<ProposalAges.Age> ages)
             implements PaxosReply {
-        /** Of a replica that knows no ages. */
+        /** The promise of a replica that knows no ages. */
         public Promised(PartitionBallot ballot, Row row, DotSet clock, long deletedVersion) {
             this(ballot, row, clock, deletedVersion, List.of());
         }
@@ -36,7 +36,7 @@ public sealed interface PaxosReply {
      * The state that a majority has to accept. It may not be durable at the proposer yet.
      *
      * @param ageMillis how long ago the proposal in the row was made
-     * @param stamps for a read, one for the key of each condition. It is another after each change of the key, and
+     * @param stamps for a read, one for the key of each condition. A stamp differs after each change of the key, and
      *     under another ballot
      */
     record Proposed(PartitionBallot ballot, Row row, long ageMillis, List<Long> stamps) implements PaxosReply {}
@@ -47,6 +47,6 @@ public sealed interface PaxosReply {
     /** The answer to a drain, by a process with this boot. */
     record Drained(PartitionBallot ballot, DotSet clock, int boot) implements PaxosReply {}
 
-    /** The replica does not do it under the caller's ballot. */
+    /** The replica refuses the step under the caller's ballot. */
     record Rejected(PartitionBallot ballot) implements PaxosReply {}
 }

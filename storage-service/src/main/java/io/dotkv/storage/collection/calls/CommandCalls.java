@@ -80,7 +80,7 @@ public final class CommandCalls {
         shared.programs().called(request);
         List<Execution> done =
                 shared.drain().refuses(state, request) || writes(request) ? List.of() : runAtOnce(state, request);
-        // A drain that has begun in between may not have seen the latches that were just taken.
+        // A drain that has begun in between may not have seen the latches that were just acquired.
         if (shared.drain().refuses(state, request)) {
             return CompletableFuture.completedFuture(Outcome.refused(state.homeMoves()));
         } else if (!done.isEmpty()) {
@@ -152,9 +152,9 @@ public final class CommandCalls {
     }
 
     /**
-     * Reads a small key from memory without a lock; null if the command has to go to the shard. It has to if a write of
-     * its key waits there, because other replicas may have acknowledged that write. A holder announces its write to the
-     * shard before it releases the key, so the holders are asked first.
+     * Reads a small key from memory without a lock; null if the command has to go to the shard. That is so if a write
+     * of its key waits there, because other replicas may have acknowledged that write. A holder announces its write to
+     * the shard before it releases the key, so the holders are asked first.
      */
     private @Nullable Reply readAtOnce(
             StorageState.Found found, Requests.Execute request, Command command, CommandId id) {

@@ -203,10 +203,7 @@ final class CommandTask implements Task {
         return command.argumentCount() + (delta == null ? 0 : delta.parts().size());
     }
 
-    /**
-     * Adds the execution of the next command to those that are done, unless the command is refused or has to
-     * wait.
-     */
+    /** Runs the next request and keeps its execution, unless it has to wait. Returns its refusal, or null. */
     private @Nullable Refusal run(StorageState.Found found, Actor own) {
         Replica replica = found.replica();
         StorageState state = first.state();
@@ -233,8 +230,8 @@ final class CommandTask implements Task {
     }
 
     /**
-     * A change that carries other leaves or a share leaves only when it is durable. Those may hold additions whose
-     * write ids a crash would lose, so that their retries would count twice.
+     * A change that carries other leaves or a share is sent only when it is durable. Such leaves may hold additions
+     * whose write ids a crash would lose, so that their retries would count twice.
      */
     @Override
     public boolean tellsWhenStaged() {

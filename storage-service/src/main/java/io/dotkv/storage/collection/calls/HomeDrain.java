@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stops the commands of a storage whose node is about to stop being the home. At first, only the programs that hold
- * latches and the pops that have claims go on. When those have ended, the storage is drained, and nothing goes on.
+ * latches and the pops that have claims go on. When these programs and pops have ended, the storage is drained, and
+ * nothing goes on.
  *
  * <p>A drain concerns the commands that were sent under its layout or an earlier one. It ends with its lease, unless
  * the storage has got a newer layout: then the senders of such commands have missed the move.

@@ -158,7 +158,7 @@ public final class PullCodec {
         return id;
     }
 
-    /** A message that stands for itself. */
+    /** Encodes a message whose rows each carry their complete context. */
     public static PullResponse encode(PullMessage message) {
         return encode(message, false);
     }

@@ -27,11 +27,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Decodes the calls of one stream and gives them to the storage. Each gets a last answer, also a malformed one. */
+/** Decodes the calls of one stream and gives them to the storage. Each call gets a last answer, even if malformed. */
 final class CallDispatcher {
     /**
-     * A mutation that came later is not begun: who sent it may have given it up since, and said so in what is not read
-     * yet.
+     * A mutation that is later than this is not begun. Its sender may have given it up since, in a message that is not
+     * read yet.
      */
     private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one kind of request and its answer travel on the stream.
+ * How one kind of request and its answer are sent on the stream.
  *
  * @param isRepeatable whether a request that the peer may have got can be sent again on another stream
  * @param packing null if the kind has no packed form

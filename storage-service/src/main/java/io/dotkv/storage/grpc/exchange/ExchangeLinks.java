@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams to one storage. All calls of a partition travel on the same stream, so they arrive in the order in which
- * they were sent: deltas in the order of their dots, and a read behind the write before it. The storage counts as
+ * The streams to one storage. All calls of a partition are sent on the same stream, so they arrive in the order in
+ * which they were sent: deltas in the order of their dots, and a read behind the write before it. The storage counts as
  * reachable only while all streams stand.
  *
  * <p>Commands on several keys take the stream of the first key. They read only this replica, so they must not overtake
@@ -112,7 +112,7 @@ public final class ExchangeLinks {
         return stream * SLOTS.partitions() + SLOTS.partitionOf(key).number();
     }
 
-    /** All streams end at the same process. */
+    /** The format of the peer. All streams end at the same process, so the first stream tells it. */
     public int format() {
         return links.getFirst().format();
     }
@@ -133,7 +133,7 @@ public final class ExchangeLinks {
         return !all(link -> !link.isBatching());
     }
 
-    /** Every request asks, so it allocates nothing. */
+    /** Every request calls this method, so it must not allocate. */
     private boolean all(Predicate<ExchangeLink> holds) {
         for (int index = 0; index < links.size(); index++) {
             if (!holds.test(links.get(index))) {

@@ -106,7 +106,7 @@ final class ExchangeReply {
         refused(new Refusal(Refusal.Reason.NOT_UNDERSTOOD, 0, String.valueOf(e.getMessage())));
     }
 
-    /** The mutation was so late that it is not begun; another storage may be asked. */
+    /** The call came so late that it is not begun; another storage may be asked. */
     void late(long lateNanos) {
         refused(new Refusal(
                 Refusal.Reason.UNREACHABLE,
@@ -184,7 +184,7 @@ final class ExchangeReply {
             this.onEnd = onEnd;
         }
 
-        /** Nobody waits for it any more. */
+        /** Nobody waits for the mutation any more. */
         void giveUp() {
             givenUp = true;
         }

@@ -73,7 +73,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
         drain = new SerialTask(ports.sender(), this::sendWhatWaits);
     }
 
-    /** Opens the stream outside of any call: that of a handler would be cancelled with the handler's. */
+    /** Opens the stream in the root context. In the context of a handler, it would be cancelled with that call. */
     public void open(StorageServiceGrpc.StorageServiceStub stub) {
         Context.ROOT.run(() -> stub.withWaitForReady()
                 .withOnReadyThreshold(settings.batches().sendAheadBytes())
@@ -88,7 +88,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
         return established && !broken.get();
     }
 
-    /** What its silence says of it. */
+    /** What the silence of the stream says about the peer. */
     public SilenceDetector.Verdict verdict() {
         return silence.verdict();
     }
@@ -103,7 +103,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
         return isEstablished() && silence.isAnswering();
     }
 
-    /** Whether calls wait for a drain that is due. Those that wait for the transport or a silent peer do not count. */
+    /** Whether calls wait for a drain that is due. Waits for the transport or a silent peer do not count. */
     boolean isBatching() {
         return drain.isDue() && !unsent.isEmpty() && silence.isAlive();
     }
@@ -145,9 +145,9 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
     }
 
     /**
-     * Ends the calls whose time is over, tells the peer of those that were given up, and asks it for a sign of life.
-     * While it is silent nothing else is sent: what waits here may go over another stream, and when its time is over it
-     * surely was not done.
+     * Ends the calls whose time is over, tells the peer of calls that were given up, and asks it for a sign of life. A
+     * silent peer is sent nothing else, so a waiting call may still move to another stream, and surely was not done
+     * when its time is over.
      */
     public void sweep(long nowNanos, long idleProbeNanos) {
         boolean wasSilent = !silence.isAlive();
@@ -324,7 +324,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
                 PackedFrame.decode(response.getPacked()).forEach(this::answered);
             }
         } catch (MalformedException e) {
-            // Which calls it answers cannot be told.
+            // It is unknown which calls the message answers, so all calls must end.
             abort("a message of the storage at " + peer + " is malformed: " + e.getMessage());
         }
     }

@@ -42,8 +42,8 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
     private @Nullable Call message;
     private @Nullable PackedRecord packed;
     /**
-     * Whether it was given to the stream, so that the peer may get it. Written before the sender looks whether the call
-     * is still pending; read after the call was taken out: one of both sees the other.
+     * Whether the call was given to the stream, so that the peer may get it. The sender sets this before it checks that
+     * the call is pending, and whoever ends the call reads it afterwards. So one of the two sees the other.
      */
     private volatile boolean handedOver;
 
@@ -126,7 +126,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         size = message.getSerializedSize();
     }
 
-    /** When it was encoded, from which on its time runs. */
+    /** When the call was encoded. Its timeout counts from then. */
     final long preparedNanos() {
         return preparedNanos;
     }
@@ -136,12 +136,12 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         return false;
     }
 
-    /** The bytes that it adds to a message. */
+    /** The bytes that the call adds to a message. */
     final int size() {
         return size;
     }
 
-    /** It is about to be sent; from now on the outcome is unknown until the answer comes. */
+    /** The call is about to be sent; from now on the outcome is unknown until the answer comes. */
     final void handOver() {
         handedOver = true;
     }
@@ -150,7 +150,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         return handedOver;
     }
 
-    /** Gives its encoded form away, to the calls of a message or to its packed ones. */
+    /** Moves the encoded call into the calls of a message, or into its packed records. */
     final void moveInto(ExchangeRequest.Builder batch, List<PackedRecord> records) {
         if (packed != null) {
             records.add(packed);
@@ -194,7 +194,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         unknown("the answer is malformed: " + why);
     }
 
-    /** Whether it may go over another stream instead: when the peer cannot have got it. */
+    /** Whether the call may move to another stream, which is safe if the peer cannot have got it. */
     boolean mayMove() {
         return !handedOver;
     }
@@ -205,7 +205,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
 
     abstract Call.Builder encode(Call.Builder call, long nowNanos);
 
-    /** Its packed form; null when it has none. */
+    /** The packed form of the call; null if it has none. */
     @Nullable
     PackedRecord pack(long nowNanos) {
         return null;
@@ -231,7 +231,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         private final MutationListener listener;
         private boolean assigned;
         private boolean ended;
-        /** Of the scheduler. */
+        /** Only the thread of the scheduler uses this. */
         private boolean toldGivenUp;
 
         public OfMutate(Requests.Mutate request, MutationListener listener) {
@@ -306,7 +306,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
             }
         }
 
-        /** A listener that throws must not end the stream, which is not its own. */
+        /** A listener that throws must not end the stream, which other calls share. */
         private void tell(Runnable telling) {
             try {
                 telling.run();

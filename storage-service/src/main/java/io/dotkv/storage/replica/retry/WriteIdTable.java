@@ -57,7 +57,7 @@ public final class WriteIdTable {
     /** The own node, if the long keys of other nodes' writes are omitted; else 0. */
     private int omittingNode;
 
-    /** The name that was looked for in vain last: it is looked for again when its write is taken. */
+    /** The last write id that was not found. Staging its write looks for it again, and is spared the engine. */
     private @Nullable WriteId absent;
 
     /** A write that got the events of several tries: for which key, and since which generation that is known. */
@@ -101,7 +101,7 @@ public final class WriteIdTable {
     /**
      * What is known of a write.
      *
-     * @throws DamagedDataException if its record is unreadable; so it is not for the middle of a change
+     * @throws DamagedDataException if its record is unreadable; so do not call this in the middle of a change
      */
     public WriteRecord find(WriteId name) {
         WriteRecord record = staged.get(name);
@@ -177,7 +177,7 @@ public final class WriteIdTable {
         }
     }
 
-    /** The writes that got events of several tries and of which something may be to be done, by key. */
+    /** The writes that may have surplus attempts to remove or cancel, by key. */
     public Map<Key, List<WriteId>> unsettled() {
         Map<Key, List<WriteId>> byKey = new LinkedHashMap<>();
         unsettled.forEach((name, key) ->
@@ -185,12 +185,12 @@ public final class WriteIdTable {
         return byKey;
     }
 
-    /** All is done about a write that can be done before it or its row changes. */
+    /** Notes that a write needs no more settling until its record or its row changes. */
     public void settled(WriteId name) {
         unsettled.remove(name);
     }
 
-    /** The row of a key changes. */
+    /** The row of a key changes, so its writes with several attempts have to be settled again. */
     public void unsettle(Key key) {
         Set<WriteId> names = ofKey.get(key);
         if (names != null) {

@@ -18,8 +18,8 @@ import java.util.Arrays;
  *
  * <pre>
  * 1  key                    row, as {@link io.dotkv.kernel.encoding.Encoding} says
- * 2  node, boot, counter    {@link LogRecord} of an event. A byte 1 behind the counter says that it has a name,
- *                           and a byte 2 that it has a name and facts
+ * 2  node, boot, counter    {@link LogRecord} of an event. A byte 1 behind the counter says that it has a write id,
+ *                           and a byte 2 that it has a write id and facts
  * 3                         clock at the last checkpoint
  * 4                         the part of the clock that has left the log
  * 5  key                    mark of a row with a residual context
@@ -27,13 +27,13 @@ import java.util.Arrays;
  * 7                         id of the replica
  * 8  node                   promise about the earlier actors of a node
  * 9                         generation and ages of what is remembered of writes
- * 10 generation, name       events of a write, as {@link WriteRecord} says
- * 11 generation, name       key of a write that got the events of several tries
- * 12                        events whose names are to be found out
+ * 10 generation, write id   events of a write, as {@link WriteRecord} says
+ * 11 generation, write id   key of a write that got the events of several tries
+ * 12                        events whose write ids are to be found out
  * 13                        placement number under which the replica was made, and the newest that it knows
  * 14                        how far a full answer to a pull was applied
  * 15 time, key              mark of a row in which something is due then
- * 16                        nodes whose replicas join renewals
+ * 16                        unused
  * 17 key of a control row   what is derived from the element rows of a large collection
  * 18 the same key, order    digest of the name of an element of a large sorted set or list
  * 19 the same key, digest   mark of an element of a large collection that was filled again after a delete
@@ -93,7 +93,7 @@ public final class EngineKeys extends RebuildKeys {
         return log(actor, counter, 0).array();
     }
 
-    /** Where the log record of an event is that was asked for by a name. */
+    /** Where the log record of an event is that has a write id. */
     public byte[] namedLog(Dot dot, boolean hasFacts) {
         return log(dot.actor(), dot.counter(), 1).put((byte) (hasFacts ? 2 : 1)).array();
     }
@@ -232,7 +232,7 @@ public final class EngineKeys extends RebuildKeys {
         return ByteBuffer.wrap(engineKey).getInt(HEADER);
     }
 
-    /** The name of a write, with one try or several. */
+    /** The write id in the key of a record of kind 10 or 11. */
     public static WriteId idOfWrite(byte[] engineKey) {
         return WriteId.decode(Arrays.copyOfRange(engineKey, HEADER + 4, engineKey.length));
     }

@@ -120,17 +120,17 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         return plainPuts;
     }
 
-    /** What happened with siblings here. Any thread. */
+    /** The statistics of siblings. Any thread. */
     public SiblingCount siblings() {
         return siblings;
     }
 
-    /** The writes that are recognised when they are tried again. */
+    /** The table by which retries are recognised. */
     public WriteIdTable writes() {
         return writes;
     }
 
-    /** By which names events were asked for. */
+    /** The write ids of events. */
     public WriteIds writeIds() {
         return writeIds;
     }
@@ -162,7 +162,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         return keys;
     }
 
-    /** This process has issued events up to this one before. */
+    /** Sets the last counter that this process issued when it held the partition before. */
     public void continuesAfter(long counter) {
         issuedBefore = counter;
     }
@@ -296,7 +296,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         return after;
     }
 
-    /** The same for a write that begins at this replica, and has this name. */
+    /** Stages a write that begins at this replica, with its write id. Returns the row after the write. */
     public Row join(Delta delta, Row before, @Nullable WriteId name) {
         if (name != null) {
             writeIds.beginOwn(delta, name);
@@ -346,12 +346,12 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
             staging.change(key, row, row.strip(clock()));
             return row.leaves().isEmpty();
         } catch (DamagedRowException e) {
-            // Its reader is told; here it must not hold up the others.
+            // A reader of the row reports the damage. Here the row must not hold up other rows.
             return false;
         }
     }
 
-    /** Rows of a pull come, which were exported under this base. */
+    /** Notes the base under which the arriving rows of a pull were exported. */
     public void pulledUnder(DotSet base) {
         pulledUnder = base;
     }
@@ -384,7 +384,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
                     passing.add(key);
                 }
             } catch (DamagedRowException e) {
-                // Its reader is told.
+                // A reader of the row reports the damage.
             }
         });
         return passing;

@@ -40,7 +40,7 @@ import java.util.function.Predicate;
 public final class PaxosCalls {
     private static final int DUE_AT_ONCE = 64;
 
-    /** Further calls are answered without a wait. */
+    /** The most calls that await a proposal. Further calls are answered at once. */
     private static final int MOST_WAITING = 16_384;
 
     private final Function<Requests.Read, CompletionStage<Outcome<Row>>> reads;
@@ -64,7 +64,7 @@ public final class PaxosCalls {
             long wallMillis = state.found(replica).shard().clock().wallMillis();
             queues.add((into, limit) -> replica.dueGroups().take(wallMillis, into, limit));
         }
-        // Those that are overdue come last.
+        // The overdue groups come last.
         state.held().forEach(replica -> queues.add(replica.expiry()::takeDueGroups));
         return dueQueues.take(queues, DUE_AT_ONCE);
     }
@@ -136,7 +136,7 @@ public final class PaxosCalls {
                 });
     }
 
-    /** It registers before it reads, so it misses no change. */
+    /** The call registers for changes before it reads, so it misses none. */
     private CompletionStage<Outcome<PaxosReply>> await(StorageState.Found found, PaxosCall call, PaxosCall.Await step) {
         if (!waiting.tryAcquire()) {
             return prepare(found, call);

@@ -44,13 +44,13 @@ public final class LoggedKey {
         return Optional.ofNullable(loss);
     }
 
-    /** The first reason stays. */
+    /** Empties the key, and marks its content as unknown. The first reason stays. */
     void lose(String why) {
         run("del");
         loss = loss == null ? why : loss;
     }
 
-    /** Null if it holds nothing. */
+    /** Null if the key holds nothing. */
     public @Nullable Kind kind() {
         return value.kind();
     }
@@ -63,12 +63,12 @@ public final class LoggedKey {
         return value.expiresMillis();
     }
 
-    /** In their order. A string is one element. */
+    /** The elements in their order. A string is one element. */
     public Iterable<Element> elements() {
         return value.elements();
     }
 
-    /** About how much memory it takes. It walks the elements. */
+    /** About how much memory the key takes. This walks all elements. */
     long sizeBytes() {
         long bytes = KEY_OVERHEAD_BYTES;
         for (Element element : elements()) {

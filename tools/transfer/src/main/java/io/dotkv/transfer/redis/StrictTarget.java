@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /** Writes strict keys, each with one put. A collection is one value, in the encoding that the strict database reads. */
 final class StrictTarget implements ImportTarget {
 
-    /** What a group of strict keys holds. */
+    /** The most bytes that a group of strict keys holds. */
     private static final int MAX_BYTES = 2 << 20;
 
     private static final Key ANY = Key.of("any");
