@@ -18,15 +18,24 @@ import java.util.TreeMap;
 /**
  * The formats of the other members on disk, so that a node knows them at its start, also of members that are down. The
  * formats have a document of their own, which is saved before that of the members.
+ *
+ * @param ofOthers the format of a member without an entry
  */
-record SavedFormats(List<SavedFormats.Announced> entries) {
+record SavedFormats(List<SavedFormats.Announced> entries, int ofOthers) {
     static final SavedFormats NONE = new SavedFormats(List.of());
+
+    /** Members whose formats are lost must not count as too old, which would keep this node from serving. */
+    private static final SavedFormats DAMAGED = new SavedFormats(List.of(), Feature.OLDEST_FORMAT);
 
     private static final int MAX_NAME_BYTES = 4_096;
 
     record Announced(String node, long incarnation, int format) {}
 
-    static SavedFormats of(List<Member> members) {
+    SavedFormats(List<Announced> entries) {
+ this(entries, Feature.UNKNOWN_FORMAT);
+ }
+
+ static SavedFormats of(List<Member> members) {
         return new SavedFormats(members.stream()
                 .filter(member -> member.format() != Feature.UNKNOWN_FORMAT)
                 .map(member -> new Announced(member.node().name(), member.incarnation(), member.format()))
@@ -42,7 +51,7 @@ record SavedFormats(List<SavedFormats.Announced> entries) {
         return members.stream()
                 .map(member -> {
                     Announced entry = byNode.get(member.node().name());
-                    return member.withFormat(entry == null ? Feature.UNKNOWN_FORMAT : entry.format);
+                    return member.withFormat(entry == null ? ofOthers : entry.format);
                 })
                 .toList();
     }
@@ -63,7 +72,7 @@ record SavedFormats(List<SavedFormats.Announced> entries) {
             Optional<ClusterStore.Saved> saved = store.load(ClusterStore.Document.FORMATS);
             return saved.isEmpty() ? NONE : decode(saved.get().content());
         } catch (IOException | MalformedException e) {
-            return NONE;
+ return DAMAGED;
         }
     }
 

@@ -24,7 +24,10 @@ public final class JoinAdmission {
     /** Since when members have not answered where they were, while this node did not probe. */
     private final Map<NodeId, Long> silentSinceNanos = new HashMap<>();
 
-    JoinAdmission(MemberTable table, long longestDoubtNanos) {
+    /** Stays true even if a member of the last release lets a node in that is too old. */
+ private boolean wasUpgraded;
+
+ JoinAdmission(MemberTable table, long longestDoubtNanos) {
         this.table = table;
         this.longestDoubtNanos = longestDoubtNanos;
     }
@@ -42,7 +45,8 @@ public final class JoinAdmission {
      * such members lets the node pass, because they may serve while this node waits for their upgrade.
      */
     private void checkFormat(Member sender) {
-        if (sender.isTooOld() && table.isUpgraded()) {
+        wasUpgraded = wasUpgraded || table.isUpgraded();
+ if (sender.isTooOld() && wasUpgraded) {
             throw new PeerRefusedException(
                     Reason.DEPARTED,
                     "the cluster runs format " + Feature.OLDEST_FORMAT + " or later, and node " + sender.node()

@@ -36,9 +36,10 @@ class SavedFormatsTest {
         node.putBack(disk);
         node.start();
         cluster.run(1);
-        assertThat(node.view().tooOld()).hasSize(2);
+        assertThat(node.view().tooOld()).isEmpty();
+ assertThat(node.view().format(0)).isEqualTo(Feature.OLDEST_FORMAT);
         cluster.node(1).start();
-        cluster.until("it is told", 5, () -> node.view().tooOld().isEmpty());
+        cluster.until("it is told", 5, () -> node.view().format(0) == Feature.CURRENT_FORMAT);
     }
 
     @Test

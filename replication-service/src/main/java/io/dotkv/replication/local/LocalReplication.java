@@ -354,7 +354,8 @@ public final class LocalReplication implements Replication, AutoCloseable {
 
     /**
      * Whether the layer has to wait for members that are too old. It neither assigns its storage nor calls another
-     * meanwhile, because they would misread its rows. No such member is admitted later, so a working layer never waits.
+     * meanwhile, because they would misread its rows. Once the layer works, the cluster layer stops any such
+ * node that comes, so the layer never waits again.
      */
     private boolean waitsForUpgrade(ClusterView view) {
         List<NodeId> tooOld = topology == null ? view.tooOld() : List.of();

@@ -101,6 +101,11 @@ final class AssignedReplicas {
             return Outcome.refused(new Refusal(
                     Refusal.Reason.STOPPING, 0, "the storage of node " + assignment.node() + " is stopping"));
         }
+        if (assignment.format() != Feature.UNKNOWN_FORMAT && assignment.format() < Feature.OLDEST_FORMAT) {
+            // In a split deployment, the replication layer can be of a release that still serves beside such members.
+            return Outcome.refused(new Refusal(
+                    Refusal.Reason.NOT_UNDERSTOOD, 0, "the cluster has members of a release before " + Feature.OLDEST_RELEASE));
+        }
         if (before == null) {
             return assumeFirst(assignment);
         }
