@@ -381,11 +381,11 @@ final class RedisAccessTest {
         root.issue("node/n2", 90).writeTo(folder.resolve("n2"), pem(root));
         Voucher guest = new Voucher("guest", false, 0);
 
-        assertThat(travel("n2", guest, "cart:guest")).asString().contains("OK");
-        assertThat(travel("n2", guest, "stock:guest")).asString().contains("NOPERM", "User guest");
+        assertThat(forward("n2", guest, "cart:guest")).asString().contains("OK");
+        assertThat(forward("n2", guest, "stock:guest")).asString().contains("NOPERM", "User guest");
         awaitAudit("writes", "192.0.2.7:1");
         assertThat(Stream.of(new Voucher("nobody", false, 0), new Voucher("guest", false, 9_999), Voucher.ANONYMOUS))
-                .allSatisfy(user -> assertThat(travel("n2", user, "cart:guest")).isEqualTo(NotBegun.UNABLE));
+                .allSatisfy(user -> assertThat(forward("n2", user, "cart:guest")).isEqualTo(NotBegun.UNABLE));
     }
 
     @Test
@@ -394,7 +394,7 @@ final class RedisAccessTest {
         manage("role grant sender admin");
         root.issue("user/sender", 91).writeTo(folder.resolve("sender"), pem(root));
 
-        assertThat(travel("sender", new Voucher("sender", false, 0), "cart:sent"))
+        assertThat(forward("sender", new Voucher("sender", false, 0), "cart:sent"))
                 .isEqualTo(new ProgramOutcome.Lost());
         Path denials = folder.resolve("data/audit/denied.jsonl");
         GuardedNode.await(
@@ -403,7 +403,7 @@ final class RedisAccessTest {
     }
 
     /** Sends a transaction that sets a key, with the certificate and in the name of a sender. */
-    private ProgramOutcome travel(String sender, Voucher user, String key) throws Exception {
+    private ProgramOutcome forward(String sender, Voucher user, String key) throws Exception {
         Request set = new Request(Stream.of("set", key, "v").map(Bytes::utf8).toList());
         ForwardedProgram program = new ForwardedProgram(
                 new ClientProgram(0, List.of(set), true, new TreeMap<>()),

@@ -122,6 +122,16 @@ class ScheduledStorageTest {
         }
     }
 
+    @Test
+    void aReplicationLayerBesideMembersThatAreTooOldGetsNoStorage() {
+        Assignment usual = StorageRig.ofOnePartition(1, 0);
+        var answer = storage.call(new Requests.Assume(new Assignment(
+                usual.clusterId(), usual.node(), 1, 1, 0, 1, 1, usual.held(), List.of(), usual.retirements(), Feature.OLDEST_FORMAT - 1)));
+        time.runFor(100 * MILLI);
+
+        assertThat(answer.toCompletableFuture().getNow(null)).isInstanceOf(Outcome.Refused.class).asString().contains("a release before");
+    }
+
     private StorageRig.Told put(String value) {
         return put(KEY, value);
     }

@@ -130,10 +130,10 @@ final class RedisServices {
                                 .map(own -> new NodeFacts.Certificate(own.serial(), own.expiresAt()))),
                 new NodeFacts.Peers(() -> home.current(choice.level()), home::responds, layers::clusterId),
                 Objects.requireNonNull(layers.replication()).admin()::regionLags);
-        ForwardingPorts travel = travelPorts(layers, ports, lua.travelling());
-        sessions.route(new ProgramForwarder(travel, databases));
+        ForwardingPorts forwarding = forwardingPorts(layers, ports, lua.forwarded());
+        sessions.route(new ProgramForwarder(forwarding, databases));
         this.host = new ProgramHost(
-                sessions, travel, () -> listening != null && facts.isServing().getAsBoolean());
+                sessions, forwarding, () -> listening != null && facts.isServing().getAsBoolean());
         layers.programService().serve(host);
         layers.transferService().serve(new SessionLibraryLoader(sessions, ports::loopHere));
         DataCommands.addTo(sessions, lines, unconfirmed, layers.bus().bookmarks(), layers::replicas);
@@ -151,7 +151,7 @@ final class RedisServices {
         });
     }
 
-    private ForwardingPorts travelPorts(Layers layers, Ports ports, ForwardedScripts lua) {
+    private ForwardingPorts forwardingPorts(Layers layers, Ports ports, ForwardedScripts lua) {
         GrpcProgramStreams lines = new GrpcProgramStreams(settings.name(), layers.channels()::replication);
         var _ = layers.members().watch(view -> lines.follow(view.members(), FarMembers.of(view, false)));
         return new ForwardingPorts(

@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param reason the kind of failure
  * @param message the whole story in sentences: what happened, to which key or node, what was done, what to do now
- * @param detail what else a program can learn of it
+ * @param detail what else a client program can learn of the failure
  */
 public record Failure(Reason reason, String message, Detail detail) {
 
@@ -88,7 +88,7 @@ public record Failure(Reason reason, String message, Detail detail) {
     /** What is known of a failure beside its reason. */
     public sealed interface Detail {}
 
-    /** Nothing. */
+    /** There is no further detail. */
     public enum None implements Detail {
         NONE
     }
@@ -97,8 +97,8 @@ public record Failure(Reason reason, String message, Detail detail) {
      * How far a write has come.
      *
      * @param required how many acknowledgements the level asked for
-     * @param acknowledgedBy who is known to have stored it durably
-     * @param dot its event, when one is known to have been assigned
+     * @param acknowledgedBy the nodes that are known to have stored the write durably
+     * @param dot the write's event, if one is known to have been assigned
      */
     public record Progress(int required, List<NodeId> acknowledgedBy, Optional<Dot> dot) implements Detail {}
 
@@ -163,15 +163,15 @@ public record Failure(Reason reason, String message, Detail detail) {
         REFUSED_BY_REPLICAS,
         /** The layout is newer than this node's view of it. */
         LAYOUT_CHANGED,
-        /** Shed at a limit. */
+        /** The request was shed at a limit. */
         OVERLOADED,
         /** The node is stopping. */
         STOPPING,
         /** The deadline passed. */
         DEADLINE,
-        /** Sent, and the level cannot be reached any more. */
+        /** The write was sent, and its level cannot be reached any more. */
         LEVEL_LOST,
-        /** Access control has refused it. Clients are told the name of the {@link Denial} instead. */
+        /** Access control has refused the operation. Clients are told the name of the {@link Denial} instead. */
         DENIED,
         /** Something that should not happen; the node's log has the details. */
         INTERNAL

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Something that a client can ask. Deadlines are monotonic nanoseconds of this process. Those on plain keys and data
- * types are declared here.
+ * Something that a client can ask. Deadlines are monotonic nanoseconds of this process. The operations on plain keys
+ * and data types are declared here.
  *
  * @param <R> the value of its {@link Result}
  */
@@ -36,20 +36,20 @@ public sealed interface Operation<R>
                 AdminOperation,
                 BackupOperation {
 
-    /** All that it reads, writes or administers. Its result tells nothing about anything else. */
+    /** All that the operation reads, writes or administers. Its result tells nothing about anything else. */
     List<Access> access();
 
-    /** Whether it waits or streams for as long as its client likes, and so can outlive the client's roles. */
+    /** Whether the operation waits or streams as long as its client likes, and so can outlive the client's roles. */
     default boolean lasts() {
         return false;
     }
 
-    /** Whether it only keeps or finishes what earlier operations have begun. A user's limits do not stop it. */
+    /** Whether the operation only keeps or finishes what earlier ones have begun. A user's limits do not stop it. */
     default boolean isFollowUp() {
         return false;
     }
 
-    /** Names a write for retries; empty if nothing does. */
+    /** The id that identifies a write in retries; empty if there is none. */
     default String requestId() {
         return "";
     }
@@ -60,10 +60,10 @@ public sealed interface Operation<R>
         /** How many replicas must take part. */
         Consistency level();
 
-        /** When it is given up. */
+        /** When the operation is given up. */
         long deadlineNanos();
 
-        /** About how much memory it holds while it is in flight, beside what is read. */
+        /** About how much memory the operation holds while it is in flight, beside what is read. */
         default long sizeBytes() {
             return 0;
         }
@@ -72,8 +72,8 @@ public sealed interface Operation<R>
     /**
      * A put, a delete, or an update of data types.
      *
-     * @param requestId names the write, for retries; never empty
-     * @param isSloppy whether other members may keep it for replicas that cannot be reached, and count in their place
+     * @param requestId identifies the write in retries; never empty
+     * @param isSloppy whether other members may keep the write for unreachable replicas, and count in their place
      */
     record Write(
             Key key,
@@ -112,19 +112,19 @@ public sealed interface Operation<R>
             this(key, new Mutation.Replace<>(payload, context), level, requestId, deadlineNanos);
         }
 
-        /** The same, which other members may keep for replicas that cannot be reached, or may not. */
+        /** This write, which other members may keep for replicas that cannot be reached, or may not. */
         public Write sloppy(boolean sloppy) {
             return new Write(key, mutation, level, requestId, deadlineNanos, sloppy, isRetry);
         }
 
         /**
-         * The same, which the client has marked as a retry, or has not. A marked write asks for its earlier attempts.
+         * This write, which the client has marked as a retry, or has not. A marked write asks for its earlier attempts.
          */
         public Write retry(boolean marked) {
             return new Write(key, mutation, level, requestId, deadlineNanos, isSloppy, marked);
         }
 
-        /** Whether it is applied only if the values of the key are as it expects. */
+        /** Whether the write is applied only if the key has the expected values. */
         public boolean isConditional() {
             return mutation instanceof Mutation.Replace && mutation.dependsOnState();
         }
@@ -152,7 +152,7 @@ public sealed interface Operation<R>
      * A read of the plain values of one key.
      *
      * @param session the context of an earlier answer: the answer of this read reflects all that it covers
-     * @param monotonic whether what is answered is made sure to be on a majority of the replicas first, so that later
+     * @param monotonic whether the read first makes sure that a majority of the replicas has its answer, so that later
      *     reads at QUORUM show it or something newer
      * @param portion how much of the values the answer may have
      */
@@ -220,7 +220,7 @@ public sealed interface Operation<R>
             boolean isOfKeys)
             implements Operation<ScanPage>, Coordinated {
         /**
-         * A scan whose caller reads the values. One that {@link #isOfKeys} may leave out those that cost further reads.
+         * A scan whose caller reads the values. A scan that {@link #isOfKeys} may omit values that cost further reads.
          */
         public Scan(
                 Bytes prefix,
@@ -263,7 +263,7 @@ public sealed interface Operation<R>
             return (int) portion.bytes();
         }
 
-        /** All its keys have its prefix, and the prefix that its bounds enclose. */
+        /** All keys of the scan have its prefix, and the prefix that its bounds enclose. */
         @Override
         public List<Access> access() {
             Bytes enclosed = enclosedPrefix(range.start().array(), range.end().array());
@@ -323,7 +323,7 @@ public sealed interface Operation<R>
      * A request that breaks the rules of its protocol. It is denied, limited, audited and counted like any other, and
      * is then refused.
      *
-     * @param access what it names, as far as that can be told
+     * @param access what the request names, as far as that can be told
      */
     record Invalid<R>(Failure failure, List<Access> access) implements Operation<R> {}
 }

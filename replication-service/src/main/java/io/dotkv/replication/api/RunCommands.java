@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs commands and latch requests on ordinary keys, in order. Each runs atomically at the preferred replica of its
- * key, and its change is then sent to the others.
+ * key, and its change is then sent to the other replicas.
  *
- * <p>The value has the results of the first commands, at least one. The rest have not begun: that happens after a
+ * <p>The answer has the results of the first commands, at least one. The rest have not begun: that happens after a
  * failure, when the replies are large, and when a tenth of the time has passed. An error reply is no failure.
  *
  * @param id of the first command; the others have the ids {@linkplain CommandId#plus after it}
  * @param holder 0, or a random number that names a transaction. Each key that a transaction touches is latched: the
- *     commands of others wait until it {@linkplain LatchRequest releases} the key, or has not
+ *     commands of others wait until the transaction {@linkplain LatchRequest releases} the key, or has not
  *     touched it for {@value #LATCH_MILLIS} ms. Latches are in the memory of the preferred replica, so a fault ends
  *     them
- * @param instantMillis the wall time at which the commands take place, so that no key expires between those of a
+ * @param instantMillis the wall time at which the commands take place, so that no key expires between the commands of a
  *     transaction; 0 for the present time of each replica
  * @param staged null if the results wait until the changes have reached the level. Otherwise a result may come as soon
  *     as its command has run. The change is then added here, and counts only after {@link CommitCommands}

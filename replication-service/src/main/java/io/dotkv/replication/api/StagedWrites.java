@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The changes of one transaction that replicas have made in memory, and that wait for {@link CommitCommands}.
  *
- * <p>Where commands have a home, they can be {@linkplain CommitMode#ATOMIC atomic}: one replica makes all of them, and
+ * <p>Where commands have a home, they can be {@linkplain CommitMode#ATOMIC atomic}: one replica makes all changes, and
  * they take effect together or not at all. That replica undoes them if their holder releases its keys without a commit,
  * or is gone.
  *
@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StagedWrites {
 
-    /** The most writes that are committed as a whole. */
+    /** The most writes that are committed atomically. */
     public static final int MAX_ATOMIC_WRITES = 10_000;
 
-    /** The most memory that such writes take, with their commands and the rows that they replace. */
+    /** The most memory that atomic writes take, with their commands and the rows that they replace. */
     public static final long MAX_ATOMIC_BYTES = 16 << 20;
 
     private static final long FULL_BYTES = 1 << 20;
@@ -56,17 +56,17 @@ public final class StagedWrites {
         return mode == CommitMode.ATOMIC;
     }
 
-    /** The node that has all of them, if they are whole and there are any; otherwise null. */
+    /** The node that has all the writes, if they are atomic and there are any; otherwise null. */
     public synchronized @Nullable NodeId onlyOrigin() {
         return isAtomic() && !writes.isEmpty() ? writes.getFirst().origin : null;
     }
 
-    /** The replica that has them cannot run the next command, and another one could run the whole transaction. */
+    /** Notes that the replica with the writes cannot go on, while another replica could run the transaction anew. */
     public synchronized void giveUp() {
         givenUpAt = onlyOrigin();
     }
 
-    /** The node at which they were {@linkplain #giveUp given up}; null if they were not. */
+    /** The node at which the writes were {@linkplain #giveUp given up}; null if they were not. */
     public synchronized @Nullable NodeId givenUpAt() {
         return givenUpAt;
     }
@@ -89,20 +89,20 @@ public final class StagedWrites {
         return origins.get(key);
     }
 
-    /** In the order in which they were made. */
+    /** The writes, in the order in which they were made. */
     public synchronized List<Write> all() {
         return List.copyOf(writes);
     }
 
     /**
-     * Whether no later change can survive a fault without these, because they are whole or one shard writes all of them
-     * in order.
+     * Whether no later change can survive a fault without these writes, because they are atomic or one shard stores all
+     * of them in order.
      */
     public synchronized boolean isOrdered() {
         return isAtomic() || isOrdered;
     }
 
-    /** Whether they are to be committed before the transaction goes on, which bounds their memory. */
+    /** Whether the writes are to be committed before the transaction goes on, which bounds their memory. */
     public synchronized boolean isFull() {
         return isAtomic()
                 ? writes.size() >= MAX_ATOMIC_WRITES || bytes >= MAX_ATOMIC_BYTES

@@ -19,7 +19,6 @@ public sealed interface StrictOperation<R> extends Operation<R> {
     /** A strict key, with its value if it has one. */
     record Entry(Bytes key, Optional<Group.Entry> value) {}
 
-    /** Reads a key. */
     record Get(Bytes key, long deadlineNanos) implements StrictOperation<Entry> {
 
         @Override
@@ -45,7 +44,7 @@ public sealed interface StrictOperation<R> extends Operation<R> {
         }
 
         /**
-         * Reads a stamp for each key: a number that is another after each change of the key, also if the key is absent
+         * Reads a stamp for each key: a number that differs after each change of the key, even if the key is absent
          * again.
          */
         public static Transact stampsOf(List<Bytes> keys, long deadlineNanos) {
@@ -55,7 +54,7 @@ public sealed interface StrictOperation<R> extends Operation<R> {
             return new Transact(new Transaction(named, List.of()), List.of(), "", true, deadlineNanos);
         }
 
-        /** One for each key. A condition and a sum tell about the value, too. */
+        /** One access for each key. A condition or an increment also reveals something about the value. */
         @Override
         public List<Access> access() {
             Map<Bytes, Role> roles = new LinkedHashMap<>();
@@ -71,7 +70,7 @@ public sealed interface StrictOperation<R> extends Operation<R> {
                     .toList();
         }
 
-        /** The groups of its keys. It is refused unless that is one. */
+        /** The groups of the keys. The transaction is refused unless there is exactly one group. */
         public List<Bytes> groups() {
             Set<Bytes> groups = LinkedHashSet.newLinkedHashSet(1);
             shown.forEach(key -> groups.add(KeySpace.groupOf(key)));
@@ -154,7 +153,7 @@ public sealed interface StrictOperation<R> extends Operation<R> {
         }
     }
 
-    /** Replaces the catalog if it still has a version, which is 0 without libraries. Says whether it did. */
+    /** Replaces the catalog if it still has a version, which is 0 without libraries. Says whether it was replaced. */
     record WriteFunctions(FunctionCatalog catalog, long version, long deadlineNanos)
             implements StrictOperation<Boolean> {
         @Override

@@ -19,7 +19,7 @@ import java.util.Objects;
 
 /** The lowest format of backups that holds some rows. A program refuses a backup whose format it does not know. */
 public final class BackupFormat {
-    /** All nodes of a cluster take this one. */
+    /** The lowest format, which every node takes. */
     public static final int COLLECTIONS = 2;
 
     /** Adds further databases, streams, functions, float increments, and strict hashes whose fields expire. */

@@ -34,7 +34,7 @@ import java.util.function.Function;
  * thread.
  */
 public final class Backups {
-    /** The source can go on after its last backup. Its tokens are covered for so many changes of its register. */
+    /** The source can go on after its last backup. A restore allows for so many more changes of its register. */
     private static final long SPARE_EPOCHS = 100_000;
 
     private final RequestPorts port;
@@ -49,7 +49,6 @@ public final class Backups {
         this.groups = new GroupRestorer(keys, port.clock());
     }
 
-    /** Describes this cluster. */
     public CompletionStage<Result<Source>> describe(long deadlineNanos) {
         return Result.then(tokenOffset(deadlineNanos), offset -> {
             Agreement agreement = Objects.requireNonNull(port.topology().get()).agreement();
@@ -89,7 +88,7 @@ public final class Backups {
     }
 
     /**
-     * Passes all rows of a partition to the taker, which answers when it is ready for more. They count only if the
+     * Passes all rows of a partition to the taker, which answers when it is ready for more. The rows count only if the
      * result is done.
      *
      * @param attempt selects the preferred replica
@@ -111,7 +110,7 @@ public final class Backups {
                 topologyOf(clusterId), topology -> groups.raise(BackupOperation.LAST_BACKUP, millis, deadlineNanos));
     }
 
-    /** Registers a restore, and raises the fencing tokens above those of its source. */
+    /** Registers a restore, and raises the fencing tokens above the tokens of its source. */
     public CompletionStage<Result<BackupOperation.RestoreTarget>> begin(RestoreJob job, long deadlineNanos) {
         return Result.then(keys.read(job.registry(), deadlineNanos), earlier -> {
             Topology topology = Objects.requireNonNull(port.topology().get());

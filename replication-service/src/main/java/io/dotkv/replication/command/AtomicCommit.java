@@ -27,7 +27,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Carries out a {@link CommitCommands} of {@linkplain CommitMode#ATOMIC atomic} writes. Their replica commits them in
- * one batch, the others get them in one call, and then that replica is told that it need hold nothing back.
+ * one batch, and each other replica gets them in one call. The first replica holds the changed rows back until it is
+ * told that a second replica has them.
  *
  * <p>The commit is sent again only after a refusal. So if no call has committed the writes, none will.
  */

@@ -34,9 +34,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets the deltas of a sequence of commands from their preferred replicas. It has one call at a time, with the next
- * commands that go to the same replica. So they take effect in order, while the deltas of earlier ones are still on
- * their way to the other replicas.
+ * Gets the deltas of a sequence of commands from their preferred replicas. The coordination has one call at a time,
+ * with the next commands that go to the same replica. So the commands take effect in order, while the deltas of earlier
+ * commands are still on their way to the other replicas.
  *
  * <p>Each event returns the effects to carry out, in order. One thread at a time.
  */
@@ -45,7 +45,7 @@ final class CommandCoordination {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(64);
 
-    /** No further command is begun after so many bytes of replies, and no more than that are sent in one call. */
+    /** No further command is begun after so many bytes of replies, and a call takes none after so many bytes. */
     static final long CALL_BYTES = 1 << 20;
 
     /** No further command is begun after this part of the time, so that each command has nearly all of the time. */
@@ -67,7 +67,7 @@ final class CommandCoordination {
      */
     private final List<Result<Executed>> results;
 
-    /** The keys of commands that were too long. Those run again in steps, which later commands must not overtake. */
+    /** The keys of too long commands. Such a command runs again in steps, which later commands must not overtake. */
     private final List<Key> keysOfLong = new ArrayList<>(0);
 
     private final long heldUntilNanos;
@@ -122,7 +122,7 @@ final class CommandCoordination {
                             ? pause()
                             : execute(knowing, 1, false));
         }
-        // An attempt whose answer this node has lost was never sent to a quorum. One of the client may have been.
+        // An attempt whose answer this node has lost never reached a quorum. An earlier attempt of the client may have.
         if (earlier == NotFound.UNANSWERED && sequence.operation().isRetry()) {
             trouble = "too few replicas have answered whether they have an earlier attempt";
             return List.of(pause());
@@ -320,7 +320,7 @@ final class CommandCoordination {
         return fit != null ? fit : targets.preferred(partition, mayRun);
     }
 
-    /** Whole writes cannot move on to another replica, but their program can run again there. */
+    /** Atomic writes cannot move on to another replica, but their program can run again there. */
     private boolean isBetterBegunElsewhere(PartitionId partition) {
         StagedWrites staged = sequence.operation().staged();
         NodeId origin = staged == null ? null : staged.onlyOrigin();
@@ -360,7 +360,7 @@ final class CommandCoordination {
                 && !sequence.isAtomic();
     }
 
-    /** Empty if the next command can have no earlier attempt. */
+    /** The request id under which earlier attempts of the next command are sought; empty if it can have none. */
     private String idToAskFor(KeyRequest command) {
         boolean mayHaveRun = sequence.operation().mayBeRetry() || route.doubtful() > 0;
         return mayHaveRun && command.writes() && !sequence.isAtomic()
@@ -368,7 +368,7 @@ final class CommandCoordination {
                 : "";
     }
 
-    /** How many of the next commands go to this replica, as the first does. */
+    /** How many of the next commands go to this replica in one call; at least one. */
     private int runLength(NodeId node) {
         int from = results.size();
         long bytes = commands.get(from).sizeBytes();
@@ -474,7 +474,7 @@ final class CommandCoordination {
         return new Executed(execution.reply(), execution.effect(), copies, execution.delta());
     }
 
-    /** Ends the next command with a failure, and all that may have run with it. */
+    /** Fails the next command, and all commands that may have run with it. A write that may have run is unknown. */
     private void fail(Failure failure, int applied) {
         int open = Math.max(applied, Math.max(sent, route.doubtful()));
         for (int left = Math.max(1, open); left > 0; left--) {

@@ -21,7 +21,7 @@ sealed interface CommandPath {
     /**
      * One call after the other, by a {@link CommandCoordination}.
      *
-     * @param required as for a {@link CommandSequence}
+     * @param required how many of the first requests are attempted even after a failure
      */
     record Sequence(int required) implements CommandPath {}
 
@@ -40,15 +40,15 @@ sealed interface CommandPath {
 
     /** How the changes that one call has made reach the other replicas. */
     enum Delivery {
-        /** Not yet. They wait in their {@link StagedWrites} for the commit of their program. */
+        /** The changes wait in their {@link StagedWrites} for the commit of their program. */
         AT_COMMIT,
-        /** Not at all, because the cluster has one node. */
+        /** The changes are sent nowhere, because the cluster has one node. */
         NONE,
-        /** By an {@link EarlySpread}, while the own replica makes the one change durable. */
+        /** An {@link EarlySpread} sends the only change while the own replica makes it durable. */
         EARLY,
-        /** In one call to each replica, when they are durable. */
+        /** Each replica gets all changes in one call, once they are durable. */
         PACKED,
-        /** Each by itself, when it is durable. */
+        /** Each change is sent by itself, once it is durable. */
         EACH
     }
 
@@ -101,7 +101,8 @@ sealed interface CommandPath {
     }
 
     /**
-     * The changes of a pipeline wait for the own disk, so that a crash leaves no later command without an earlier one.
+     * Chooses the delivery for one call. The changes of a pipeline are never sent early. They wait for the own disk, so
+     * that a crash leaves no later command without an earlier one.
      */
     static Delivery deliveryOf(CommandSequence sequence, CommandEffect.Execute call, CommandTargets targets) {
         RunCommands operation = sequence.operation();

@@ -117,7 +117,7 @@ public final class CommandRequests {
                                         targets.partitionOf(write.command().key()), write.origin())));
     }
 
-    /** The roles of a client are checked for a key, while a replica is told the name of the latch. */
+    /** Replaces the key, for which the client's roles were checked, by the name of the latch, which a replica needs. */
     private static LatchRequest resolved(LatchRequest request) {
         Key key = switch (request.target()) {
             case KEY -> request.key();
@@ -130,7 +130,7 @@ public final class CommandRequests {
     }
 
     /**
-     * Latches are taken replica by replica, in an order that all nodes share. So transactions that ask for them in a
+     * Latches are acquired replica by replica, in an order that all nodes share. So transactions that ask for them in a
      * common order do not wait for each other in a cycle.
      */
     private CompletionStage<Result<List<Result<Executed>>>> acquireInOrder(
@@ -138,7 +138,7 @@ public final class CommandRequests {
         List<? extends KeyRequest> sorted = operation.requests().stream()
                 .sorted(Comparator.comparing(request -> targets.firstOf(request.key())))
                 .toList();
-        // The latches are taken together: each request gets the first failure, or else the reply of the last.
+        // The latches are acquired together: each request gets the first failure, or else the reply of the last.
         return runner.run(
                         new CommandSequence(operation.with(sorted, operation.id(), operation.holder()), sorted.size()))
                 .thenApply(result -> result.map(held -> Collections.nCopies(

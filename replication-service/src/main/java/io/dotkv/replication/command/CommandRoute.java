@@ -9,17 +9,17 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the replica that runs the next command of an operation. All coordinators choose the same one while they agree
- * on who is reachable, and so commands on one key run one after the other. Nothing else depends on that.
+ * Chooses the replica that runs the next command of an operation. All coordinators choose the same replica while they
+ * agree on who is reachable, and so commands on one key run one after the other. Nothing else depends on that.
  *
- * <p>It passes a replica over only if that is gone, is silent or cannot serve, never because it is slow. One thread at
- * a time.
+ * <p>The route passes a replica over only if the replica is gone, is silent or cannot serve, never because it is slow.
+ * One thread at a time.
  */
 final class CommandRoute {
 
     /** What follows a call that did not succeed. */
     enum Next {
-        /** Another replica, or the same with other terms. */
+        /** The next call follows at once, to another replica or with other options. */
         AT_ONCE,
         AFTER_PAUSE,
         GIVE_UP
@@ -60,7 +60,7 @@ final class CommandRoute {
         knowsExpiry = node;
     }
 
-    /** So many commands have run. */
+    /** So many commands have run. The next command may use every replica again. */
     void ran(int commands) {
         doubtful = Math.max(0, doubtful - commands);
         passed.clear();
@@ -68,7 +68,7 @@ final class CommandRoute {
         knowsExpiry = null;
     }
 
-    /** No replica was left. */
+    /** All replicas were passed over. A second round follows at once and accepts lag. Later rounds follow a pause. */
     Next exhausted() {
         boolean isFirstRound = !acceptsLag && !passed.isEmpty();
         acceptsLag |= isFirstRound;

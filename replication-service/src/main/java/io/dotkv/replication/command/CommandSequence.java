@@ -46,7 +46,7 @@ record CommandSequence(RunCommands operation, int required, List<StagedWrites.Wr
         return !confirmed.isEmpty() || operation.isFollowUp();
     }
 
-    /** The command as its client knows it. */
+    /** The request for error messages. For a confirmation, that is the command whose change it confirms. */
     KeyRequest original(int index) {
         return confirmed.isEmpty()
                 ? operation.requests().get(index)

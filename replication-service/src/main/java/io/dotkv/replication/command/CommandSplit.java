@@ -14,8 +14,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides a list among the places that serve its items, and puts the results back into the order of the list.
- * Immutable.
+ * Divides a list into shares, one for each place (a shard or node) that serves some of its items, and puts the results
+ * back into the order of the list. Immutable.
  */
 final class CommandSplit {
 
@@ -56,7 +56,7 @@ final class CommandSplit {
         return places;
     }
 
-    /** How many of the first commands need a result once they all have been sent: those up to the last write. */
+    /** How many of the first commands need a result once all have been sent: all up to the last write. */
     static int required(List<? extends KeyRequest> commands) {
         int required = commands.size();
         while (required > 1 && !commands.get(required - 1).writes()) {

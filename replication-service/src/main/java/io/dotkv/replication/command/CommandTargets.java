@@ -24,7 +24,7 @@ interface CommandTargets {
     @Nullable
     Failure tooFew(PartitionId partition, KeyRequest command);
 
-    /** Whether a command for which there are too few waits a moment for more. */
+    /** Whether a command that finds too few replicas waits a moment for more. */
     boolean awaitsReplicas();
 
     /** Whether a replica may lack acknowledged writes. */

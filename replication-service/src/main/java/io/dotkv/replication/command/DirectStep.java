@@ -22,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A step of a program that runs in the process of its home. The program was admitted when it took its latches, and a
- * step that has nothing to wait for needs no coordination: it is one call to the own storage. After a refusal nothing
+ * A step of a program that runs in the process of its home. The program was admitted when it acquired its latches, and
+ * a step that has nothing to wait for needs no coordination: it is one call to the own storage. After a refusal nothing
  * has run, and a {@link CommandCoordination} takes over.
  */
 final class DirectStep extends Timers.Alarm {
@@ -45,7 +45,6 @@ final class DirectStep extends Timers.Alarm {
     static CompletionStage<Result<List<Result<Executed>>>> start(
             RunCommands operation, TopologyTargets targets, Timers timers, SequenceRunner otherwise) {
         Topology topology = targets.topology();
-
         DirectStep step =
                 new DirectStep(operation, topology.homeOrder(operation.level()).getFirst(), timers, otherwise);
         step.own.execute(
@@ -125,8 +124,8 @@ final class DirectStep extends Timers.Alarm {
     }
 
     /**
-     * Reports the step as not applied. That is right even if it has run, because a program commits nothing after a
-     * failure, and so is undone.
+     * Reports the step as not applied. That is right even if the step has run, because a program commits nothing after
+     * a failure, and so is undone.
      */
     private void fail(Failure.Reason reason, String words) {
         Failure failure = new Failure(

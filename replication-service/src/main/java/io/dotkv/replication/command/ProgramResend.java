@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>A program is released without a second replica if there is none that could take all of it, or if a replica refuses
  * it for good. Pulls then spread it by partition.
  *
- * <p>{@link #tick} from one thread; answers come on any.
+ * <p>One thread calls {@link #tick}. Answers come on any thread.
  */
 public final class ProgramResend {
     private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -83,7 +83,7 @@ public final class ProgramResend {
         return mayRelease;
     }
 
-    /** Actors are retired when all replicas have the same events, and a leaf of one can only come by a pull. */
+    /** This refusal is final, because a replica takes the leaves of a retired actor only by a pull. */
     private static boolean isRetired(Outcome<Confirmation> outcome) {
         return outcome instanceof Outcome.Refused<Confirmation>(Refusal refusal)
                 && refusal.reason() == Refusal.Reason.RETIRED;

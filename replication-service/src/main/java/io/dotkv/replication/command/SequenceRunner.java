@@ -31,7 +31,7 @@ interface SequenceRunner {
         return all;
     }
 
-    /** Runs commands on latches that never wait, with one call for each node, and gives the results of all. */
+    /** Runs latch requests that never wait, with one call for each node, and gives the results of all. */
     default CompletionStage<List<Result<Executed>>> runUnordered(RunCommands operation, List<NodeId> nodes) {
         CommandSplit split = new CommandSplit(nodes);
         return runShares(split, number -> {

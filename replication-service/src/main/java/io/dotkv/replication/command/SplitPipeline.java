@@ -21,11 +21,11 @@ import java.util.stream.Collectors;
 
 /**
  * Runs the commands of a pipeline at several shards side by side, so that other clients still see them take effect in
- * order. It first latches their keys. Then each shard runs its share and releases the keys. Whoever has seen a later
- * command therefore waits for the latch of an earlier one.
+ * order. The pipeline first latches their keys. Then each shard runs its share and releases the keys. Whoever has seen
+ * a later command therefore waits for the latch of an earlier one.
  *
- * <p>It never waits for a latch while it holds one, so it takes part in no deadlock. It runs only the commands before
- * the first key that was not free.
+ * <p>The pipeline never waits for a latch while it holds another, so it takes part in no deadlock. It runs only the
+ * commands before the first key that was not free.
  */
 final class SplitPipeline {
 
@@ -47,7 +47,7 @@ final class SplitPipeline {
         this.holder = ownsLatches() ? operation.id().high() | 1 : operation.holder();
     }
 
-    /** A transaction keeps the latches until it ends. */
+    /** False within a transaction, because the transaction keeps the latches until it ends. */
     private boolean ownsLatches() {
         return operation.holder() == 0;
     }

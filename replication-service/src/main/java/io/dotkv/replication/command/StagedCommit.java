@@ -68,7 +68,7 @@ record StagedCommit(CommitCommands commit, SequenceRunner runner) {
                 .thenApply(result -> result.flatMap(List::getFirst));
     }
 
-    /** The transaction has acted on the first reply, so a retry counts only if it has done the same. */
+    /** The transaction has acted on the first reply, so a retry counts only if its reply is equal. */
     private static Result<Integer> both(Result<Integer> soFar, StagedWrites.Write write, Result<Executed> result) {
         if (result instanceof Result.Done<Executed>(Executed done)
                 && done.copies() > 0

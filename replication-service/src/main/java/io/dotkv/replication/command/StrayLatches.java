@@ -14,9 +14,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * The latches that this node's programs may have at another replica than the first of their key. That happens while the
- * first is away, or lacks elements of the key. A release goes to the first replica that takes it, and would leave such
- * a latch in the way of the next program until its lease ends.
+ * The latches that this node's programs may have at another replica than the first replica of the key. That happens
+ * while the first replica is away, or lacks elements of the key. A release goes to the first replica that takes it, and
+ * would leave such a latch in the way of the next program until its lease ends.
  *
  * <p>Any thread.
  */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The replicas of commands under one topology. Any thread. */
 record TopologyTargets(Topology topology, Consistency level, LagCheck lag) implements CommandTargets {
 
-    /** A shard of a storage. The commands for one of them travel in one call, and share one sync. */
+    /** A shard of a storage. The commands for one shard go in one call, and share one sync. */
     record Shard(NodeId node, int number) {}
 
     @Override
@@ -108,13 +108,13 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
                 : shardOf(partition, node);
     }
 
-    /** Until a storage has told the number of its shards, each partition counts as one. */
+    /** Until a storage has told the number of its shards, each partition counts as a shard. */
     Shard shardOf(PartitionId partition, NodeId node) {
         int shards = topology.find(node).map(ReplicaClient::shards).orElse(0);
         return new Shard(node, shards == 0 ? partition.number() : partition.number() % shards);
     }
 
-    /** The replica that comes first for a key, whether it can be reached or not. So all nodes name the same one. */
+    /** The replica that comes first for a key, reachable or not, so that all nodes choose the same replica. */
     NodeId firstOf(Key key) {
         return topology.ranked(partitionOf(key), level).getFirst().node();
     }

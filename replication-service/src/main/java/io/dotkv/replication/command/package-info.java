@@ -1,8 +1,18 @@
 /**
- * Coordinates commands on ordinary keys. {@link io.dotkv.replication.command.CommandRequests} divides an operation into
- * sequences that run side by side: {@code SplitPipeline} for a pipeline, and {@code StagedCommit} for the end of a
- * script. {@code CommandCoordination} gets the deltas of one sequence from their preferred replicas, and its shell
- * {@code PendingCommands} hands each delta to the same spread that puts use.
+ * Coordinates commands on ordinary keys. {@link io.dotkv.replication.command.CommandRequests} begins each operation on
+ * the path that {@link CommandPath} chooses. {@code docs/internals/commands.md} says when each path is taken.
+ *
+ * <ul>
+ *   <li>Direct: a {@link DirectStep} is one call of a program to the storage in this process.
+ *   <li>Sequence: a {@link CommandCoordination} makes one call after the other. Its shell is {@link PendingCommands}.
+ *   <li>Split: a {@link SplitPipeline} latches its keys, and then runs one sequence for each shard, side by side.
+ *   <li>Latches in order: one sequence acquires latches, replica by replica in an order that all nodes share.
+ *   <li>Latches side by side: latch requests that never wait go to all their replicas at once.
+ * </ul>
+ *
+ * <p>{@link CommandPath.Delivery} tells how the changes reach the other replicas. The staged changes of a program wait
+ * for an {@link AtomicCommit} or a {@link StagedCommit}. {@link ProgramResend} sends an atomic program again if no
+ * second replica has got it.
  */
 @NullMarked
 package io.dotkv.replication.command;

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Prepares a write that is a retry, or whose replica may lag. It {@linkplain QuorumCopy copies the key from a quorum}
- * to the replica. The write then replaces what the client has written before, though the replica was away. It also asks
- * the replicas that have answered for an {@link EarlierAttempt} of the write.
+ * to the replica. The write then replaces what the client has written before, though the replica was away. The catch-up
+ * also asks the replicas that have answered for an {@link EarlierAttempt} of the write.
  *
  * <p>Answers come on any thread.
  */
@@ -37,7 +37,7 @@ public final class KeyCatchUp {
         this.port = port;
     }
 
-    /** Begins one for a write that the replica is to coordinate. */
+    /** Begins a catch-up for a write that the replica is to coordinate. */
     public static CompletionStage<EarlierAttempt> of(
             Operation.Write write, ReplicaClient replica, Topology topology, RequestPorts port) {
         QuorumCopy copy = new QuorumCopy(write.level(), write.isSloppy(), write.deadlineNanos(), topology, port);
@@ -45,9 +45,9 @@ public final class KeyCatchUp {
     }
 
     /**
-     * Begins one for a command that the replica is to run.
+     * Begins a catch-up for a command that the replica is to run.
      *
-     * @param requestId that of the command; empty if it can have no earlier attempt
+     * @param requestId the id of the command; empty if the command can have no earlier attempt
      */
     public static CompletionStage<EarlierAttempt> of(
             Key key,
@@ -94,7 +94,7 @@ public final class KeyCatchUp {
         return all;
     }
 
-    /** The read may have begun again under a newer layout, with nodes that this one lacks. */
+    /** The read may have begun again under a newer layout, with nodes that this topology lacks. */
     private CompletionStage<EarlierAttempt> ask(NodeId node) {
         CompletableFuture<EarlierAttempt> answer = new CompletableFuture<>();
         Topology newest = Objects.requireNonNullElse(port.topology().get(), topology);

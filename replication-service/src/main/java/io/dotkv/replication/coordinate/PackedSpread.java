@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Brings the writes of a program or a pipeline to their level, once they are durable at the replica that made them.
- * Each replica of the home gets all of them in one call, and stores them in one batch.
+ * Each replica of the home gets all writes in one call, and stores them in one batch.
  *
- * <p>A partition can have further replicas: in other regions, or because it moves. These get their writes one by one,
- * after the replicas of the home have confirmed. So do all replicas if there is no home, or one call would be too
+ * <p>A partition can have further replicas: in other regions, or because it moves. Such replicas get the writes one by
+ * one, after the replicas of the home have confirmed. So do all replicas if there is no home, or one call would be too
  * large.
  *
  * @param subject names the writes in messages
@@ -60,7 +60,7 @@ public record PackedSpread(
     }
 
     /**
-     * @param topology one that was known before the writes were confirmed anywhere
+     * @param topology a topology that was known before the writes were confirmed anywhere
      * @param onPacked is told when the replicas of the home have reached the level
      * @param onEnd is told once, on any thread. The value is the least number of replicas that have confirmed a write
      */

@@ -33,7 +33,7 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
     private final SpreadRequest request;
     private final WriteTargets targets;
     private final DeltaSpread spread;
-    /** Is also told the last round. */
+    /** Is told the result, and the spread that ran the last round. */
     private final BiConsumer<Result<Copies>, PendingSpread> onEnd;
 
     /** Replicas take the delta until then, even if the client has less time. */
@@ -73,13 +73,13 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         this.untilNanos = enoughNanos - request.deadlineNanos() > 0 ? enoughNanos : request.deadlineNanos();
     }
 
-    /** @param topology one that was known before the delta was confirmed anywhere */
+    /** @param topology a topology that was known before the delta was confirmed anywhere */
     public PendingSpread(
             SpreadRequest request, Topology topology, RunningCoordination<?> owner, Consumer<Result<Copies>> onEnd) {
         this(request, targetsOf(request, topology), owner, onEnd);
     }
 
-    /** For packed writes, under a topology with a home. They are given up when there is none any more. */
+    /** A spread of packed writes, under a topology with a home. It gives up when there is no home any more. */
     static PendingSpread ofPacked(
             SpreadRequest request,
             Topology topology,

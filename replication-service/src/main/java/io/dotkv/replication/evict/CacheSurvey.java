@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 final class CacheSurvey {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** While the own storage measures or evicts, the sizes at the others are likely to change too. */
+    /** While the own storage measures or evicts, the sizes at other storages are likely to change too. */
     private static final long BUSY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Scheduler scheduler;
@@ -66,7 +66,6 @@ final class CacheSurvey {
             ask(topology, own, choosers);
         }
         SortedMap<NodeId, StorageFullness> known = answers;
-
         return new Requests.ChooseVictims(
                 rules, own, fullness, topology.partitioning().partitions(), sizesBeside(own, known));
     }
@@ -112,7 +111,6 @@ final class CacheSurvey {
         List<CacheSize> sizes = new ArrayList<>();
         for (StorageFullness answer : known.values()) {
             SortedMap<Integer, CacheSize> byDatabase = new TreeMap<>();
-
             answer.caches().forEach((partition, ofPartition) -> {
                 if (counted.add(partition)) {
                     ofPartition.forEach(size -> byDatabase.merge(size.rule().database(), size, CacheSize::plus));

@@ -35,7 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Makes one sequence of commands of a request for many whole keys, as the Redis port does of a pipeline. */
+/** Turns a request for many entire keys into one sequence of commands, as the Redis port does with a pipeline. */
 record KeyTransferRpcs(RequestIds requestIds) {
 
     private static final int MAX_RECORDS = 1_000;
@@ -55,7 +55,7 @@ record KeyTransferRpcs(RequestIds requestIds) {
         return new Decoded<>(check.passed(run), all -> all.flatMap(KeyTransferRpcs::replaced), true, id);
     }
 
-    /** @param standIn for the keys of an invalid request, so that its role is checked like that of a valid one */
+    /** @param standIn for the keys of an invalid request, so that its role is checked as for a valid request */
     private static <Q> List<Command> commands(
             List<Q> keys, Q standIn, RequestCheck check, Function<Q, Command> decode) {
         if (keys.isEmpty() || keys.size() > RunCommands.MAX_COMMANDS) {
@@ -103,7 +103,7 @@ record KeyTransferRpcs(RequestIds requestIds) {
         return Bytes.utf8(kind.name());
     }
 
-    /** One unknown outcome is that of the call, so that the client repeats it under its id. */
+    /** If one outcome is unknown, so is that of the call, so that the client repeats the call under its id. */
     private static Result<ReplaceKeysResponse> replaced(List<Result<Executed>> results) {
         ReplaceKeysResponse.Builder response = ReplaceKeysResponse.newBuilder();
         for (Result<Executed> result : results) {

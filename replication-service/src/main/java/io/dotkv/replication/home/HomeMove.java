@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /**
  * One attempt of this node to become the home. It drains the storage of the present home, waits until the own storage
- * has all events of that one, and then proposes the next layout. So no command of the new home misses one of the old.
+ * has all events of that storage, and then proposes the next layout. So the new home misses no command of the old home.
  *
  * <p>Commands wait meanwhile. If a step fails or takes too long, the drain ends with its lease.
  */

@@ -206,17 +206,15 @@ public final class LocalReplication implements Replication, AutoCloseable {
         }
     }
 
-    /** The linearizable keys. */
     public StrictKeys strict() {
         return strict;
     }
 
-    /** Where commands run. */
+    /** The part of the layer that knows and moves the home. */
     public LocalHome home() {
         return home;
     }
 
-    /** Backups and restores. */
     public Backups backups() {
         return new Backups(requests, strict);
     }
@@ -226,17 +224,14 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return evictor;
     }
 
-    /** The change feeds. */
     public Feeds feeds() {
         return feeds;
     }
 
-    /** The links to other regions. */
     public RegionLinks links() {
         return links;
     }
 
-    /** The layer as operators see it. */
     public ReplicationAdmin admin() {
         return admin;
     }
@@ -277,7 +272,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return new ContentRead(read, requests, this::row).page(token);
     }
 
-    /** With the leaves that have expired: a deadline is one. */
+    /** Reads a row with its expired leaves, because a deadline is such a leaf. */
     private CompletionStage<Result<JoinedRow>> row(Operation.Read read) {
         evictor.used(read.key());
         return unusedRow(read);
@@ -334,7 +329,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return current == null ? 0 : current.placement();
     }
 
-    /** The level that one stands for in this cluster. */
+    /** The actual level that a requested level stands for in this cluster. */
     public Consistency resolve(Consistency level) {
         Topology current = topology;
         return level.in(current != null && current.hasRegions());
@@ -346,16 +341,16 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return current != null && current.isRegionFilling();
     }
 
-    /** Why the layer has not begun to work, if members are too old for it; otherwise null. */
+    /** The refusal of all requests while the layer waits for members that are too old; otherwise null. */
     @Nullable
     Failure unfinishedUpgrade() {
         return unfinishedUpgrade;
     }
 
     /**
-     * Whether the layer has to wait for members that are too old. It neither assigns its storage nor calls another
-     * meanwhile, because they would misread its rows. Once the layer works, the cluster layer stops any such
- * node that comes, so the layer never waits again.
+     * Whether the layer has to wait for members that are too old. Meanwhile it neither assigns its storage nor calls
+     * another storage, because those members would misread its rows. Once the layer works, the cluster layer stops any
+     * such node that comes, so the layer never waits again.
      */
     private boolean waitsForUpgrade(ClusterView view) {
         List<NodeId> tooOld = topology == null ? view.tooOld() : List.of();
@@ -367,7 +362,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return now != null;
     }
 
-    /** The settings of the databases; those of a new cluster before one has formed. */
+    /** The settings of the databases; the defaults before a cluster has formed. */
     public KeyspaceSettings keyspace() {
         Topology current = topology;
         return current == null ? KeyspaceSettings.DEFAULT : current.agreement().settings();
@@ -387,7 +382,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return admin.streams();
     }
 
-    /** Whether there is a cluster, and a storage of it that can be asked: the own one if a replica of it votes. */
+    /** Whether there is a cluster, and a storage that can be asked. The own storage needs a replica that votes. */
     private boolean isReady() {
         Topology current = topology;
         return current != null
@@ -397,7 +392,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     }
 
     /**
-     * Takes no more requests. The stage completes when those that were taken are wholly done: answered, and with no
+     * Takes no more requests. The stage completes when the accepted requests are done: answered, and with no
      * call to a storage under way.
      */
     public CompletionStage<Void> drain() {

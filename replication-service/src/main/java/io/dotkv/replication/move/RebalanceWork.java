@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves partitions when members have joined, leave or have changed: the shell of {@link RebalanceDecision}. The live
- * member with the smallest number does it; what has come how far is agreed on, so that any other can go on.
+ * member with the smallest number does the work. The progress is agreed on, so that any other member can go on.
  *
  * <p>On the scheduler of the layer only.
  */
@@ -55,10 +55,10 @@ public final class RebalanceWork {
     /** Moves that make no step are logged so often. */
     private static final long REPORT_NANOS = 60_000_000_000L;
 
-    /** So long after partitions did not fit on a disk it is tried again. */
+    /** If partitions did not fit on a disk, their moves are tried again after this time. */
     private static final long FULL_NANOS = 60_000_000_000L;
 
-    /** Each step sends the whole layout to all members: the larger it is, the more moves go on with one step. */
+    /** Each step sends the whole layout to all members: the larger the layout, the more moves share one step. */
     private static final int PARTITIONS_PER_PAUSE = 4_096;
 
     private final Cluster cluster;
@@ -76,7 +76,7 @@ public final class RebalanceWork {
     private long reportNanos;
     private @Nullable Fitting fitting;
 
-    /** The dead members, each with the time since when this node has seen it so. */
+    /** The dead members, each with the time since when this node has seen it dead. */
     private final Map<NodeId, Long> deadSinceNanos = new TreeMap<>();
 
     /** A layout that fitted the members, so that nothing had to move. */
@@ -87,7 +87,7 @@ public final class RebalanceWork {
         this.surroundings = surroundings;
     }
 
-    /** The cluster is this now. */
+    /** Takes the newest view of the cluster. */
     public void viewed(ClusterView newer, Topology newerTopology) {
         view = newer;
         topology = newerTopology;
@@ -150,8 +150,8 @@ public final class RebalanceWork {
     }
 
     /**
-     * A member that has been dead for so long that others are to take its place. One without which a partition has no
-     * live majority is waited for.
+     * A member that has been dead for so long that others are to take its place. A member without which a partition has
+     * no live majority is waited for.
      */
     private Optional<RegisteredMember> lost(ClusterState state, BitSet living) {
         long limitNanos = surroundings.settings().moves().replaceAfterNanos();
@@ -176,7 +176,7 @@ public final class RebalanceWork {
                 "Node {} has been dead for more than {} s. It is removed, and its partitions get new replicas.",
                 member.node(),
                 TimeUnit.NANOSECONDS.toSeconds(surroundings.settings().moves().replaceAfterNanos()));
-        // Tried again after the same time if it is refused.
+        // If the change is refused, it is tried again after another such wait.
         deadSinceNanos.put(member.node(), nowNanos());
         propose(state, new MemberChange.Remove(member.node(), member.instance()));
     }
@@ -301,8 +301,8 @@ public final class RebalanceWork {
     }
 
     /**
-     * The members whose answers a move waits for: the live ones, and for a while those that want to leave. A member
-     * that leaves has yet to hand its partitions over.
+     * The members whose answers a move waits for: the live ones, and for a while the members that want to leave. A
+     * member that leaves has yet to hand its partitions over.
      */
     private static BitSet awaited(ClusterView current, ClusterState state, BitSet away) {
         BitSet awaited = (BitSet) current.living().clone();

@@ -26,10 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Retires actors in the background: the shell of {@link RetirementDecision}. It asks all replicas for their
- * clocks, and has the step agreed on that follows; when nothing follows, it asks less and less often. Before the first
- * step and the last it asks the fallbacks, which may keep writes that no replica has: as hints, or in partitions that
- * they have yet to hand over. A storage deletes such a partition if actors are retired without it.
+ * Retires actors in the background: the shell of {@link RetirementDecision}. The work asks all replicas for their
+ * clocks, and proposes the step that follows from them. While no step follows, it asks less and less often. Before the
+ * first and the last step it asks the fallbacks, which may keep writes that no replica has: as hints, or in partitions
+ * that they have yet to hand over. A storage deletes such a partition if actors are retired without it.
  *
  * <p>On the scheduler of the layer only.
  */
@@ -53,7 +53,7 @@ public final class RetirementWork {
         this.surroundings = surroundings;
     }
 
-    /** The cluster is this now. */
+    /** Takes the newest view of the cluster. */
     public void viewed(ClusterView newer, Topology newerTopology) {
         view = newer;
         topology = newerTopology;
@@ -93,7 +93,7 @@ public final class RetirementWork {
                 surroundings.scheduler(),
                 GatheredAnswers.calling(new Requests.Clocks(partitions)),
                 answers -> {
-                    // Not the answers of a round that was given up.
+                    // The answers of a round that was given up are ignored.
                     if (isAsking && askedNanos == nowNanos) {
                         answered(target.get(), answers);
                     }
@@ -122,14 +122,13 @@ public final class RetirementWork {
     }
 
     /**
-     * Proposes a step if no fallback keeps a write, or can still get one of the target's actors. The clocks come first:
-     * a storage that does not know yet that it has lost a partition does not count it among what it keeps.
+     * Proposes a step if no fallback keeps a write, or can still get a write of the target's actors. The clocks come
+     * first: a storage that does not know yet that it has lost a partition does not count it among what it keeps.
      *
-     * @param step makes the step of the version of the state whose fallbacks were asked
+     * @param step makes the step from the version of the state whose fallbacks were asked
      */
     private void afterFallbacks(RetirementDecision.Target target, LongFunction<RetirementChange> step) {
         Topology current = Objects.requireNonNull(topology);
-
         Agreement agreement = current.agreement();
         Runnable fence = () -> askFallbacks(
                 current,

@@ -24,20 +24,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * The storage of one member as requests use it, with its reachability and number of unanswered calls. Those are
- * bounded, in number and bytes (one that is larger is let through when it is alone): beyond the bound calls are refused
- * here, so that a replica that hangs costs a bounded amount of memory. The number also is the measure of which replica
- * to prefer.
+ * The storage of one member as requests use it, with its reachability and number of unanswered calls. These calls are
+ * bounded in number and bytes, but a larger call passes if it is alone. Beyond the bound, calls are refused here, so
+ * that a replica that hangs costs a bounded amount of memory. The number of calls also decides which replica is
+ * preferred.
  *
  * <p>Any thread.
  */
 public final class ReplicaClient {
     private static final long HUNG_LATELY_NANOS = 5_000_000_000L;
 
-    /** A replica in another zone is preferred when those in the own zone have so many more calls unanswered. */
+    /** A replica in another zone is preferred when the replicas in the own zone have so many more open calls. */
     private static final int ZONE_DISTANCE = 1_000;
 
-    /** A replica in another region is preferred to none in the own. */
+    /** A replica in another region comes after all replicas of the own region. */
     private static final int REGION_DISTANCE = 1 << 28;
 
     /** A silent replica comes after the others of its region. */
@@ -92,29 +92,29 @@ public final class ReplicaClient {
         believedUp = up;
     }
 
-    /** Where it is, as seen from this node. */
+    /** Sets where the member is, as seen from this node. */
     void place(String itsRegion, boolean isInOwnRegion, boolean isInOwnZone) {
         region = itsRegion;
         far = !isInOwnRegion;
         near = isInOwnRegion && isInOwnZone;
     }
 
-    /** Empty in a cluster without regions. */
+    /** The member's region; empty in a cluster without regions. */
     public String region() {
         return region;
     }
 
-    /** Whether it is in another region than this node. */
+    /** Whether the member is in another region than this node. */
     public boolean isFar() {
         return far;
     }
 
-    /** Whether it is in the zone of this node. */
+    /** Whether the member is in the zone of this node. */
     boolean isNear() {
         return near;
     }
 
-    /** The lower, the better is it to ask this one. */
+    /** The cost of asking this storage. A lower cost is preferred. */
     int distance() {
         return unanswered()
                 + (isSilent() ? SILENT_DISTANCE : 0)
@@ -122,12 +122,12 @@ public final class ReplicaClient {
                 + (near ? 0 : far ? REGION_DISTANCE : ZONE_DISTANCE);
     }
 
-    /** Whether it can keep writes for replicas on other nodes under this registration, which is 0 when it has none. */
+    /** Whether the storage can keep hints under this registration as a fallback, which is 0 if it has none. */
     boolean keepsHints(long registration) {
         return registration > closedRegistration && isReachable();
     }
 
-    /** Whether it is neither reached nor believed to be up. */
+    /** Whether the storage is neither reached nor believed to be up. */
     boolean isGone() {
         return !believedUp && !isReachable();
     }
@@ -136,12 +136,12 @@ public final class ReplicaClient {
         return storage.isReachable() && (believedUp || storage.isAnswering());
     }
 
-    /** Whether it is in the own region, and has {@linkplain Storage#isSilent fallen silent}. */
+    /** Whether the storage is in the own region, and has {@linkplain Storage#isSilent fallen silent}. */
     public boolean isSilent() {
         return !far && storage.isSilent();
     }
 
-    /** Whether it is reachable, and not silent. */
+    /** Whether the storage is reachable, and not silent. */
     public boolean responds() {
         return isReachable() && !isSilent();
     }
@@ -150,18 +150,18 @@ public final class ReplicaClient {
         return storage.isReachable() && !isSilent();
     }
 
-    /** It has not answered a page for long. */
+    /** Notes that the storage has left the request for a page of a scan unanswered for long. */
     public void hung(long nowNanos) {
         hungNanos.set(nowNanos);
     }
 
-    /** Whether that was a short while ago, so that the next page better asks others first. */
+    /** Whether the storage has {@link #hung} lately, so that the next page should ask other replicas first. */
     public boolean hungLately(long nowNanos) {
         long hung = hungNanos.get();
         return hung != Long.MIN_VALUE && nowNanos - hung < HUNG_LATELY_NANOS;
     }
 
-    /** Notes how it is; whether that has changed since it was noted last. One thread. */
+    /** Notes the state of the storage, and returns whether it has changed since the last look. One thread. */
     public boolean look(long nowNanos) {
         int state = state();
         boolean changed = state != lookedState;
@@ -178,8 +178,8 @@ public final class ReplicaClient {
     }
 
     /**
-     * It has pulled from the own storage so many nanoseconds ago: it reaches the own storage since then, and sends it
-     * what it takes. Whether that is news, and what it took before is to be pulled.
+     * Notes that the member has pulled from the own storage so many nanoseconds ago. Since then it reaches the own
+     * storage, and sends it new writes. Returns whether that is news, so that its earlier writes are to be pulled.
      */
     public boolean heard(long agoNanos, long nowNanos) {
         boolean news = !heard && nowNanos - agoNanos - changedNanos > 0;
@@ -187,20 +187,20 @@ public final class ReplicaClient {
         return news;
     }
 
-    /** Whether it was heard since it has changed. */
+    /** Whether the member was {@link #heard} since its state has last changed. */
     public boolean isHeard() {
         return heard;
     }
 
-    /** Sets under which layout the own storage has pulled all that it may have missed of this one; 0 if it has not. */
+    /** Sets the layout under which the own storage has pulled all that it missed of this storage; 0 for none. */
     public void pulledUnder(long layout) {
         pulledUnder = layout;
     }
 
     /**
-     * Whether it may have, or take, writes that the own storage has not got and does not get by itself: it is believed
-     * to be up, and one of the two does not reach the other, or it was not pulled from since they do; or something has
-     * just changed.
+     * Whether the member may have or take writes that do not reach the own storage by themselves. That is so just after
+     * a change of its state. It is also so while the member is believed to be up, if one of the two storages does not
+     * reach the other, or the own storage has not pulled from the member since both do.
      *
      * @param placement the version of the partition's placement: others may have coordinated its writes before
      */
@@ -208,12 +208,12 @@ public final class ReplicaClient {
         return state() != lookedState || (believedUp && !(heard && pulledUnder >= placement && isConnected()));
     }
 
-    /** Whether it is as it was when that was last {@linkplain #look noted}. */
+    /** Whether the state of the storage is still that of the last {@link #look}. */
     public boolean isAsNoted() {
         return state() == lookedState;
     }
 
-    /** For how long it has been as it is. */
+    /** For how long the state of the storage has not changed. */
     public long unchangedForNanos(long nowNanos) {
         return nowNanos - changedNanos;
     }
@@ -287,12 +287,12 @@ public final class ReplicaClient {
         return appliesBegun.get();
     }
 
-    /** How many of them were answered, or given up. */
+    /** How many of the sent deltas were answered, or given up. */
     long appliesEnded() {
         return appliesEnded.get();
     }
 
-    /** Whether the node may be prompted to pull now: once in so many nanoseconds. Counts as done when it may. */
+    /** Whether the node may be prompted to pull now: once in so many nanoseconds. True counts as a prompt. */
     public boolean mayPrompt(long nowNanos, long everyNanos) {
         long before = promptedNanos.get();
         return (before == Long.MIN_VALUE || nowNanos - before >= everyNanos)
@@ -301,7 +301,7 @@ public final class ReplicaClient {
 
     /** Begins a mutation; {@link #mutated} is due when the listener is told that it has ended. */
     public void mutate(Requests.Mutate request, MutationListener listener) {
-        // Requests are bounded by admission already; this one holds a place only.
+        // Admission bounds requests already, so this call is only counted.
         calls.incrementAndGet();
         TracedCalls.mutate(node, storage, request, listener);
     }
@@ -310,7 +310,7 @@ public final class ReplicaClient {
         calls.decrementAndGet();
     }
 
-    /** The outcome of a stage of a storage, which never fails but by a broken rule. */
+    /** Passes on the outcome of a storage's stage. Only a defect fails the stage, and the outcome is then unknown. */
     public static <T> void onEnd(CompletionStage<Outcome<T>> stage, Consumer<Outcome<T>> taker) {
         var _ = stage.whenComplete(
                 (outcome, error) -> taker.accept(error == null ? outcome : Outcome.unknown("failed: " + error)));

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The replicas of one partition under one topology. Immutable but for what {@link ReplicaClient} counts. */
 final class ReplicaSet {
-    /** First those that answer reads, and in both groups the own one first. */
+    /** The replicas that answer reads come first. In both groups, the own replica is the first. */
     private final ReplicaClient[] replicas;
 
     /** The members that hold the partition no more, and may not have handed it over. */
@@ -68,7 +68,7 @@ final class ReplicaSet {
         return nodes.stream().map(topology::replica).toList();
     }
 
-    /** Not to be changed. */
+    /** The caller must not change the array. */
     ReplicaClient[] all() {
         return replicas;
     }
@@ -116,7 +116,7 @@ final class ReplicaSet {
         if (isWrite && needsFormer(level) && !Arrays.stream(former).allMatch(ReplicaClient::isReachable)) {
             return false;
         }
-        // Every request asks this, and a scan for each partition: the usual cases make nothing.
+        // Every request asks this, and a scan asks it for each partition, so the usual cases allocate nothing.
         if (countsAll(level)) {
             return hasEnough(ranked, level);
         } else if (!placement.isMoving() && local != null && level == Consistency.LOCAL_QUORUM) {
@@ -155,7 +155,7 @@ final class ReplicaSet {
         return false;
     }
 
-    /** What a request knows of the replicas in that order. Former replicas come last. */
+    /** What a request knows of the replicas, in the order of {@code preferred}. Former replicas come last. */
     Candidates candidates(ReplicaClient[] preferred, Consistency level) {
         NodeId[] nodes = new NodeId[preferred.length];
         long reachable = 0;

@@ -42,15 +42,15 @@ import org.jspecify.annotations.Nullable;
  * token    URL-safe base64 without padding of: byte kind, 8 bytes of the cluster's id, body, 16 bytes of HMAC-SHA256 of all before
  * context  kind 0x11, body: varint partition, dot set
  *          kind 0x14 if that would be long, body: varint partition, {@link BootRanges}
- *          kinds 0x15 and 0x16, from format 6 on: the same two, with varint the newest time that the client has
+ *          kinds 0x15 and 0x16, the only ones written: as above, with varint the newest time that the client has
  *          read behind the partition. If the key has a data type, the dot set of the values that the client was shown follows
  * page     kind 0x12, body: 8 bytes hash of the scan's prefix, bounds and direction, bytes the last key seen
  * feed     kind 0x13, body: 8 bytes hash of the filter, bytes the positions; of a member of a group, its generation
  * </pre>
  *
- * <p>A context that a client could make up might name writes that are still to come, and the store would drop those as
- * overwritten. Therefore contexts are authenticated with the cluster's key, and bound to their partition, whose dots
- * they name. They are not bound to their key: a context covers what a replica had of the whole partition.
+ * <p>A context that a client could make up might name writes that are still to come, and the store would drop such
+ * writes as overwritten. Therefore contexts are authenticated with the cluster's key, and bound to their partition,
+ * whose dots they name. They are not bound to their key: a context covers what a replica had of the whole partition.
  *
  * <p>Immutable; any thread. The message authentication code is kept per thread, so that its key schedule is made once.
  */
@@ -142,7 +142,7 @@ public final class TokenCodec {
     /**
      * A mutation as replicas take it, with the dots of its context.
      *
-     * @param readTime the time that its context tells, if it has one that does
+     * @param readTime the time that its context tells, if it has a context with a time
      * @param shown the values that the client was shown, if its context was read beside a data type
      */
     public record Decoded(Mutation<DotSet> mutation, Optional<HybridTime> readTime, Optional<DotSet> shown) {

@@ -28,8 +28,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The formed cluster as requests use it: the layout, the format and the clients of all storages. A new one is made when
- * one of them changes; requests keep the one they began with.
+ * The formed cluster as requests use it: the layout, the format and the clients of all storages. A new topology is made
+ * when any of these changes. A request keeps the topology with which it began.
  *
  * <p>Immutable but for what {@link ReplicaClient} counts; any thread.
  */
@@ -43,7 +43,7 @@ public final class Topology {
     private final List<ReplicaClient> all;
     private final Map<NodeId, ReplicaClient> byNode;
 
-    /** By partition, each made when it is first used. Threads that race make equal ones. */
+    /** The replica sets by partition, each made when it is first used. Threads that race make equal sets. */
     private final @Nullable ReplicaSet[] sets;
 
     private final List<Fallback> fallbacks;
@@ -51,9 +51,9 @@ public final class Topology {
     private volatile boolean outdated;
 
     /**
-     * A member that keeps writes for replicas on others.
+     * A member that keeps writes for replicas on other members.
      *
-     * @param registration the version of the agreed state since which it does
+     * @param registration the version of the agreed state since which the member does that
      */
     public record Fallback(ReplicaClient keeper, long registration) {}
 
@@ -61,7 +61,7 @@ public final class Topology {
      * @param replicas the storages of all members, by node
      * @param tokens the codec of this cluster
      * @param format the lowest format of the members
-     * @param region that of this node; empty without regions
+     * @param region the region of this node; empty without regions
      */
     Topology(Agreement agreement, Map<NodeId, ReplicaClient> replicas, TokenCodec tokens, int format, String region) {
         this.format = format;
@@ -84,7 +84,6 @@ public final class Topology {
     private ReplicaSet setOf(PartitionId partition) {
         ReplicaSet set = sets[partition.number()];
         if (set == null) {
-
             set = new ReplicaSet(this, partition);
             sets[partition.number()] = set;
         }
@@ -101,7 +100,7 @@ public final class Topology {
     }
 
     /**
-     * Whether a request at this level concerns the own region alone, and is not ordered with those of other regions.
+     * Whether a request at this level concerns the own region alone, and is not ordered with other regions' requests.
      */
     public boolean isLocal(Consistency level) {
         return hasRegions && level.isLocalWithRegions();
@@ -155,10 +154,9 @@ public final class Topology {
     }
 
     /**
-     * The replicas that answer reads, in an order that is the same at all nodes. The first one changes from partition
-     * to partition, so that all nodes share the work. Nodes without that feature put the same member first for all
-     * partitions if every member has them all. At a local level they are those of the own region, and the order is the
-     * same at all its nodes.
+     * The replicas that answer reads, in an order that is the same at all nodes. The first replica changes from
+     * partition to partition, so that all nodes share the work. At a local level only the replicas of the own region
+     * are listed, and the order is the same at all its nodes.
      */
     public List<ReplicaClient> rotated(PartitionId partition, Consistency level) {
         return setOf(partition).ranked(isLocal(level));
@@ -169,7 +167,7 @@ public final class Topology {
         return setOf(partition).all().length == 1;
     }
 
-    /** Whether all members have a feature, also those that are down. The answer of one topology never changes. */
+    /** Whether all members have a feature, also the members that are down. The answer of one topology never changes. */
     public boolean supports(Feature feature) {
         return feature.isIn(format);
     }
@@ -203,7 +201,7 @@ public final class Topology {
         return tokens;
     }
 
-    /** The storages of all that the agreement names: the own one first, and those of other regions last. */
+    /** The storages of all nodes that the agreement names: the own storage first, and other regions last. */
     public List<ReplicaClient> all() {
         return all;
     }
@@ -213,7 +211,7 @@ public final class Topology {
         return find(node).orElseThrow();
     }
 
-    /** The same for a node that may have departed. */
+    /** The storage of a node; empty if the node has departed. */
     public Optional<ReplicaClient> find(NodeId node) {
         return Optional.ofNullable(byNode.get(node));
     }
@@ -257,7 +255,7 @@ public final class Topology {
         };
     }
 
-    /** The same for a read or write of one partition. */
+    /** Whether as many replicas can be reached as a read or write of one partition needs, or there never can be. */
     public boolean hasEnough(PartitionId partition, Consistency level, boolean isWrite) {
         return setOf(partition).hasEnough(level.in(hasRegions), isWrite);
     }
@@ -268,8 +266,8 @@ public final class Topology {
     }
 
     /**
-     * Whether a request that finds too few replicas had better wait a moment for more. One that needs other regions
-     * does not while a whole region is gone, since such a cut seldom ends within that moment.
+     * Whether a request that finds too few replicas had better wait a moment for more. A request that needs other
+     * regions does not while a whole region is gone, since such a cut seldom ends within that moment.
      */
     public boolean awaitsReplicas(Consistency level) {
         return !hasRegions
@@ -312,8 +310,8 @@ public final class Topology {
     }
 
     /**
-     * Who can keep writes for those of these replicas that cannot be reached, by their index. Each keeps writes for one
-     * of them, since it counts in its place. Both are in the own region.
+     * A fallback for each of these replicas that cannot be reached, by the replica's index. A fallback keeps writes for
+     * only one replica, since it counts in that replica's place. Both are in the own region.
      */
     public Map<Integer, Fallback> fallbacks(PartitionId partition, ReplicaClient[] replicas) {
         if (fallbacks.isEmpty()) {
@@ -366,14 +364,14 @@ public final class Topology {
     }
 
     /**
-     * Whether one of the other replicas of a partition may have writes that the own one lacks, as far as is known here.
-     * At a local level, only the writes of the own region matter.
+     * Whether one of the other replicas of a partition may have writes that the own replica lacks, as far as is known
+     * here. At a local level, only the writes of the own region matter.
      */
     public boolean isAnyAhead(PartitionId partition, Consistency level) {
         return setOf(partition).isAnyAhead(isLocal(level));
     }
 
-    /** What a request knows of the replicas of a partition in that order. */
+    /** What a request knows of the replicas of a partition, in the order of {@code preferred}. */
     public Candidates candidates(PartitionId partition, ReplicaClient[] preferred, Consistency level) {
         return setOf(partition).candidates(preferred, level.in(hasRegions));
     }
@@ -412,7 +410,7 @@ public final class Topology {
 
     /**
      * From how many voters a replica has to pull to have all that was acknowledged: any N − W + 1 replicas have a
-     * holder of each write that reached W of N. As many as there are when there are fewer others.
+     * holder of each write that reached W of N. If there are fewer other replicas, it pulls from all.
      */
     public static int donors(int replicas, int others) {
         return Math.min(others, replicas - Consistency.QUORUM.required(replicas) + 1);

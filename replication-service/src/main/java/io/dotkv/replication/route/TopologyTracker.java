@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates a {@link Topology} from each view of the cluster. Replicas live on from view to view as long as their storage
- * is the same, so that their counts of unanswered calls do.
+ * is the same, and so keep their counts of unanswered calls.
  *
  * <p>One thread at a time.
  */

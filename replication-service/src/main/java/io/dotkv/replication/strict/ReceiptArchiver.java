@@ -19,14 +19,14 @@ import java.util.concurrent.TimeUnit;
 /**
  * Keeps the rows of busy groups small. It copies chosen receipts to a {@linkplain ReceiptPages page}, and lets the
  * group forget them when the page is chosen. The coordinator of every 128th version does that for the versions since
- * the last one, so nodes need not agree on who does. If it fails, the receipts stay where they are.
+ * the last such version, so nodes need not agree on who does. After a failure, the receipts stay where they are.
  *
  * <p>Any thread.
  */
 final class ReceiptArchiver {
     private static final int PAGE_VERSIONS = 128;
 
-    /** At such a version the page also takes what earlier ones have left. */
+    /** At each multiple of this version, the page also takes the receipts that earlier pages have left. */
     private static final int CATCH_UP_VERSIONS = 8 * PAGE_VERSIONS;
 
     /** Fewer receipts are not worth two writes. */
@@ -57,7 +57,7 @@ final class ReceiptArchiver {
         }
     }
 
-    /** Moves the receipts behind a version out of a chosen group. Returns whether it has. */
+    /** Moves the receipts behind a version out of a chosen group. Returns whether they were moved. */
     private CompletionStage<Result<Boolean>> archive(Key row, Group chosen, long afterVersion) {
         Transaction.Forget forget = new Transaction.Forget(afterVersion, chosen.version());
         List<Receipt> receipts =

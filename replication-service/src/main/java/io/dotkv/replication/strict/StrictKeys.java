@@ -41,7 +41,7 @@ public final class StrictKeys {
         return call(new StrictCall(row, Transaction.READ, TransactionId.NONE, false, deadlineNanos));
     }
 
-    /** The same from the proposer. No proposal from before this call is chosen later without a new event. */
+    /** Reads a group at the proposer. No proposal from before this call is chosen later without a new event. */
     public CompletionStage<Result<Chosen>> settle(Key row, long deadlineNanos) {
         return call(new StrictCall(row, Transaction.READ, TransactionId.NONE, true, deadlineNanos));
     }
@@ -56,7 +56,7 @@ public final class StrictKeys {
         return write(row, transaction, TransactionId.NONE, deadlineNanos);
     }
 
-    /** Applies a transaction once for all calls with this id, unless that is {@link TransactionId#NONE}. */
+    /** Applies a transaction once for all calls with this id, unless the id is {@link TransactionId#NONE}. */
     public CompletionStage<Result<Chosen>> write(
             Key row, Transaction transaction, TransactionId id, long deadlineNanos) {
         // No attempt may outlive the receipt.

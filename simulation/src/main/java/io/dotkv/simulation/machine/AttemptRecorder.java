@@ -24,12 +24,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Tells {@link Attempts} what the storage of one process is asked to run, and which names it stores. */
+/** Tells {@link Attempts} what the storage of one process is asked to run, and which write ids it stores. */
 final class AttemptRecorder {
     private final SimulatedNode node;
     private final Attempts attempts;
     private final BooleanSupplier disk;
-    /** By answer, the names whose events arrive only with its end. */
+    /** For each answer to a pull, the write ids whose events arrive only at the end of that answer. */
     private final Map<Long, List<IdentifiedWrite>> held = new TreeMap<>();
 
     AttemptRecorder(SimulatedNode node, Attempts attempts) {

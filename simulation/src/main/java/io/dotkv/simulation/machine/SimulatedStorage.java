@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * The storage of another node, over a {@link ReconnectingLine}. What is known of a call without
  * an answer is what the gRPC client knows: refused when nothing was sent, unknown when something was.
  *
- * <p>Deadlines travel as the time that is left, since every machine has a clock of its own.
+ * <p>Deadlines are sent as the time that is left, since every machine has a clock of its own.
  */
 final class SimulatedStorage implements Storage {
     private static final long CALL_NANOS = 10_000_000_000L;

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 
 /**
  * Increments of a string, and of fields and scores that come into use one after the other. In the end each number has
- * all acknowledged increments, and beyond them at most those with an unknown outcome. Only an {@link Excuse}
+ * all acknowledged increments, and beyond them at most the increments with an unknown outcome. Only an {@link Excuse}
  * of one attempt allows more.
  */
 final class Increments implements CommandHistory {

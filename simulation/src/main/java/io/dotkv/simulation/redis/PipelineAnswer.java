@@ -17,7 +17,6 @@ public record PipelineAnswer(Ending ending, List<String> words) {
     public static final String NIL = "nil";
     public static final PipelineAnswer NONE = new PipelineAnswer(Ending.UNKNOWN, List.of("no answer"));
 
-    /** How it ended. */
     public enum Ending {
         DONE,
         NOT_APPLIED,

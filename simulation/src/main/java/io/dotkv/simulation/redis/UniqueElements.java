@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Additions to one collection, each of new elements, and removals of acknowledged ones. A list is popped instead. In
- * the end it has each acknowledged element once, unless that was removed; a removed or refused element is absent.
+ * Additions to one collection, each of new elements, and removals of acknowledged elements. A list is popped instead.
+ * In the end the collection has each acknowledged element once, except that a removed or refused element is absent.
  */
 final class UniqueElements implements CommandHistory {
 
@@ -26,7 +26,7 @@ final class UniqueElements implements CommandHistory {
     private final String key;
     private final Predicate<String> mayBeBack;
 
-    /** Acknowledged, and no removal has begun or returned it. */
+    /** The acknowledged elements that no removal has named or returned. */
     private final TreeSet<String> kept = new TreeSet<>();
 
     private final Set<String> absent = new TreeSet<>();

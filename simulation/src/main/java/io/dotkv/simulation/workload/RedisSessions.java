@@ -126,16 +126,16 @@ final class RedisSessions {
             JobScripts.addTo(sessions.commands());
             TrimScript.addTo(sessions.commands());
             LocalReplication replication = node.replication();
-            ForwardingPorts travel = new ForwardingPorts(
+            ForwardingPorts forwarding = new ForwardingPorts(
                     node.id(),
                     replication.home(),
                     new SimulatedProgramStreams(
                             ports.world().network(), node, ports.nodes(), home -> portOf(home).host),
                     node.endpoint().scheduler(),
                     null);
-            sessions.route(new ProgramForwarder(travel, sessions.databases()));
+            sessions.route(new ProgramForwarder(forwarding, sessions.databases()));
             ProgramHost host =
-                    new ProgramHost(sessions, travel, () -> replication.status().ready());
+                    new ProgramHost(sessions, forwarding, () -> replication.status().ready());
             port = new Port(node.endpoint(), sessions, host);
             byNode.put(node.id(), port);
         }

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lines of one node to the others of its region, over the simulated network.
+ * The streams from one node to the other nodes of its region, over the simulated network.
  *
  * @param hosts gives the host in the running process of a node
  */

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class Delivery {
     private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
 
-    /** Other commands on the key wait for the end of a claim, so a client that reads slowly must not keep it longer. */
+    /** Other commands on the key wait for the end of a claim, so a slow client must not prolong the claim. */
     private static final long SENDING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
@@ -76,13 +76,14 @@ final class Delivery {
     private CompletionStage<?> atMostSendingTime(CompletionStage<Boolean> sent) {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         Scheduler.Cancellable timer = session.scheduler().schedule(() -> ended.complete(false), SENDING_NANOS);
-        // In a task of its own, so that all who wait for the sending have heard of it.
+        // In a task of its own, so that all who wait for the sending have heard of its end.
         var _ = sent.thenRunAsync(() -> ended.complete(true), session.scheduler()::execute);
         return ended.thenRun(timer::cancel);
     }
 
     /**
-     * Removes the elements so that they can return. A full storage takes no record, and its queues must still drain.
+     * Records the elements so that they can return, and removes them. A full storage takes no record, but its queues
+     * must still drain.
      */
     private CompletionStage<Void> removeUnconfirmed(
             UnconfirmedPops pops,
@@ -113,7 +114,7 @@ final class Delivery {
         }
     }
 
-    /** If this fails, the claim ends by itself, and the elements are delivered again. */
+    /** If the removal fails, the claim ends by itself, and the elements are delivered again. */
     private CompletionStage<Void> remove(Pop.@Nullable Claimed claimed) {
         return claimed == null
                 ? CompletableFuture.completedFuture(null)

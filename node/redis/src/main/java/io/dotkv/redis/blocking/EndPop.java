@@ -49,7 +49,7 @@ record EndPop(List<Key> sources, End end, long count) implements Pop {
             return this == LEFT || this == RIGHT;
         }
 
-        /** Of a list. */
+        /** The verb that pushes to this end, which must be an end of a list. */
         Verb push() {
             return this == LEFT ? Verbs.LPUSH : Verbs.RPUSH;
         }

@@ -16,9 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Moves an element between lists. It pushes before it pops, so a fault can leave the element in both, but not in none.
- */
+/** Moves an element between lists. It pushes before it pops, so a fault can duplicate the element but not lose it. */
 record MovePop(Key source, Key target, End from, End to) implements Pop {
 
     /** Reads {@code source destination END END}. */
@@ -56,7 +54,7 @@ record MovePop(Key source, Key target, End from, End to) implements Pop {
                         : CompletableFuture.completedFuture(Reply.NIL));
     }
 
-    /** The pop names its element, because another one can be at the end if a fault has ended the latch. */
+    /** The pop names its element, because another element can be at the end if a fault has ended the latch. */
     private CompletionStage<Reply> move(Bytes element, Keyspace keyspace) {
         Command pop = Command.of(from == End.LEFT ? Verbs.LPOP_MOVED : Verbs.RPOP_MOVED, source, element);
         return keyspace.require(Command.of(to.push(), target, element))
@@ -64,7 +62,7 @@ record MovePop(Key source, Key target, End from, End to) implements Pop {
                 .thenCompose(_ -> keyspace.require(pop));
     }
 
-    /** The element is safe in the target. */
+    /** Nothing has to be undone, because the element is safe in the target. */
     @Override
     public List<Command> undo(Reply reply) {
         return List.of();

@@ -121,9 +121,7 @@ final class StreamRead implements Pop {
                 });
     }
 
-    /**
-     * Goes stream by stream, so that neither a full reply nor a {@code TRYAGAIN} hides entries that count as delivered.
-     */
+    /** Reads stream by stream, so that no full reply or {@code TRYAGAIN} hides entries that count as delivered. */
     private CompletionStage<Reply> deliver(Keyspace keyspace, StreamRequest.Member member) {
         Found found = new Found();
         Iterator<Integer> rest = places().iterator();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Waiter {
 
-    /** Finds what came without a wake-up: by gRPC, or from the other side of a cut. */
+    /** The pause between polls, which find what came without a wake-up: by gRPC, or across a cut. */
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Session session;
@@ -39,7 +39,7 @@ final class Waiter {
     private Scheduler.Cancellable timeout = () -> {};
     private Scheduler.Cancellable poll = () -> {};
 
-    /** Whether its one reply is decided. The answer completes later if elements still have to be removed. */
+    /** Whether the command's reply is decided. The answer completes later if elements still have to be removed. */
     private boolean hasReply;
 
     /** What the last attempt has claimed, if anything. */
@@ -55,17 +55,17 @@ final class Waiter {
         this.sinceNanos = session.databases().clock().monotonicNanos();
     }
 
-    /** When its command began. Any thread. */
+    /** When the blocking command began. Any thread. */
     long sinceNanos() {
         return sinceNanos;
     }
 
-    /** What it waits for at a key. Any thread, once it has joined the lines. */
+    /** The read that tells whether a key has something for this waiter. Any thread, once the waiter is queued. */
     Command look(Key key) {
         return pop.look(key);
     }
 
-    /** Whether it reads through a consumer group. Any thread. */
+    /** Whether the waiter reads through a consumer group. Any thread. */
     boolean isConsumer() {
         return pop instanceof StreamRead read && read.isOfGroup();
     }
@@ -113,10 +113,10 @@ final class Waiter {
     }
 
     /**
-     * Tries one of its keys, and gives whether the next waiter with the same {@link #look} should. Any thread.
+     * Tries one key, and gives whether the next waiter with an equal {@link #look} should try it too. Any thread.
      *
-     * @param isTurn tells whether it may pop from a key with so many elements
-     * @param caused is told of the serving of those who wait for the target of a move
+     * @param isTurn tells whether this waiter may pop from a key with so many elements
+     * @param caused gets a stage that ends when the waiters for the target of a move are served
      */
     CompletionStage<Boolean> offer(Key key, LongPredicate isTurn, Consumer<CompletionStage<?>> caused) {
         return CompletableFuture.completedFuture(key)
@@ -129,7 +129,7 @@ final class Waiter {
                         session.scheduler()::execute);
     }
 
-    /** It reads first: the pop of an idle waiter could otherwise have an unknown outcome at each fault. */
+    /** An attempt reads first: the pop of an idle waiter could otherwise have an unknown outcome at each fault. */
     private CompletionStage<Boolean> attempt(Key key, LongPredicate isTurn, Consumer<CompletionStage<?>> caused) {
         if (hasReply || session.isClosed()) {
             return CompletableFuture.completedFuture(true);

@@ -169,7 +169,7 @@ record ClientCommand(RedisPort port) {
         List<Access> needed = caller.login().isAdmin() ? List.of(Access.Role.ADMIN.anywhere()) : List.of();
         return caller.session().execute(new Operation.Authorize(needed)).thenCompose(result -> {
             if (result instanceof Result.Failed<?> failed) {
-                return CompletableFuture.failedFuture(new CommandException(((Reply.Failed) Errors.of(failed)).text()));
+                return CompletableFuture.failedFuture(new CommandException(Errors.of(failed)));
             }
             return each(caller, filter, action);
         });

@@ -48,8 +48,8 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) impleme
     }
 
     /**
-     * A node that cannot serve sends a command with keys on, if the command has changed nothing. After
-     * {@code TRYAGAIN}, cluster clients would stay at this node.
+     * A node that cannot serve redirects a command with keys by {@code MOVED}, if the command has changed nothing.
+     * After {@code TRYAGAIN}, cluster clients would stay at this node.
      */
     @Override
     public Reply insteadOf(Session session, CommandSpec command, Request request, Reply.Failed error) {
@@ -69,7 +69,7 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) impleme
     /**
      * The primary, if this node has to tell a client that it is a replica. StackExchange.Redis takes the roles from
      * {@code INFO} instead of {@code CLUSTER}, and would list each key once for each node. Other clients are always
-     * told {@code master}, since those without cluster mode refuse to write to a replica.
+     * told {@code master}, since clients without cluster mode refuse to write to a replica.
      */
     Optional<HostPort> primaryFor(ClientConnection client) {
         if (!node.isClusterMode() || !client.profile().library().startsWith("SE.Redis")) {

@@ -36,14 +36,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/** The table of the commands of this package, and those of them that have no subcommands. */
+/** The table of the commands of this package, and the handlers of the commands without subcommands. */
 public final class ConnectionCommands {
 
     /** By this text, clients recognize a server without hash slots. */
     private static final String NO_CLUSTER = "ERR This instance has cluster support disabled";
 
     /**
-     * The subcommands of {@code CLUSTER} that clients probe with. Some compare the whole error, so it has no advice.
+     * The subcommands of {@code CLUSTER} that clients probe with. Some compare the exact error, so it has no advice.
      */
     private static final Set<String> PROBES = Set.of("info", "keyslot", "myid", "nodes", "shards", "slots");
 
@@ -75,7 +75,7 @@ public final class ConnectionCommands {
                         CommandSpec.local("sentinel", -2, sentinel.subcommands(), NO_SCRIPT),
                         immediate("role", 1, (session, _) -> sentinel.role(clientOf(session)), NO_SCRIPT),
                         CommandSpec.local("command", -1, new CommandCommand(table, node.isClusterMode())),
-                        // An administrator can always take the threshold of BUSY back.
+                        // CONFIG runs during BUSY, so that an administrator can always change the threshold of BUSY.
                         CommandSpec.local("config", -2, config, NO_SCRIPT, WHILE_BUSY),
                         CommandSpec.local(
                                 "info", -1, new InfoCommand(port, cluster, counters, observation.tracking, parameters)),

@@ -68,7 +68,7 @@ final class AvailableDatabase implements Database {
         return new ProgramPath(scope, databases.hasHome());
     }
 
-    /** A run that gives way has changed nothing. The next one also latches the keys that it has met. */
+    /** A run that gives way has changed nothing. The next run also latches the keys that this run has met. */
     private CompletionStage<Reply> runLatched(
             Requester caller,
             Scope scope,

@@ -53,7 +53,7 @@ record CommandSender(Databases databases, int database, Requester caller, long h
         });
     }
 
-    /** Tells the result of a {@link CommitCommands} on any thread. Staged changes take effect even if it is refused. */
+    /** Tells a commit's result on any thread. Changes that are not atomic can take effect even after a refusal. */
     void commit(StagedWrites staged, long instantMillis, Consumer<Result<Integer>> onEnd) {
         caller.start(
                 new CommitCommands(

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 public interface Database {
     int number();
 
-    /** Whether it holds the strict keys. All other databases are available ones. */
+    /** Whether this database holds the strict keys. All other databases are available databases. */
     boolean isStrict();
 
     /**

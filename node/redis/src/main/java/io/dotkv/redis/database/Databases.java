@@ -38,7 +38,7 @@ public final class Databases {
     private final Listeners listeners;
     private volatile @Nullable CommandHome home;
 
-    /** Who hears of changes. */
+    /** The receivers of keyspace notifications and of wake-ups for blocked clients. */
     public record Listeners(ChangeListener changes, Arrivals arrivals) {
 
         public static final Listeners NONE = of((_, _) -> null);
@@ -53,7 +53,7 @@ public final class Databases {
     @FunctionalInterface
     public interface Arrivals {
 
-        /** Returns when those who wait for the key here have been served; null if nobody does. */
+        /** The stage completes when this node's clients that wait for the key are served. Null if none waits. */
         @Nullable
         CompletionStage<?> arrived(int database, Bytes key);
 
@@ -89,7 +89,6 @@ public final class Databases {
         return all.size();
     }
 
-    /** The numbers of all databases. */
     public List<Integer> numbers() {
         return IntStream.range(0, count()).boxed().toList();
     }
@@ -130,7 +129,6 @@ public final class Databases {
     public int numberIn(Bytes word) {
         long number = Argument.integer(word);
         CommandException.unless(number >= 0 && number < count(), "ERR DB index is out of range");
-
         return (int) number;
     }
 
@@ -139,12 +137,12 @@ public final class Databases {
         return new MemoryValue().run(command, clock.wallMillis(), new CommandId(1, 1), settings.maxValueBytes());
     }
 
-    /** Sets who knows whether commands have a home. Without it, they have none. */
+    /** Sets who knows whether commands have a home. Until that is set, they have none. */
     public void home(CommandHome known) {
         home = known;
     }
 
-    /** Whether commands have a home now, which keeps programs whole. */
+    /** Whether commands have a home now, which makes programs atomic. */
     public boolean hasHome() {
         CommandHome known = home;
         return known != null && known.current(settings.level()).isPresent();
@@ -176,7 +174,7 @@ public final class Databases {
         return new Requester(api, scheduler, random.fork(), strictNumber(), settings.agreed());
     }
 
-    /** Serves those who wait for what a caller has added. Null if there is nothing to wait for. */
+    /** Serves the blocked clients that wait for what a caller has added. Null if there is nothing to wait for. */
     public @Nullable CompletionStage<?> serveWaiters(Requester caller) {
         SequencedSet<Requester.Place> fed = caller.takeFed();
         if (fed == null) {
@@ -192,7 +190,7 @@ public final class Databases {
         return all;
     }
 
-    /** @param origin null for the command itself */
+    /** @param origin the client's command of which this command is a step; null if the client has sent this one */
     void executed(Requester caller, int database, Command command, Executed executed, @Nullable String origin) {
         if (executed.effect() == Executed.Effect.NONE) {
             return;

@@ -15,7 +15,7 @@ final class DeadlockHistory {
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int MAX_SCRIPTS = 1_024;
 
-    /** By the hash of a script. A collision only makes another script take turns too. */
+    /** When each script was noted, by its hash. A collision only makes another script acquire the common latch too. */
     private final LinkedHashMap<Integer, Long> sinceNanos = new LinkedHashMap<>();
 
     private volatile boolean hasAny;

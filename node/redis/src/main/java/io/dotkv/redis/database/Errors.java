@@ -76,7 +76,7 @@ public final class Errors {
         return result.orElseThrow();
     }
 
-    /** The reply of a command of which some steps have taken effect, and which so cannot say that none has. */
+    /** The reply of a command of which some steps have taken effect. An error must not say that nothing was applied. */
     public static Reply partly(Reply reply) {
         return reply instanceof Reply.Failed error && error.cause() == Reply.Cause.NOT_APPLIED
                 ? Reply.Failed.unknown("The command was applied in part. " + error.sentence())

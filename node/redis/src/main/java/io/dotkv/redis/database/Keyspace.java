@@ -11,12 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A database as one run of a program sees it. It is used for one call at a time, on the caller's scheduler, where its
- * stages complete too. Unless it is tentative, a worker thread may call it as well, and may then get a stage that is
- * already complete. A failure is an error reply.
+ * stages complete too. Unless it {@linkplain #isTentative is tentative}, a worker thread may call it as well, and may
+ * then get a stage that is already complete. A failure is an error reply.
  */
 public interface Keyspace {
 
-    /** The number of the database. */
     int database();
 
     /** What {@code TIME} answers throughout the program: the {@code now} of the first call. */
@@ -77,7 +76,7 @@ public interface Keyspace {
         return commitSoFar();
     }
 
-    /** The same only for the next command, which removes an element that was just read and added to another key. */
+    /** A {@link #barrier} only for the next command, which removes an element just copied to another key. */
     default CompletionStage<Void> barrierBefore(Command removal) {
         return barrier();
     }

@@ -28,9 +28,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shell of one {@link ProgramRun}. Events come on any thread, and the run goes on there, so that it holds its
- * latches for no switch of threads. Only the decision is made under the lock, and effects are carried out outside of
- * it. The alarm rings on the caller's scheduler.
+ * The shell of one {@link ProgramRun}. Events come on any thread, and the run goes on there, so that no switch of
+ * threads prolongs the time for which it holds its latches. Only the decision is made under the lock, and effects are
+ * carried out outside of the lock. The alarm rings on the caller's scheduler.
  */
 final class LatchedRun {
 
@@ -43,7 +43,7 @@ final class LatchedRun {
     private final ProgramRun run;
     private final Keys keyspace;
 
-    /** The steps that have not ended. The run has only the first. */
+    /** The steps that have not ended. The run works only on the first step. */
     private final ArrayDeque<Asked> steps = new ArrayDeque<>(2);
 
     private Scheduler.Cancellable alarm = () -> {};
@@ -60,7 +60,6 @@ final class LatchedRun {
         this.beganNanos = clock.monotonicNanos();
         this.script = path.scope().script();
         this.deadlocks = deadlocks;
-
         this.run = new ProgramRun(
                 new RunTerms(
                         path.commit(),

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Tells the commands that run at once from those that need {@link Steps}. Most commands are sent as they are, because
- * only their replica knows how many elements they concern. It refuses one that is too long, without a change.
+ * Tells the commands that run at once from those that need {@link Steps}. Most commands are sent as they are,
+ * because only their replica knows how many elements they concern. The replica refuses a long command without a change.
  *
  * @param atOnce runs the first of some commands, at least one
  * @param inSteps runs a command that has steps, under the latch of its key
@@ -44,7 +44,7 @@ record LongCommands(
         return false;
     }
 
-    /** Without a home, the commands on other keys may have gone on behind a refused one. */
+    /** Without a home, the commands on other keys may have gone on behind a refused command. */
     private CompletionStage<List<Executed>> runRefused(List<Command> commands, List<Executed> first) {
         List<Executed> all = new ArrayList<>(first.size());
         return Requester.repeat(() -> runIfRefused(commands.get(all.size()), first.get(all.size()))

@@ -5,7 +5,7 @@ import io.dotkv.kernel.Bytes;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Takes the messages of a program that has travelled here to the bus of its client's node. So they keep their order
+ * Takes the messages of a program that was forwarded here to the bus of its client's node. So they keep their order
  * among the other messages of that client. Any thread.
  */
 public interface MessageRelay {

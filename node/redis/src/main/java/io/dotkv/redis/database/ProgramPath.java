@@ -10,10 +10,10 @@ import io.dotkv.replication.api.StagedWrites;
  * @param hasHome whether one node runs the commands of all partitions
  */
 record ProgramPath(Scope scope, boolean hasHome) {
-    /** The most groups whose latches a program takes if commands have no home. With more it is not isolated. */
+    /** The most groups whose latches a program acquires if commands have no home. With more it has no isolation. */
     static final int MAX_LATCHED_GROUPS = 256;
 
-    /** Whether a program over so many groups of keys takes latches. If not, each of its commands stands alone. */
+    /** Whether a program over so many groups of keys acquires latches. If not, each of its commands stands alone. */
     boolean isLatched(int groups) {
         return scope.isSeparable() ? groups <= 1 && scope.keys().size() != 1 : groups <= maxGroups();
     }
@@ -28,7 +28,7 @@ record ProgramPath(Scope scope, boolean hasHome) {
     }
 
     /**
-     * Whether a program first takes the common latch. A script or transaction does so if it may deadlock over keys
+     * Whether a program first acquires the common latch. A script or transaction does so if it may deadlock over keys
      * that it does not name.
      */
     boolean takesCommonLatch(DeadlockHistory deadlocks, long nowNanos) {

@@ -8,11 +8,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The keys that a program is known to use. It may use more. Over one group every program is isolated.
+ * The keys that a program is known to use. It may use more. Within one group of keys, a program is isolated.
  *
- * @param isSeparable whether its commands may stand alone if the keys are of several groups. Otherwise an available
- *     database takes the latches of all, and the strict database refuses it
- * @param writes false if it changes nothing
+ * @param isSeparable whether the program's commands may stand alone if the keys are of several groups. Otherwise an
+ *     available database acquires the latches of all groups, and the strict database refuses the program
+ * @param writes false if the program changes nothing
  * @param instantMillis the wall time of the transaction of which the program is a step; 0 if it stands alone
  * @param commit how the program commits where commands have no home
  * @param script the text or SHA-1 of a script; empty for any other program

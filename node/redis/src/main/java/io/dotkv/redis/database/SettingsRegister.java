@@ -52,10 +52,8 @@ public final class SettingsRegister implements AgreedSettings {
 
     /** @param option the strict database that this node was started with */
     public SettingsRegister(Cluster cluster, Scheduler scheduler, OptionalInt option, DeclaredCaches declared) {
-
         this.cluster = cluster;
         this.scheduler = scheduler;
-
         this.option = option;
         this.declared = declared;
     }
@@ -130,8 +128,8 @@ public final class SettingsRegister implements AgreedSettings {
     }
 
     /**
-     * Even unchanged settings get a first revision.
-     * A node with caches always asks the register, because it may have missed a change of them while it was down.
+     * Tells the register this node's options. Even unchanged settings get a first revision. A node with caches always
+     * asks the register, because it may have missed a change of the caches while it was down.
      */
     private void tellOption() {
         KeyspaceSettings known = current();
@@ -168,9 +166,7 @@ public final class SettingsRegister implements AgreedSettings {
                 && withOption(current()).strictDatabase() != current().strictDatabase();
     }
 
-    /**
-     * Whether the node may report that it serves.
-     */
+    /** Whether the node may report that it serves. */
     public boolean isReady() {
         return isKnown() && !isMoving();
     }

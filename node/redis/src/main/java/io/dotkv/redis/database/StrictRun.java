@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class StrictRun implements Keyspace {
 
     private static final long MAX_BYTES = 32 << 20;
-    /** Commands run on an event loop. A pipeline gives it up after a hundredth of this. */
+    /** Commands run on an event loop. A pipeline yields the loop after a hundredth of this time. */
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final Failure TOO_SLOW = new Failure(
@@ -73,7 +73,7 @@ final class StrictRun implements Keyspace {
         return failure;
     }
 
-    /** Reads those of the keys that it has no copy of, at one instant. */
+    /** Reads the keys of which the run has no copy yet, at one instant. */
     CompletionStage<?> load(List<Bytes> keys) {
         List<Bytes> missing =
                 keys.stream().filter(key -> !copies.containsKey(key)).distinct().toList();
@@ -104,9 +104,7 @@ final class StrictRun implements Keyspace {
         }
     }
 
-    /**
-     * Takes keys for absent without a read, for commands that only overwrite them. Its commit then has no conditions.
-     */
+    /** Assumes that keys are absent, for commands that only overwrite them. The commit then has no conditions. */
     void overwrite(List<Bytes> keys) {
         isBlind = true;
         take(keys.stream()
@@ -143,7 +141,7 @@ final class StrictRun implements Keyspace {
         });
     }
 
-    /** An absent key has no version. If one is asked for, the key's stamp stands for it. */
+    /** An absent key has no version. If its version is asked for, the key's stamp stands for it. */
     private CompletionStage<?> stamp(List<Command> commands) {
         List<Bytes> absent = commands.stream()
                 .filter(each -> each.verb().equals(Verbs.VERSION))
@@ -174,7 +172,7 @@ final class StrictRun implements Keyspace {
                 });
     }
 
-    /** Runs commands on keys that it has, until their replies are large. */
+    /** Runs commands on keys of which the run has copies, until their replies are large. */
     List<Executed> runFirst(List<Command> commands, @Nullable String name) {
         origin = name;
         List<Executed> all = new ArrayList<>();
@@ -215,7 +213,7 @@ final class StrictRun implements Keyspace {
         return executed;
     }
 
-    /** Ends it. A verdict other than applied has the present values of its keys. */
+    /** Ends the run. A verdict other than applied has the present values of the run's keys. */
     CompletionStage<Result<StrictOperation.Verdict>> commit() {
         isOver = true;
         if (failure != null) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ForwardedProgram(ClientProgram program, Terms terms, Client client, List<Bytes> scripts) {
 
-    /** The settings of a node on which the result of a program depends. A home runs it only under the same ones. */
+    /** The settings of a node on which the result of a program depends. The home must have equal settings. */
     public record Terms(String level, long timeoutNanos, int maxValueBytes, int strictDatabase, String eventLetters) {
 
         static Terms of(Databases databases, @Nullable Bus bus) {
@@ -33,8 +33,8 @@ public record ForwardedProgram(ClientProgram program, Terms terms, Client client
     /**
      * Who has sent a program.
      *
-     * @param copies how many replicas have confirmed its last change
-     * @param slowMicros the threshold of {@code SLOWLOG} at its node; negative if that logs nothing
+     * @param copies how many replicas have confirmed the client's last change
+     * @param slowMicros the threshold of {@code SLOWLOG} at the client's node; negative if that node logs nothing
      */
     public record Client(Voucher user, String address, int copies, long slowMicros) {}
 

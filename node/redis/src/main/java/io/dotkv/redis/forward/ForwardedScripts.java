@@ -10,8 +10,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the Lua scripts of a node do when a program travels to the home. A list of requests has those of the program
- * that run a script or function, and is never empty. The methods are called on the scheduler of the session.
+ * What the Lua scripts of a node do when a program is forwarded to the home. Each list {@code scripts} has the
+ * program's requests that run a script or function, and is never empty. Calls come on the session's scheduler.
  */
 public interface ForwardedScripts {
 
@@ -24,10 +24,10 @@ public interface ForwardedScripts {
     }
 
     /**
-     * Lists a program that has left for the home among the running scripts of this node.
+     * Lists a program that was forwarded to the home among the running scripts of this node.
      *
      * @param atHome runs the {@code KILL} of a session at that home
-     * @return takes it off the list
+     * @return an action that takes the program off the list
      */
     default Runnable left(
             Session session, List<Request> scripts, BiFunction<Session, Request, CompletionStage<Reply>> atHome) {
@@ -37,13 +37,13 @@ public interface ForwardedScripts {
     /** Keeps the texts of {@code EVAL} that have compiled at the home, for later calls of {@code EVALSHA}. */
     default void returned(Session session, List<Request> scripts, List<String> compiled) {}
 
-    /** At the home: finds the scripts for the session of a guest. Null if it can run them. */
-    default ProgramOutcome.@Nullable NotBegun admit(Session guest, List<Request> scripts, List<Bytes> texts) {
+    /** At the home: finds the scripts of a forwarded program. Returns null if they can run, and else why not. */
+    default ProgramOutcome.@Nullable NotBegun admit(Session session, List<Request> scripts, List<Bytes> texts) {
         return null;
     }
 
-    /** At the home: the SHA-1 of each text of {@code EVAL} that has compiled for a guest. */
-    default List<String> compiledFor(Session guest) {
+    /** At the home: the SHA-1 of each text of {@code EVAL} that has compiled for a forwarded program. */
+    default List<String> compiledFor(Session session) {
         return List.of();
     }
 }

@@ -8,9 +8,9 @@ import io.dotkv.security.Vouchers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What travelling programs use of their node.
+ * What forwarded programs use of their node.
  *
- * @param timers watches the lines to homes
+ * @param timers watches the streams to homes
  * @param bus null for a node on which nothing can be published
  */
 public record ForwardingPorts(
@@ -22,7 +22,7 @@ public record ForwardingPorts(
         ForwardedScripts scripts,
         @Nullable Bus bus) {
 
-    /** Of a node without users and Lua. */
+    /** The ports of a node without users and Lua. */
     public ForwardingPorts(NodeId self, CommandHome home, ProgramStreams streams, Scheduler timers, @Nullable Bus bus) {
         this(self, home, streams, timers, Vouchers.NONE, ForwardedScripts.BUILT_IN, bus);
     }

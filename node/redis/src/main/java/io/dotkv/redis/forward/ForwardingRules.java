@@ -19,18 +19,18 @@ final class ForwardingRules {
     /** A larger program would hold up all others on its stream. */
     private static final long MAX_BYTES = 4 << 20;
 
-    /** The commands without keys that do the same at any node. */
+    /** The commands without keys whose result does not depend on the node. */
     private static final Set<String> ANYWHERE = Set.of("select", "ping", "echo", "time", "unwatch", "wait");
 
     private ForwardingRules() {}
 
-    /** Whether a connection takes part in its programs, because it gets their messages or tracks their keys. */
+    /** Whether a connection's programs must stay at its node, because it gets their messages or tracks their keys. */
     static boolean holdsPrograms(Session session) {
         ReadListener reads = session.reads();
         return session.isSubscribed() || session.isMonitor() || (reads != null && reads.followsCalls());
     }
 
-    /** The requests that run a script or function. Null if the program cannot travel. */
+    /** The requests that run a script or function. Null if the program cannot be forwarded. */
     static @Nullable List<Request> scriptsOf(ClientProgram program, CommandTable table) {
         if (program.sizeBytes() > MAX_BYTES
                 || (!program.isTransaction() && program.requests().size() != 1)) {

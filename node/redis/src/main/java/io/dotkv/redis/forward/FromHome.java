@@ -16,11 +16,11 @@ public sealed interface FromHome {
 
         /** Who waits for a message. */
         public enum Kind {
-            /** It is from {@code PUBLISH}. The program's reply waits until the bus has room again. */
+            /** The message is from {@code PUBLISH}. The program's reply waits until the bus has room again. */
             PUBLISHED,
-            /** The same, and the program waits for {@link ToHome.Proceed}. */
+            /** The message is from {@code PUBLISH}, and the program itself waits for {@link ToHome.Proceed}. */
             AWAITED,
-            /** It is dropped if the bus has no room. */
+            /** Nobody waits. The message is dropped if the bus has no room. */
             NOTIFICATION
         }
     }

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream to a home, and the programs that are under way on it. While it is in use, it pings the home and looks
- * whether that responds. When it breaks, all programs that were sent are lost.
+ * One stream to a home, and the programs that are under way on it. While the stream is in use, it pings the home and
+ * checks that the home responds. When the stream breaks, all programs that were sent are lost.
  *
  * <p>A program is sent only shortly after a pong, and may begin only until the home's clock is a second past that pong.
  * So few programs are sent to a home that hangs, and none begins there after this node has found the home silent.
@@ -51,7 +51,7 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
     private volatile @Nullable Sender<ToHome> sender;
     private long lastId;
 
-    /** The last pong: the home's clock in it, and until when programs are sent under it. */
+    /** The home's clock in the last pong. That pong lets programs be sent until {@link #freshUntilNanos}. */
     private long homeNanos;
 
     private long freshUntilNanos;
@@ -94,7 +94,7 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
         return stream;
     }
 
-    /** Whether another stream is to take its place. */
+    /** Whether this stream has been broken for so long that a new stream is to replace it. */
     synchronized boolean isOver() {
         return isBroken && clock.monotonicNanos() - brokenNanos >= PAUSE_NANOS;
     }
@@ -102,7 +102,7 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
     /**
      * The future completes on any thread, and never fails.
      *
-     * @param onCall is told of the commands of the program before that, on any thread
+     * @param onCall is told of the commands of the program before the future completes, on any thread
      */
     CompletableFuture<ProgramOutcome> send(ForwardedProgram program, Consumer<EndedCall> onCall) {
         PendingProgram pending = new PendingProgram(program, onCall);

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One program of another node's client at the home, and the way back to that node. What cannot wait for room on the
- * line is dropped. Any thread.
+ * One program of another node's client at the home, and the way back to that node. A message that cannot wait for room
+ * on the stream is dropped. Any thread.
  */
 final class HostedProgram implements RemoteClient {
 
@@ -25,7 +25,8 @@ final class HostedProgram implements RemoteClient {
     private static final long MESSAGE_OVERHEAD_BYTES = 128;
 
     /**
-     * The program holds its latches meanwhile. If the line is behind after that time, its further messages are dropped.
+     * How long the program waits for room, while it holds its latches. If the stream is still behind after that time,
+     * the program's further messages are dropped.
      */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -34,18 +35,18 @@ final class HostedProgram implements RemoteClient {
     private final long id;
     private final String node;
     private final long slowMicros;
-    private final Sender<FromHome> line;
+    private final Sender<FromHome> stream;
     private final Scheduler scheduler;
     private List<EndedCall> calls = new ArrayList<>();
     private CompletableFuture<Boolean> hasRoom = CompletableFuture.completedFuture(true);
     private long windowBytes;
     private volatile boolean hasMonitorGap;
 
-    HostedProgram(long id, String node, long slowMicros, Sender<FromHome> line, Scheduler scheduler) {
+    HostedProgram(long id, String node, long slowMicros, Sender<FromHome> stream, Scheduler scheduler) {
         this.id = id;
         this.node = node;
         this.slowMicros = slowMicros;
-        this.line = line;
+        this.stream = stream;
         this.scheduler = scheduler;
     }
 
@@ -76,10 +77,10 @@ final class HostedProgram implements RemoteClient {
             room = hasRoom;
         }
         if (waits) {
-            Scheduler.Cancellable patience = scheduler.schedule(() -> room.complete(!line.isBehind()), PATIENCE_NANOS);
-            var _ = room.thenRun(patience::cancel);
+            Scheduler.Cancellable timer = scheduler.schedule(() -> room.complete(!stream.isBehind()), PATIENCE_NANOS);
+            var _ = room.thenRun(timer::cancel);
         }
-        line.send(new Relayed(id, topic, payload, waits ? Relayed.Kind.AWAITED : Relayed.Kind.PUBLISHED));
+        stream.send(new Relayed(id, topic, payload, waits ? Relayed.Kind.AWAITED : Relayed.Kind.PUBLISHED));
         return room;
     }
 
@@ -92,14 +93,14 @@ final class HostedProgram implements RemoteClient {
         room.complete(isThereRoom);
     }
 
-    /** An empty line tells monitors that some are missing. */
+    /** Drops the message if the stream is behind. An empty line then tells clients of {@code MONITOR} of the gap. */
     @Override
     public void offer(Topic topic, Bytes payload) {
-        if (!line.isBehind()) {
-            line.send(new Relayed(id, topic, payload, Relayed.Kind.NOTIFICATION));
+        if (!stream.isBehind()) {
+            stream.send(new Relayed(id, topic, payload, Relayed.Kind.NOTIFICATION));
         } else if (topic.equals(Topic.MONITOR) && !hasMonitorGap) {
             hasMonitorGap = true;
-            line.send(new Relayed(id, topic, Bytes.EMPTY, Relayed.Kind.NOTIFICATION));
+            stream.send(new Relayed(id, topic, Bytes.EMPTY, Relayed.Kind.NOTIFICATION));
         }
     }
 
@@ -113,8 +114,8 @@ final class HostedProgram implements RemoteClient {
             }
             full = takeCalls();
         }
-        if (!line.isBehind()) {
-            line.send(new FromHome.Calls(id, full));
+        if (!stream.isBehind()) {
+            stream.send(new FromHome.Calls(id, full));
         }
     }
 
@@ -125,6 +126,6 @@ final class HostedProgram implements RemoteClient {
     }
 
     void end(ProgramOutcome outcome) {
-        line.send(new FromHome.Ended(id, takeCalls(), outcome));
+        stream.send(new FromHome.Ended(id, takeCalls(), outcome));
     }
 }

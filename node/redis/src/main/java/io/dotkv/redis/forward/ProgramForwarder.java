@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the programs of this node's clients to the home. One that has surely not begun there goes to the next home, or
- * runs at this node. One that may have changed something is never sent again. Any thread.
+ * Forwards the programs of this node's clients to the home. A program that has surely not begun there goes to the next
+ * home, or runs at this node. A program that may have changed something is never sent again. Any thread.
  */
 public final class ProgramForwarder implements ProgramRoute {
 
@@ -55,7 +55,7 @@ public final class ProgramForwarder implements ProgramRoute {
                 : new Forwarding(this, session, scripts, texts, writes, here).send(packed, home, 1);
     }
 
-    /** Null if programs run at this node. */
+    /** The home, if it is another node; null if programs run at this node. */
     private @Nullable NodeId otherHome() {
         NodeId home = ports.home().current(databases.settings().level()).orElse(null);
         return ports.self().equals(home) ? null : home;
@@ -95,8 +95,8 @@ public final class ProgramForwarder implements ProgramRoute {
     /**
      * The attempts of one program, on the scheduler of its session.
      *
-     * @param scripts its requests that run a script or function
-     * @param texts those that these requests name by their SHA-1
+     * @param scripts the program's requests that run a script or function
+     * @param texts the texts of the scripts that these requests name by their SHA-1
      */
     private record Forwarding(
             ProgramForwarder forwarder,

@@ -24,8 +24,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the programs that other nodes send, each in a session of its own and in the name of its user. It does so even if
- * this node takes another one for the home, and never sends a program on. Any thread.
+ * Runs the programs that other nodes send, each in a session of its own and in the name of its user. The host does so
+ * even if this node believes that another node is the home, and never forwards a program again. Any thread.
  */
 public final class ProgramHost {
 
@@ -60,7 +60,7 @@ public final class ProgramHost {
         return new IncomingStream(node, peer, scheduler, answers);
     }
 
-    /** Refuses further programs. The future completes when those that have begun are answered. */
+    /** Refuses further programs. The future completes when the programs that have begun are answered. */
     public CompletableFuture<Void> finish() {
         synchronized (this) {
             isFinishing = true;
@@ -89,7 +89,7 @@ public final class ProgramHost {
         finished.complete(null);
     }
 
-    /** The programs of one stream. They go on if it breaks. */
+    /** The programs of one stream. They go on if the stream breaks. */
     private final class IncomingStream implements Receiver<ToHome> {
 
         private final String node;
@@ -97,7 +97,7 @@ public final class ProgramHost {
         private final Scheduler scheduler;
         private final Sender<FromHome> answers;
 
-        /** On the scheduler. */
+        /** The running programs by their ids. It is used only on the scheduler. */
         private final LinkedHashMap<Long, HostedProgram> hostedPrograms = new LinkedHashMap<>();
 
         private volatile boolean isBroken;

@@ -10,16 +10,16 @@ public sealed interface ProgramOutcome {
     /** @param compiled the SHA-1 of each text of {@code EVAL} that has compiled */
     record Done(Reply reply, Footprint footprint, List<String> compiled) implements ProgramOutcome {}
 
-    /** It has not begun, and never will. */
+    /** The program has not begun, and never will. */
     enum NotBegun implements ProgramOutcome {
-        /** It was not sent, or the home cannot run it. */
+        /** The program was not sent, or the home cannot run it. */
         UNABLE,
-        /** It has arrived after its latest time. */
+        /** The program has arrived after the latest time at which it may begin. */
         LATE,
-        /** The home needs the texts of its scripts. */
+        /** The home needs the texts of the program's scripts. */
         LACKS_SCRIPT
     }
 
-    /** It was sent, and no answer has come. */
+    /** The program was sent, and no answer has come. */
     record Lost() implements ProgramOutcome {}
 }

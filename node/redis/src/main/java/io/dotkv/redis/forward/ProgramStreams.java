@@ -3,11 +3,11 @@ package io.dotkv.redis.forward;
 import io.dotkv.kernel.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/** Opens lines to the {@link ProgramHost} of other nodes. A stream delivers its messages in order, or breaks. */
+/** Opens streams to the {@link ProgramHost} of other nodes. A stream delivers its messages in order, or breaks. */
 @FunctionalInterface
 public interface ProgramStreams {
 
-    /** Null if the member takes no programs of this node, as one of another region. Any thread. */
+    /** Null if the member takes no programs of this node, as when it is in another region. Any thread. */
     @Nullable
     Sender<ToHome> open(NodeId home, Receiver<FromHome> answers);
 

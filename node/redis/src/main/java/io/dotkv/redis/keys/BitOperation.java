@@ -60,7 +60,7 @@ final class BitOperation {
                 .whenComplete((_, _) -> budget.release());
     }
 
-    /** Stores the result. One beyond the limit of a value is written like a copy, since {@code SET} refuses it. */
+    /** Stores the result. If it is too large for a value, which {@code SET} refuses, it is written like a copy. */
     private static CompletionStage<Reply> store(Bytes result, Key target, Session session, Keyspace keyspace) {
         if (result.length() > session.databases().settings().maxValueBytes()) {
             return new Destination(keyspace, target, Kind.STRING, 0)

@@ -36,7 +36,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The commands that copy from one key to another. A move writes before it deletes, so a fault leaves both. */
+/** The commands that copy from one key to another. A move writes before it deletes, so a fault loses no key. */
 final class CopyCommands {
 
     private static final KeyPositions TWO = KeyPositions.range(1, 2, 1);
@@ -118,8 +118,8 @@ final class CopyCommands {
     }
 
     /**
-     * Concurrent writes can leave several kinds. Only one is copied, and the delete would take all. A replica of format
-     * 4 ignores {@code ALONE}, so each kind that it knows is asked for.
+     * Fails if concurrent writes have left several kinds under the source. Only one kind is copied, and the delete
+     * would remove all kinds.
      */
     static CompletionStage<Void> requireOneKind(Described source, Keyspace keyspace) {
         List<Command> others = Stream.of(Kind.values())
@@ -227,7 +227,7 @@ final class CopyCommands {
         });
     }
 
-    /** The range is one reply, and has its bounds. Scores are asked for afterwards, since BYLEX gives none. */
+    /** The range is read as one reply, within its limits. Scores are read afterwards, since BYLEX gives none. */
     private static CompletionStage<Reply> storeRange(Request request, Keyspace keyspace) {
         if (request.after(4).stream().map(Argument::option).anyMatch("withscores"::equals)) {
             throw CommandException.syntax();

@@ -32,7 +32,7 @@ public final class DataCommands {
 
     private DataCommands() {}
 
-    /** For a node at which the reply to a pop counts as arrived when it has left. */
+    /** Adds the commands for a node at which the reply to a pop counts as arrived when it has left. */
     public static void addTo(Sessions sessions, WaitingLines lines, PeerBookmarks bookmarks, IntSupplier replicas) {
         addTo(sessions, lines, null, bookmarks, replicas);
     }
@@ -83,7 +83,7 @@ public final class DataCommands {
                 .thenApply(_ -> Reply.OK);
     }
 
-    /** A script holds keys of one database, so it can select only that one. */
+    /** A script holds keys of one database, so it can select only that database. */
     private static CompletionStage<Reply> selectAgain(Session session, Request request, Keyspace keyspace) {
         int number = session.databases().numberIn(request.words().get(1));
         CommandException.unless(

@@ -19,11 +19,12 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@code COPY} or {@code MOVE} between two databases, as a program within a program. The outer one latches its key
- * in an available database. If both are available it has the lower number, so two moves never wait for each other in a
- * cycle. The inner one can be strict, and then runs again after a conflict, while the latch hides what it has copied.
+ * One {@code COPY} or {@code MOVE} between two databases, as a program within a program. The outer program latches its
+ * key in an available database. If both are available, that database has the lower number, so two moves never wait for
+ * each other in a cycle. The inner program can be strict, and then runs again after a conflict, while the latch hides
+ * what it has copied.
  *
- * <p>The copy is durable before the source is deleted, so a fault can leave both, and never neither.
+ * <p>The copy is durable before the source is deleted, so a fault can leave both keys, but cannot lose both.
  */
 final class DatabaseCopy {
     private static final Reply DONE = Reply.of(1);
@@ -42,7 +43,7 @@ final class DatabaseCopy {
     private final Mode mode;
     private boolean hasWritten;
 
-    /** Deletes the source of a move, once that is copied. */
+    /** Deletes the source of a move, once the source is copied. */
     private @Nullable Command delete;
 
     DatabaseCopy(Session session, Location source, Location target, Mode mode) {

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** The commands that do the same to each of their keys. */
+/** The commands that apply one operation to each of their keys. */
 final class EachKeyCommands {
 
     private static final KeyPositions ALL = KeyPositions.range(1, -1, 1);

@@ -40,7 +40,7 @@ final class KeyspaceCommands {
     @FunctionalInterface
     private interface Lister {
 
-        /** @param eachPage throws to end it */
+        /** @param eachPage throws to end the command */
         CompletionStage<Reply> run(Session session, Request request, Runnable eachPage);
     }
 
@@ -80,7 +80,7 @@ final class KeyspaceCommands {
         };
     }
 
-    /** All keys are more than the one group of a strict transaction. */
+    /** A strict transaction cannot list keys, because it covers only one group. */
     private static CompletionStage<Void> beforeListing(Keyspace keyspace) {
         Errors.orThrow(keyspace.isTentative() ? Errors.CROSSSLOT : Reply.OK);
         keyspace.requireTimeToList();
@@ -117,7 +117,7 @@ final class KeyspaceCommands {
                 .thenApply(_ -> Reply.of(keys.get()));
     }
 
-    /** Among more keys than a page has, it also looks at a random place near one of the first. Not uniform then. */
+    /** Beyond one page of keys, also looks at a random place near a key of the first page, which is not uniform. */
     private static CompletionStage<Reply> randomKey(Session session) {
         RandomSource random = session.caller().random();
         KeyListing all = KeyListing.all(session, session.database());
@@ -137,7 +137,7 @@ final class KeyspaceCommands {
         return keys.isEmpty() ? null : keys.get(random.nextInt(keys.size()));
     }
 
-    /** Inside a program it deletes through that one's keyspace, which may hold the latches of some keys. */
+    /** Inside a program, a flush deletes through the program's keyspace, which may hold the latches of some keys. */
     private static CommandSpec flushing(String name, Function<Session, List<Integer>> databases) {
         Handler.Local alone = (session, request) -> flush(session, request, databases.apply(session), null);
         Handler.OnKeys nested = (session, request, keyspace) ->

@@ -100,7 +100,7 @@ public final class CommandStatistics {
         return known != null ? known : commands.computeIfAbsent(command.name(), _ -> new OfCommand());
     }
 
-    /** Empty unless the reply is an error. */
+    /** The code of an error reply; empty for any other reply. */
     private static String codeOf(Reply reply) {
         if (!(reply instanceof Reply.Failed(String text, var _))) {
             return "";
@@ -142,7 +142,7 @@ public final class CommandStatistics {
         return keys == 1 ? (hit == 1 ? Lookups.HIT : Lookups.MISS) : new Lookups(hit, keys - hit);
     }
 
-    /** Of the commands that have been called, in the order of their names. */
+    /** The figures of the commands that have been called, in the order of their names. */
     public List<Calls> calls() {
         List<Calls> all = new ArrayList<>();
         new TreeMap<>(commands).forEach((name, own) -> {

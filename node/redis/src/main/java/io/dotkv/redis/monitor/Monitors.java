@@ -36,7 +36,7 @@ public record Monitors(Bus bus, ByteBudget inboxes) {
         return bus.isWanted(Topic.MONITOR);
     }
 
-    /** @param client its address, or {@code lua} */
+    /** @param client the address of the client, or {@code lua} */
     public void show(Instant now, Session session, String client, CommandSpec command, Request request) {
         StringBuilder line = new StringBuilder(String.format(
                 Locale.ROOT,
@@ -103,7 +103,7 @@ public record Monitors(Bus bus, ByteBudget inboxes) {
                             session.scheduler()::execute);
         }
 
-        /** An empty line stands for a gap. The role is that of the moment. */
+        /** An empty line stands for a gap. The user's role is checked anew for each line. */
         private void receive(Bytes line) {
             if (!session.isMonitor()) {
                 return;

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One connection between its socket and its session.
  *
- * <p>When the input ends, by the client, a bad frame or the stop of the node, the requests that have arrived whole are
- * still answered. Only one that is blocked is given up.
+ * <p>When the input ends, by the client, a bad frame or the stop of the node, the requests that have arrived completely
+ * are still answered. Only a blocked request is given up.
  *
  * <p>A client that cannot finish sending, since there is no room for its unread replies, gets an error for each request
  * that has not run. Libraries read a reply for each before they report an error, so one error would be lost on them.
@@ -76,11 +76,11 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
 
     private enum State {
         READING,
-        /** Answers what it has. */
+        /** The connection answers the requests that it has. */
         ENDING,
-        /** Counts requests, and answers them with errors. It ends when the client has taken all. */
+        /** The connection counts requests and answers them with errors, until the client has read all replies. */
         REFUSING,
-        /** Sends what it has answered. */
+        /** The connection sends its remaining replies. */
         FLUSHING,
         CLOSED
     }
@@ -234,7 +234,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         }
     }
 
-    /** Commands wait for a client that is behind, and large reads are refused. Messages can do neither. */
+    /** Commands wait for a client that is behind, and large reads are refused. Pushed messages allow neither. */
     private boolean holdsTooMuch(boolean isPush, boolean isRead) {
         if (login.isStranger()) {
             return replies.unsentBytes() > FlowControl.SMALL_BYTES;
@@ -338,7 +338,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         connection.abort();
     }
 
-    /** After replies have gone to the socket. */
+    /** Is called after replies have gone to the socket. */
     private void review() {
         port.statistics().outputBytes().add(replies.sentBytes() - countedBytes);
         countedBytes = replies.sentBytes();
@@ -383,7 +383,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         closed.complete(null);
     }
 
-    /** Unique among the connections that this process has had. */
+    /** An id that is unique among the connections that this process has had. */
     public long id() {
         return id;
     }
@@ -408,7 +408,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - openedNanos);
     }
 
-    /** Since the client has last sent anything. */
+    /** The time since the client has last sent anything. */
     public long idleSeconds() {
         return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - readNanos);
     }

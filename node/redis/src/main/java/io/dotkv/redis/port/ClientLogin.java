@@ -31,7 +31,7 @@ public final class ClientLogin {
 
     private static final String RPC = "redis";
 
-    /** Such a certificate says nothing about its client, who may still have a token. */
+    /** A certificate that is denied for these reasons says nothing about its client, who may still have a token. */
     private static final Set<String> OF_NOBODY = Set.of("UNKNOWN_USER", "WRONG_CLUSTER");
 
     private final RedisPort port;
@@ -66,7 +66,6 @@ public final class ClientLogin {
         return !isStranger() && principal.has(Access.Role.ADMIN.anywhere());
     }
 
-    /** The address of the client. */
     public String peer() {
         String address = connection.from().toString();
         return address.startsWith("/") ? address.substring(1) : address;
@@ -101,8 +100,8 @@ public final class ClientLogin {
             record(denial);
             throw new CommandException(
                     denial.code() == Code.UNAUTHENTICATED
-                            ? "WRONGPASS invalid username-password pair or user is disabled."
-                            : errorOf(denial).text());
+                            ? new Reply.Failed("WRONGPASS invalid username-password pair or user is disabled.")
+ : errorOf(denial));
         }
     }
 

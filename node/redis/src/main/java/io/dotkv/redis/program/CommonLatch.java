@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The turn of one script among those that may deadlock over keys that they do not name. They all take one common latch
- * before any other. The turn only makes deadlocks rare, so a script does not wait long for it, and does not renew it.
+ * One script's hold on the common latch. All scripts that may deadlock over keys that they do not name acquire that
+ * latch first. It only makes deadlocks rare, so a script does not wait long for it, and does not renew it.
  */
 final class CommonLatch {
 
@@ -20,7 +20,7 @@ final class CommonLatch {
     private boolean isHeld;
     private boolean isOver;
 
-    /** @param key any that the script's user may use */
+    /** @param key any key that the script's user may use, since roles are checked for it */
     CommonLatch(Key key, long nowNanos) {
         this.key = key;
         this.patienceNanos = nowNanos + PATIENCE_NANOS;
@@ -30,12 +30,12 @@ final class CommonLatch {
         return new ProgramEffect.AcquireCommonLatch(new LatchRequest(Action.ACQUIRE, Target.COMMON, key));
     }
 
-    /** When the script goes on without its turn. */
+    /** When the script goes on without the common latch. */
     long alarmNanos() {
         return patienceNanos;
     }
 
-    /** Returns whether the script has waited until now. */
+    /** Ends the wait for the common latch. Returns false if the wait had ended before. */
     boolean stopWaiting() {
         boolean hasWaited = patienceNanos != ProgramRun.NEVER;
         patienceNanos = ProgramRun.NEVER;
@@ -47,7 +47,7 @@ final class CommonLatch {
         return releaseIfDue();
     }
 
-    /** The script takes no further latches. */
+    /** The script acquires no further latches, so the common latch can be released. */
     List<ProgramEffect> end() {
         isOver = true;
         return releaseIfDue();

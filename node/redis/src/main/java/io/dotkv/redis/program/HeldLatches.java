@@ -24,18 +24,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latches of one program, by two-phase locking. It takes those of its groups first, in their order, so programs
- * cannot deadlock over the keys that they name. Each key is then latched by the first command on it, which keeps single
- * commands out. All are renewed until the program ends. While a step waits, the renewals also {@linkplain DeadlockProbe
- * look for a deadlock}.
+ * The latches of one program, by two-phase locking. The program first acquires the latches of its groups (the keys that
+ * share a tag), in their order, so programs cannot deadlock over the keys that they name. Each key is then latched by
+ * the first command on it, which keeps single commands out. All latches are renewed until the program ends. While a
+ * step waits, the renewals also {@linkplain DeadlockProbe look for a deadlock}.
  */
 final class HeldLatches {
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /**
-     * The slower tick of a program that waits for the keys that it names. Such a program is usually just waiting its
-     * turn, and frequent probes by all that wait would slow the queue down.
+     * The slower tick of a program that waits for the keys that it names. Such a program is usually just queued behind
+     * others, and frequent probes by all that wait would slow the queue down.
      */
     private static final long PATIENT_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
@@ -65,7 +65,7 @@ final class HeldLatches {
     /** The keys that commands have latched. A key that is itself the name of one of the groups is left out. */
     private final LinkedHashSet<Key> keys = new LinkedHashSet<>();
 
-    /** The requests for the latches that the present step has yet to take. */
+    /** The requests for the latches that the present step has yet to acquire. */
     private List<LatchRequest> untaken = List.of();
 
     /** How many groups, counted from the last one, are not latched yet. */
@@ -168,7 +168,6 @@ final class HeldLatches {
         }
         untaken = untaken.subList(results.size(), untaken.size());
         untakenGroups = Math.min(untakenGroups, untaken.size());
-
         takenAtMillis = results.getLast().reply() instanceof Reply.Int(long millis) ? millis : 0;
     }
 
@@ -177,7 +176,7 @@ final class HeldLatches {
         return takenAtMillis;
     }
 
-    /** The program is about to do something that it must not do twice. */
+    /** Notes that the program is about to do something that it must not do twice, so it can no longer give way. */
     void written() {
         requireHeld();
         hasWritten = true;
@@ -225,7 +224,7 @@ final class HeldLatches {
         return List.copyOf(keys);
     }
 
-    /** A renewal that is under way ends first, so that at most one call maintains the latches. */
+    /** Releases all latches. A renewal that is under way ends first, so that at most one call maintains them. */
     List<ProgramEffect> release(Reply.Failed why) {
         whyReleased = Objects.requireNonNullElse(whyReleased, why);
         limitNanos = NEVER;
@@ -251,7 +250,7 @@ final class HeldLatches {
         tickNanos = NEVER;
         boolean hasWaitedLong = groups.size() + keys.size() > 1 && waitedTicks++ > 0 && isWaiting;
         if (whyReleased != null) {
-            // The step that is still under way takes further latches.
+            // The step that is still under way acquires further latches.
             return maintain(Maintenance.PLAIN, onAll(Action.RELEASE, Bytes.EMPTY));
         }
         isProbeDue =

@@ -28,7 +28,7 @@ final class PostponedRemovals {
 
     private final LinkedHashMap<Key, Removal> byKey = new LinkedHashMap<>();
 
-    /** The removals that were taken out last, and the replies to the first of them. */
+    /** The removals that were taken out last. {@link #replies} has the replies to those that have ended. */
     private List<Command> taken = List.of();
 
     private final List<Reply> replies = new ArrayList<>();
@@ -48,7 +48,7 @@ final class PostponedRemovals {
         return byKey.isEmpty();
     }
 
-    /** Whether this very removal is still postponed. A later one of the key can be equal to it. */
+    /** Whether this very removal is still postponed. A later removal of the key can be equal to it. */
     @SuppressWarnings("ReferenceEquality")
     boolean has(Key key, Removal removal) {
         return byKey.get(key) == removal;
@@ -90,7 +90,7 @@ final class PostponedRemovals {
      * Takes the results of the first commands that are due, and returns whether none is left. The script has acted on
      * the plans, so it is acknowledged only if each removal has found all its elements.
      *
-     * @throws CommandException if one has not
+     * @throws CommandException if a removal has failed, or has missed an element
      */
     boolean carriedOut(List<Executed> results) {
         results.forEach(each -> replies.add(each.reply()));

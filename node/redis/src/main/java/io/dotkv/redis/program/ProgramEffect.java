@@ -41,7 +41,7 @@ public sealed interface ProgramEffect {
     /** Sends all these releases. Nobody waits for their replies. */
     record Release(List<LatchRequest> requests) implements ProgramEffect {}
 
-    /** Notes that the program has written, and waits for another that has written and waits too. */
+    /** Notes that the program has written and waits for a second program, which has also written and waits. */
     record RisksDeadlock() implements ProgramEffect {}
 
     /** Ends the present step. Only a {@link ProgramStep.Run} has results. */

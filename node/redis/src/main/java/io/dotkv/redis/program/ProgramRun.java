@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * their changes. The run waits for disks and other replicas once, at its end, and keeps its latches until then. The
  * {@linkplain PostponedRemovals removals} of a script come after that, with a wait of their own.
  *
- * <p>A {@linkplain CommitMode#ATOMIC whole} run postpones nothing. Its first fault fails all further steps, and it ends
- * without a commit, which undoes its changes. Until it commits, it can therefore give way as if it had not written.
+ * <p>An {@linkplain CommitMode#ATOMIC atomic} run postpones nothing. Its first fault fails all further steps, and it
+ * ends without a commit, which undoes its changes. So until it commits, it can give way as if it had not written.
  *
- * <p>The run takes one {@link ProgramStep} at a time, and turns it into an agenda of tasks. It does these in order
- * until one has an effect, and goes on when the shell tells the result. The step ends when its agenda is empty, or at
- * the first error. After each event the shell sets its alarm to {@link #alarmNanos}.
+ * <p>The run takes one {@link ProgramStep} at a time, and turns it into an agenda of tasks. It does the tasks in order
+ * until a task has an effect, and goes on when the shell tells the result. The step ends when its agenda is empty, or
+ * at the first error. After each event the shell sets its alarm to {@link #alarmNanos}.
  *
  * <p>One thread at a time.
  */
@@ -42,12 +42,12 @@ public final class ProgramRun {
     private enum Task {
         ACQUIRE_COMMON_LATCH,
         ADD_GROUPS,
-        /** Settles or commits if too much waits in memory. */
+        /** Commits if too many changes or announcements wait in memory. */
         MAKE_ROOM,
         /** Makes those postponed removals due that the commands of the step must see. */
         TAKE_SEEN_REMOVALS,
         ADD_KEYS,
-        /** Takes the latches that the step waits for beforehand. */
+        /** Acquires the latches that the step needs before it sends its commands. */
         HOLD,
         /** Asks what the step's command would remove. */
         PLAN,
@@ -91,7 +91,7 @@ public final class ProgramRun {
         this.instantMillis = terms.instantMillis();
     }
 
-    /** Begins a step. The one before it must have ended. */
+    /** Begins a step. The step before it must have ended. */
     public List<ProgramEffect> start(ProgramStep next, long nowNanos) {
         step = next;
         task = null;
@@ -276,7 +276,7 @@ public final class ProgramRun {
                 && facts.mayPlanRemoval(command.key());
     }
 
-    /** All commands of a program take place at one instant. The replica's clock is that of single commands too. */
+    /** All commands of a program share one instant, if possible by the replica's clock, which single commands use. */
     private ProgramEffect stage(List<Command> commands, boolean writes) {
         if (writes && !isAtomic()) {
             latches.written();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** What a program asks of its {@link ProgramRun}. */
 public sealed interface ProgramStep {
 
-    /** The first step. It latches the groups that the program names, of which it has one key each. */
+    /** The first step. It latches the groups of the keys that the program names. The map has one key of each. */
     record Begin(SortedMap<Bytes, Bytes> keyByGroup) implements ProgramStep {}
 
     /**

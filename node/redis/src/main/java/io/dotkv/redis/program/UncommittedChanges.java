@@ -72,7 +72,7 @@ final class UncommittedChanges {
         }
     }
 
-    /** The same for a postponed removal. */
+    /** Holds back what listeners and blocked clients hear of a postponed removal. */
     void planned(Command command, Removal removal, @Nullable String origin) {
         planned.add(new Planned(announcements.size(), command.key(), removal));
         holdBack(command, removal.executed(), origin);

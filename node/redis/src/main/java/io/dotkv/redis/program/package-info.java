@@ -3,8 +3,8 @@
  * {@link io.dotkv.redis.program.ProgramStep} after the other, and {@link io.dotkv.redis.program.ProgramRun} answers
  * each event with {@link io.dotkv.redis.program.ProgramEffect effects}. Its shell is {@code LatchedRun}.
  *
- * <p>A run may first wait for its {@link CommonLatch}. It then takes its {@link HeldLatches}, which look for deadlocks
- * with a {@link DeadlockProbe}. The commands of a script leave {@link UncommittedChanges} and
+ * <p>A run may first wait for its {@link CommonLatch}. It then acquires its {@link HeldLatches}, which look for
+ * deadlocks with a {@link DeadlockProbe}. The commands of a script leave {@link UncommittedChanges} and
  * {@link PostponedRemovals}, which the run commits at its end. Only then does anybody get its
  * {@link io.dotkv.redis.program.Announcement announcements}.
  *

@@ -25,9 +25,7 @@ public record KeyWakeups(Bus bus, Scheduler scheduler) implements WakeUps {
         return listening != null ? new OnBus(listening) : Watch.NONE;
     }
 
-    /**
-     * Ends when the other nodes of the region know of the watches so far. What they add afterwards causes a wake-up.
-     */
+    /** Ends when the other nodes of the region know of the watches so far. A later addition there causes a wake-up. */
     @Override
     public CompletionStage<Void> settled() {
         return bus.settled();
@@ -50,7 +48,7 @@ public record KeyWakeups(Bus bus, Scheduler scheduler) implements WakeUps {
         private final Runnable moved;
         private Scheduler.Cancellable timer = () -> {};
 
-        /** Of the timer; 0 if none runs. */
+        /** The present pause before a repetition; 0 if no timer runs. */
         private long pauseNanos;
 
         KeyListener(Scheduler scheduler, Runnable woken, Runnable moved) {

@@ -74,7 +74,7 @@ public final class PubSubCommands {
         return session.state(Subscriber.class).isPresent();
     }
 
-    /** Sends a message to one connection, if that listens to the channel. On the session's scheduler. */
+    /** Sends a message to one connection, if the connection listens to the channel. On the session's scheduler. */
     public static void publishTo(Session session, Bytes channel, Bytes payload) {
         session.state(Subscriber.class).ifPresent(subscriber -> subscriber.offer(channel, payload));
     }

@@ -50,7 +50,7 @@ final class Subscriber {
         return of(flavor).size();
     }
 
-    /** To all of the topics, or to none. */
+    /** Subscribes to all of the topics, or to none. */
     CompletionStage<Reply> subscribe(Flavor flavor, List<Topic> topics) {
         Map<Bytes, Bus.Listening> own = of(flavor);
         List<Bytes> added = new ArrayList<>();
@@ -80,7 +80,7 @@ final class Subscriber {
         });
     }
 
-    /** @param named all of the flavor, if there are none */
+    /** @param named the subscriptions to end; if it is empty, all subscriptions of the flavor end */
     CompletionStage<Reply> unsubscribe(Flavor flavor, List<Bytes> named) {
         List<Bytes> names = named.isEmpty() ? List.copyOf(of(flavor).keySet()) : named;
         names.stream().map(of(flavor)::get).filter(Objects::nonNull).forEach(Bus.Listening::withdraw);
@@ -146,7 +146,7 @@ final class Subscriber {
         }
     }
 
-    /** The roles are those of the moment: they may have changed since the subscription began. */
+    /** Checks the user's roles again, because they may have changed since the subscription began. */
     private void receive(Delivery message) {
         if (of(message.flavor()).containsKey(message.subscribed())
                 && session.isAuthenticated()

@@ -23,7 +23,7 @@ public final class ReplyEncoder {
         /** The most room that is asked for at once. */
         int PIECE_BYTES = 16 << 10;
 
-        /** The buffer for the next bytes, which takes so many. */
+        /** The buffer for the next bytes, with room for so many. */
         ByteBuf room(int bytes);
     }
 

@@ -26,16 +26,16 @@ import org.jspecify.annotations.Nullable;
 final class ForwardedLua implements ForwardedScripts {
 
     private final ScriptCache own;
-    private final ScriptCache ofGuests = new ScriptCache();
+    private final ScriptCache ofOtherNodes = new ScriptCache();
     private final ScriptRunner runner;
 
-    /** The scripts of one guest's program, by their SHA-1. They are found before it begins. */
+    /** The scripts of one forwarded program, by their SHA-1. They are found before the program begins. */
     static final class Brought {
         final Map<String, LuaScript> named = new HashMap<>();
         final Set<String> compiled = ConcurrentHashMap.newKeySet();
 
-        static Brought of(Session guest) {
-            return guest.state(Brought.class, Brought::new);
+        static Brought of(Session session) {
+            return session.state(Brought.class, Brought::new);
         }
     }
 
@@ -96,17 +96,17 @@ final class ForwardedLua implements ForwardedScripts {
     }
 
     @Override
-    public @Nullable NotBegun admit(Session guest, List<Request> scripts, List<Bytes> texts) {
+    public @Nullable NotBegun admit(Session session, List<Request> scripts, List<Bytes> texts) {
         if (!runner.isOn()) {
             return NotBegun.UNABLE;
         }
-        String user = userOf(guest);
-        Map<String, LuaScript> named = Brought.of(guest).named;
+        String user = userOf(session);
+        Map<String, LuaScript> named = Brought.of(session).named;
         try {
             for (Bytes text : texts) {
                 LuaScript script = LuaScript.of(text);
                 named.put(script.sha(), script);
-                ofGuests.loaded(user, script);
+                ofOtherNodes.loaded(user, script);
             }
         } catch (CommandException e) {
             return NotBegun.UNABLE;
@@ -114,7 +114,7 @@ final class ForwardedLua implements ForwardedScripts {
         for (Request request : scripts) {
             String sha = shaIn(request);
             if (sha != null && !named.containsKey(sha)) {
-                LuaScript script = ofGuests.find(user, sha);
+                LuaScript script = ofOtherNodes.find(user, sha);
                 if (script == null) {
                     return NotBegun.LACKS_SCRIPT;
                 }
@@ -125,7 +125,7 @@ final class ForwardedLua implements ForwardedScripts {
     }
 
     @Override
-    public List<String> compiledFor(Session guest) {
-        return List.copyOf(Brought.of(guest).compiled);
+    public List<String> compiledFor(Session session) {
+        return List.copyOf(Brought.of(session).compiled);
     }
 }

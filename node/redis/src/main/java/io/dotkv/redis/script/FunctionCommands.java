@@ -193,7 +193,7 @@ final class FunctionCommands {
         return options.stream().findFirst().map(Argument::option);
     }
 
-    /** Empty, which names nothing, if the word is too long. */
+    /** The name in a word. If the word is too long, the name is empty and so matches nothing. */
     static String nameIn(Bytes word) {
         return word.length() > LibraryCompiler.MAX_NAME_BYTES
                 ? ""

@@ -25,7 +25,7 @@ final class RunningScript {
 
     /**
      * @param function empty for a script
-     * @param atHome runs a {@code KILL} at the node to which the script has travelled; null if it runs here
+     * @param atHome runs a {@code KILL} at the node to which the script was forwarded; null if it runs here
      */
     RunningScript(
             Session session,
@@ -40,13 +40,13 @@ final class RunningScript {
         this.atHome = atHome;
     }
 
-    /** Empty for a client of this node. */
+    /** The name of the node of a session's client; empty for this node. */
     private static String nodeOf(Session session) {
         RemoteClient remoteClient = session.remoteClient();
         return remoteClient == null ? "" : remoteClient.node();
     }
 
-    /** Whether its client is at the same node as that of a session. */
+    /** Whether the client of this run and the client of a session are at the same node. */
     boolean isNear(Session session) {
         return node.equals(nodeOf(session));
     }
@@ -73,7 +73,7 @@ final class RunningScript {
         return killedBy;
     }
 
-    /** Takes the reply to one of its calls, and returns it. */
+    /** Notes whether a call of the script has met a fault, and returns the call's reply. */
     Reply noteReply(Reply reply) {
         if (reply.isFault()) {
             hasMetFault = true;

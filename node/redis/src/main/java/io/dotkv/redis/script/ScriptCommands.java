@@ -37,11 +37,11 @@ public final class ScriptCommands {
 
     private final ScriptCache cache = new ScriptCache();
     private final ScriptRunner runner;
-    private final ForwardedLua travelling;
+    private final ForwardedLua forwarded;
 
     private ScriptCommands(ScriptRunner runner) {
         this.runner = runner;
-        this.travelling = new ForwardedLua(cache, runner);
+        this.forwarded = new ForwardedLua(cache, runner);
     }
 
     /**
@@ -69,8 +69,8 @@ public final class ScriptCommands {
         return new ScriptMemory(runner.heldBytes(), cache.size());
     }
 
-    public ForwardedScripts travelling() {
-        return travelling;
+    public ForwardedScripts forwarded() {
+        return forwarded;
     }
 
     private CompletionStage<Reply> eval(Session session, Request request, Keyspace keyspace) {

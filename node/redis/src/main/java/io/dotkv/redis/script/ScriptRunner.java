@@ -56,7 +56,7 @@ final class ScriptRunner {
         return isOn;
     }
 
-    /** Lists a run that is at the home, and gives what takes it off the list. */
+    /** Lists a run that is at the home, and gives the action that takes it off the list. */
     Runnable list(RunningScript run) {
         running.add(run);
         return () -> running.remove(run);

@@ -146,7 +146,7 @@ public final class Session {
         return isClosed;
     }
 
-    /** Ends its transaction and subscriptions, and selects database 0 and RESP2. */
+    /** Ends the session's transaction and subscriptions, and selects database 0 and RESP2. */
     public void reset() {
         List.copyOf(resets).forEach(Runnable::run);
         queueing = null;
@@ -169,7 +169,7 @@ public final class Session {
         return type.cast(state);
     }
 
-    /** The same, if the feature has been used. */
+    /** What a feature keeps for this session; empty if the feature has not been used. */
     public <T> Optional<T> state(Class<T> type) {
         return Optional.ofNullable(type.cast(states.get(type)));
     }
@@ -196,7 +196,7 @@ public final class Session {
         return caller;
     }
 
-    /** Null unless it runs a program for the client of another node. Any thread. */
+    /** The client of another node whose program this session runs; otherwise null. Any thread. */
     public @Nullable RemoteClient remoteClient() {
         return remoteClient;
     }
@@ -205,7 +205,7 @@ public final class Session {
         return caller.context() != null;
     }
 
-    /** Of a session that has authenticated. */
+    /** The context of the client's requests. The session must have authenticated. */
     public RequestContext context() {
         return Objects.requireNonNull(caller.context());
     }
@@ -220,7 +220,7 @@ public final class Session {
         return caller.execute(operation);
     }
 
-    /** 2 or 3. */
+    /** The version of RESP: 2 or 3. */
     public int protocol() {
         return protocol;
     }
@@ -238,7 +238,7 @@ public final class Session {
         return isFull(database());
     }
 
-    /** The same for any database. */
+    /** Whether this node knows that a database takes no more data. */
     public boolean isFull(int database) {
         return node.isFull(database);
     }
@@ -313,7 +313,7 @@ public final class Session {
         return queueing == null ? -1 : queueing.size();
     }
 
-    /** @param unblock ends the wait of the running command; null when it waits no more */
+    /** @param unblock ends the wait of the running command; null when the command waits no more */
     public void blocked(@Nullable Consumer<@Nullable Reply> unblock) {
         blocked = unblock;
         if (unblock != null) {
@@ -365,7 +365,7 @@ public final class Session {
         return caller.guard(() -> startInside(keyspace, command, request));
     }
 
-    /** The same with a stage that may fail, and may complete on any thread. */
+    /** Works like {@link #runInside}, but the stage may fail, and may complete on any thread. */
     private CompletionStage<Reply> startInside(Keyspace keyspace, CommandSpec command, Request request) {
         keyspace.stepsOf(command.name());
         try {
@@ -396,18 +396,18 @@ public final class Session {
                 Scope scope = command.scopeOf(request);
                 KeyProgram program = keyspace -> startInside(keyspace, command, request);
                 yield command.has(CommandSpec.Flag.SCRIPT)
-                        ? runWhole(new ClientProgram(database(), request), selected, scope, program)
+                        ? runProgram(new ClientProgram(database(), request), selected, scope, program)
                         : selected.run(caller, scope, program);
             }
         };
     }
 
     /**
-     * Runs a script or transaction, at the home if it can.
+     * Runs a script or transaction, at the home if it can be forwarded.
      *
-     * @param program carries it out at this node
+     * @param program carries the script or transaction out at this node
      */
-    public CompletionStage<Reply> runWhole(ClientProgram sent, Database database, Scope scope, KeyProgram program) {
+    public CompletionStage<Reply> runProgram(ClientProgram sent, Database database, Scope scope, KeyProgram program) {
         return remoteClient == null && database.latches(caller, scope)
                 ? node.route().run(this, sent, scope.writes(), () -> database.run(caller, scope, program))
                 : database.run(caller, scope, program);

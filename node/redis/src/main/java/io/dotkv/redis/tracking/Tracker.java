@@ -33,7 +33,7 @@ public final class Tracker implements ReadListener {
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** So much may always wait for the end of a command. */
+    /** So many bytes of invalidations may always wait for the end of a command. */
     private static final long SMALL_BYTES = 16 << 10;
 
     private static final Reply UNSERVED =
@@ -52,7 +52,7 @@ public final class Tracker implements ReadListener {
     private boolean isLookDue;
     private volatile boolean isLost;
 
-    /** This and the next are guarded by the tracker. */
+    /** The tracker's lock guards this field and the next. */
     private Set<Stale> waiting = new LinkedHashSet<>();
 
     private long waitingBytes;
@@ -197,7 +197,7 @@ public final class Tracker implements ReadListener {
         return isTracked() || mode.skipsOwnWrites();
     }
 
-    /** Queues an invalidation. Without room, one for all keys takes the place of those that wait. Any thread. */
+    /** Queues an invalidation. Without room, an invalidation of all keys replaces the queue. Any thread. */
     synchronized void offer(Stale stale) {
         if (waiting.isEmpty()) {
             session.scheduler().execute(this::look);
@@ -223,7 +223,7 @@ public final class Tracker implements ReadListener {
         return taken;
     }
 
-    /** Invalidations may be missing. Any thread. */
+    /** Tells the tracker that invalidations may be missing. Any thread. */
     void lost() {
         isLost = true;
         session.scheduler().execute(this::look);

@@ -22,7 +22,7 @@ public final class TransactionCommands {
 
     private TransactionCommands() {}
 
-    /** How many keys a client watches. On its scheduler. */
+    /** How many keys a client watches. On the session's scheduler. */
     public static int watchedKeys(Session session) {
         return session.state(WatchedKeys.class)
                 .map(watched -> watched.keys().size())
@@ -30,7 +30,7 @@ public final class TransactionCommands {
     }
 
     public static void addTo(CommandTable table) {
-        // If its bounds got BUSY, a pipelined transaction would run in part, or unguarded.
+        // If MULTI or WATCH got BUSY, a pipelined transaction would run in part, or unguarded.
         table.add(CommandSpec.local(
                 "multi",
                 1,
@@ -58,16 +58,16 @@ public final class TransactionCommands {
     }
 
     /** Runs the transaction of another node's client, whose requests are known commands of the right arity. */
-    public static CompletionStage<Reply> runForwarded(Session guest, ClientProgram program) {
+    public static CompletionStage<Reply> runForwarded(Session session, ClientProgram program) {
         List<Queued> all = new ArrayList<>(program.requests().size());
         int selected = program.database();
         for (Request request : program.requests()) {
             CommandSpec command =
-                    Objects.requireNonNull(guest.commands().find(request.words().getFirst()));
-            all.add(Queued.of(command, request, selected, guest.databases()));
+                    Objects.requireNonNull(session.commands().find(request.words().getFirst()));
+            all.add(Queued.of(command, request, selected, session.databases()));
             selected = all.getLast().selectedAfter();
         }
-        return new TransactionRun(guest, all, WatchedKeys.travelled(program.watched())).start();
+        return new TransactionRun(session, all, WatchedKeys.forwarded(program.watched())).start();
     }
 
     private static Reply multi(Session session, Request request) {

@@ -24,9 +24,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * One {@code EXEC}. A transaction is one program in the database of its keys. Without watched keys, one over several
- * available databases runs as a pipeline instead. So does one over several groups, unless it writes and commands have a
- * home. On the session's scheduler.
+ * One {@code EXEC}. A transaction is one program in the database of its keys. Without watched keys, a transaction over
+ * several available databases runs as a pipeline instead. So does a transaction over several groups, unless it writes
+ * and commands have a home. On the session's scheduler.
  */
 final class TransactionRun {
     private static final String DISCARDED = "EXECABORT Transaction discarded because ";
@@ -39,7 +39,7 @@ final class TransactionRun {
     /** The databases whose keys the requests use. */
     private final List<Integer> used;
 
-    /** The first of those, or else the selected one. */
+    /** The first of the used databases, or else the selected database. */
     private final Database database;
 
     /** @throws CommandException if the transaction needs an isolation that its databases cannot give */
@@ -99,7 +99,7 @@ final class TransactionRun {
         }
         ClientProgram sent =
                 new ClientProgram(selectedBefore, Lists.transform(all, Queued::request), true, watched.versions());
-        return session.runWhole(sent, database, latched, this::runIsolated);
+        return session.runProgram(sent, database, latched, this::runIsolated);
     }
 
     private CompletionStage<Reply> runIsolated(Keyspace keyspace) {

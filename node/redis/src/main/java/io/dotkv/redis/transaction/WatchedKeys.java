@@ -36,8 +36,8 @@ final class WatchedKeys {
         });
     }
 
-    /** Those of a transaction that has travelled here. Its node has checked that they are of the right database. */
-    static WatchedKeys travelled(SequencedMap<Key, Reply> versions) {
+    /** The watched keys of a forwarded transaction. The client's node has checked their database. */
+    static WatchedKeys forwarded(SequencedMap<Key, Reply> versions) {
         WatchedKeys watched = new WatchedKeys();
         watched.versions.putAll(versions);
         watched.database = ANY_DATABASE;

@@ -37,10 +37,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One request on its way to a command. It checks the fields that requests share, which have the same names in all of
- * them. One thread.
- */
+/** One request on its way to a command. It checks the fields that have the same name in all requests. One thread. */
 final class CollectionRequest {
 
     static final int MAX_ELEMENTS = 1_000;
@@ -82,7 +79,7 @@ final class CollectionRequest {
         return id;
     }
 
-    /** The kind if it is one of those allowed, and otherwise the first of them. */
+    /** The given kind if it is allowed, and otherwise the first allowed kind. */
     Kind kind(Kind given, Kind... allowed) {
         if (List.of(allowed).contains(given)) {
             return given;
@@ -91,7 +88,7 @@ final class CollectionRequest {
         return allowed[0];
     }
 
-    /** The one member that it names. */
+    /** The one member that the request names. */
     Bytes member() {
         if (field("member") instanceof String text) {
             return Bytes.utf8(text);

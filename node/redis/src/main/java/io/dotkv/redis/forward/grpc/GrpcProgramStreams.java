@@ -73,7 +73,7 @@ public final class GrpcProgramStreams implements ProgramStreams {
         return stream;
     }
 
-    /** One stream. */
+    /** The end of one stream at the node of the clients. */
     private final class Opened
             implements ClientResponseObserver<RunProgramsRequest, RunProgramsResponse>, Sender<ToHome> {
 

@@ -36,7 +36,7 @@ import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Converts the messages of travelling programs to those of the protos and back. */
+/** Converts the messages of forwarded programs to protobuf messages and back. */
 final class ProgramCodec {
 
     /** Below the largest message that a node takes, with room for the program's commands. */

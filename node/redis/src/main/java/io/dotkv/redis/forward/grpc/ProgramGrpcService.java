@@ -18,13 +18,13 @@ import io.grpc.stub.StreamObserver;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the lines of other nodes to the {@link ProgramHost}, if this node has one. Any thread. */
+/** Gives the streams of other nodes to the {@link ProgramHost}, if this node has one. Any thread. */
 public final class ProgramGrpcService extends ProgramServiceGrpc.ProgramServiceImplBase {
 
     private final Supplier<Scheduler> schedulers;
     private volatile @Nullable ProgramHost host;
 
-    /** @param schedulers gives the one for the programs of a stream, on the thread of that stream */
+    /** @param schedulers gives the scheduler for the programs of a stream, on the thread of that stream */
     public ProgramGrpcService(Supplier<Scheduler> schedulers) {
         this.schedulers = schedulers;
     }
@@ -42,7 +42,7 @@ public final class ProgramGrpcService extends ProgramServiceGrpc.ProgramServiceI
         return stream;
     }
 
-    /** One stream. */
+    /** The home's end of one stream. */
     private final class Served implements StreamObserver<RunProgramsRequest>, Sender<FromHome> {
 
         private final ServerCallStreamObserver<RunProgramsResponse> out;
@@ -66,23 +66,23 @@ public final class ProgramGrpcService extends ProgramServiceGrpc.ProgramServiceI
             } else if (!isEnded) {
                 try {
                     ToHome message = ProgramCodec.decode(request);
-                    inletOf(own, request.getSender()).received(message);
+                    receiverOf(own, request.getSender()).received(message);
                 } catch (MalformedException e) {
                     end(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
                 }
             }
         }
 
-        private Receiver<ToHome> inletOf(ProgramHost own, String sender) throws MalformedException {
-            Receiver<ToHome> inlet = requests;
-            if (inlet == null) {
+        private Receiver<ToHome> receiverOf(ProgramHost own, String sender) throws MalformedException {
+            Receiver<ToHome> receiver = requests;
+            if (receiver == null) {
                 if (sender.isEmpty()) {
                     throw new MalformedException("the sender is missing");
                 }
-                inlet = own.accept(sender, peer, schedulers.get(), this);
-                requests = inlet;
+                receiver = own.accept(sender, peer, schedulers.get(), this);
+                requests = receiver;
             }
-            return inlet;
+            return receiver;
         }
 
         @Override
@@ -123,9 +123,9 @@ public final class ProgramGrpcService extends ProgramServiceGrpc.ProgramServiceI
                 isEnded = true;
                 out.onError(why.asException());
             }
-            Receiver<ToHome> inlet = requests;
-            if (inlet != null) {
-                inlet.broken();
+            Receiver<ToHome> receiver = requests;
+            if (receiver != null) {
+                receiver.broken();
             }
         }
     }

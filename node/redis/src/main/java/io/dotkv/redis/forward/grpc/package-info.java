@@ -1,4 +1,4 @@
-/** The lines of travelling programs, as streams of {@code ProgramService}. */
+/** The streams of forwarded programs, as calls of {@code ProgramService}. */
 @NullMarked
 package io.dotkv.redis.forward.grpc;
 
