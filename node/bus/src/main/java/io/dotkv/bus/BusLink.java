@@ -41,7 +41,6 @@ final class BusLink {
     static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final Logger LOG = LoggerFactory.getLogger(BusLink.class);
-    private static final long WITHOUT_BUS_NANOS = TimeUnit.MINUTES.toNanos(5);
     private static final long REQUEST_BYTES = 256 << 10;
 
     /** Beyond so many bytes of topics that have no listeners any more, a new stream is cheaper. */
@@ -183,10 +182,7 @@ final class BusLink {
     private void broken(Status why) {
         LOG.debug("A stream of the bus has ended: {}", why);
         close();
-        // A node of an earlier version. A new start of it opens the stream at once.
-        boolean hasNoBus = why.getCode() == Status.Code.UNIMPLEMENTED;
-        long pauseNanos = backoff.nextNanos();
-        timer = ports.scheduler().schedule(this::open, hasNoBus ? WITHOUT_BUS_NANOS : pauseNanos);
+        timer = ports.scheduler().schedule(this::open, backoff.nextNanos());
     }
 
     void close() {
