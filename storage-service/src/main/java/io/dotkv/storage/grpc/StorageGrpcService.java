@@ -211,7 +211,6 @@ public final class StorageGrpcService implements BindableService {
             Requests.Pull pull = PullCodec.decode(request);
             new PullHandler(
                             (ServerCallStreamObserver<PullResponse>) observer,
-                            request.getTakesBase(),
                             ports,
                             settings.timeouts().idle())
                     .begin(storage, pull);

@@ -150,7 +150,7 @@ public final class CommandCodec {
         return request instanceof Command command ? command.arguments() : List.of();
     }
 
-    /** @param known the requests, if their sender can take payloads from their arguments; otherwise empty */
+    /** @param known the requests, from whose arguments their sender takes payloads; empty for a home call */
     public static ExecuteResponse encode(List<Execution> executions, List<? extends KeyRequest> known) {
         ExecuteResponse.Builder message = ExecuteResponse.newBuilder();
         for (Execution execution : executions) {

@@ -1,6 +1,5 @@
 package io.dotkv.storage.grpc.exchange;
 
-import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.trace.Span;
 import io.dotkv.kernel.trace.TraceContext;
@@ -134,8 +133,8 @@ final class CallDispatcher {
             return;
         }
         Requests.Execute execute = CommandCodec.decode(request, deadlineNanos);
-        List<? extends KeyRequest> known = request.getTakesPayloadArguments() ? execute.requests() : List.of();
-        storage.call(execute).whenComplete((outcome, failure) -> answer.ofExecute(known, outcome, failure));
+        storage.call(execute)
+                .whenComplete((outcome, failure) -> answer.ofExecute(execute.requests(), outcome, failure));
     }
 
     /** Nobody waits for this mutation any more. */

@@ -20,7 +20,6 @@ import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.ExecuteResponse;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Requests;
-import io.dotkv.wire.AlgebraCodec;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -60,14 +59,6 @@ class CommandCodecTest {
 
         assertThat(response.getSerializedSize()).isLessThan(300);
         assertThat(CommandCodec.decode(response, REQUEST)).isEqualTo(DONE);
-    }
-
-    @Test
-    void anOlderSenderGetsTheWholeDelta() throws Exception {
-        ExecuteResponse response = CommandCodec.encode(DONE, List.of());
-
-        assertThat(AlgebraCodec.decode(response.getExecutions(0).getDelta()))
-                .isEqualTo(DONE.getFirst().delta());
     }
 
     @Test
