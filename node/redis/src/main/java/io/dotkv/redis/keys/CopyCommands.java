@@ -13,7 +13,6 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.redis.Request;
-import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Scope;
@@ -34,7 +33,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The commands that copy from one key to another. A move writes before it deletes, so a fault loses no key. */
 final class CopyCommands {
@@ -52,8 +50,8 @@ final class CopyCommands {
                         "rename",
                         3,
                         TWO,
-                        moving((session, request, keyspace) -> rename(session, request.after(0), keyspace, true)
-                                .thenApply(_ -> Reply.OK)),
+                        moving((_, request, keyspace) ->
+                                rename(request.after(0), keyspace, true).thenApply(_ -> Reply.OK)),
                         Flag.WRITE),
                 RENAMING);
         table.add(
@@ -61,7 +59,7 @@ final class CopyCommands {
                         "renamenx",
                         3,
                         TWO,
-                        moving((session, request, keyspace) -> rename(session, request.after(0), keyspace, false)),
+                        moving((_, request, keyspace) -> rename(request.after(0), keyspace, false)),
                         Flag.WRITE),
                 RENAMING);
         table.add(CommandSpec.program(
@@ -100,8 +98,7 @@ final class CopyCommands {
                 .thenCompose(_ -> move.run(session, request, keyspace));
     }
 
-    private static CompletionStage<Reply> rename(
-            Session session, List<Bytes> keys, Keyspace keyspace, boolean replaces) {
+    private static CompletionStage<Reply> rename(List<Bytes> keys, Keyspace keyspace, boolean replaces) {
         return Described.all(keys, keyspace).thenCompose(both -> {
             Described source = both.getFirst();
             CommandException.unless(source.kind() != null, "ERR no such key");
@@ -122,18 +119,9 @@ final class CopyCommands {
      * would remove all kinds.
      */
     static CompletionStage<Void> requireOneKind(Described source, Keyspace keyspace) {
-        List<Command> others = Stream.of(Kind.values())
-                .filter(kind -> kind != source.kind() && kind != Kind.STREAM)
-                .map(kind -> Command.of(Verbs.DESCRIBE, source.key(), Bytes.utf8(kind.name()), Bytes.utf8("ALONE")))
-                .toList();
-        return keyspace.run(others).thenAccept(all -> {
-            for (Reply reply : all) {
-                if (!Errors.hasCode(reply, CommandException.WRONG_TYPE)) {
-                    Errors.orThrow(reply);
-                    throw new CommandException(CommandException.SEVERAL_KINDS);
-                }
-            }
-        });
+        Bytes kind = Bytes.utf8(Objects.requireNonNull(source.kind()).name());
+        return keyspace.require(Command.of(Verbs.DESCRIBE, source.key(), kind, Bytes.utf8("ALONE")))
+                .thenAccept(_ -> {});
     }
 
     private record CopyOptions(int database, boolean replaces) {
