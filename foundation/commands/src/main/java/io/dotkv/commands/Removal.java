@@ -62,11 +62,6 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
         return new Command(REMOVE, key, withFirst(kind.name(), names));
     }
 
-    /** Whether a command carries out a removal. */
-    public static boolean isCarriedOutBy(Command command) {
-        return command.verb().equals(REMOVE);
-    }
-
     /** What the planned command has done once this removal is carried out. */
     public Executed executed() {
         Executed.Effect effect = deletesKey ? Executed.Effect.DELETED : Executed.Effect.CHANGED;

@@ -4,21 +4,12 @@ import com.google.common.base.Ascii;
 import com.google.common.hash.Hashing;
 import io.dotkv.proto.security.v1.Token;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
-import java.util.Base64;
 
 /** The secrets of tokens. They have 256 random bits, so a fast hash without salt protects them. */
 public final class Secrets {
     private static final int ID_DIGITS = 16;
 
     private Secrets() {}
-
-    /** A new secret. Its prefix lets scanners find one that has leaked. */
-    public static String create() {
-        byte[] random = new byte[32];
-        new SecureRandom().nextBytes(random);
-        return "dotkv_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
-    }
 
     /** The SHA-256, in hexadecimal. */
     public static String hash(String secret) {

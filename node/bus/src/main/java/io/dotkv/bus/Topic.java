@@ -15,10 +15,6 @@ public record Topic(Space space, Bytes name) {
     /** The commands of all Redis clients. */
     public static final Topic MONITOR = new Topic(Space.MONITOR, Bytes.EMPTY);
 
-    public static Topic channel(String name) {
-        return new Topic(Space.CHANNEL, Bytes.utf8(name));
-    }
-
     /** A node listens to the address of its Redis port, and so makes that address known. */
     public static Topic redisAddress(String address) {
         return new Topic(Space.REDIS_ADDRESS, Bytes.utf8(address));

@@ -13,8 +13,6 @@ import io.dotkv.storage.api.Requests;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -133,12 +131,6 @@ public final class RegionLinks implements LinkReceiver {
         if (current != null && replica.isReachable()) {
             current.peers.lacks(replica.node());
         }
-    }
-
-    /** The newest heartbeat of each other member; none while regions are off. */
-    public SortedMap<NodeId, Heartbeats.Heard> heard() {
-        Parts current = parts;
-        return current == null ? new TreeMap<>() : current.heartbeats.all();
     }
 
     /** The lag from each region to each other that is to have replicas; none while regions are off. */

@@ -176,7 +176,7 @@ public final class ElementLeaves {
     }
 
     /** The leaf that has the value of the element with these leaves; null if it has only increments. */
-    static @Nullable Leaf newestValue(Kind kind, List<Leaf> leaves) {
+    static @Nullable Leaf newestValue(List<Leaf> leaves) {
         return Parts.of(leaves, pathBytes(nameOf(leaves.getFirst()))).newest;
     }
 

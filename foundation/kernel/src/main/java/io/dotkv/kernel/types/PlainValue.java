@@ -59,9 +59,7 @@ public final class PlainValue {
     }
 
     private static List<Leaf> summedField(Bytes name, List<Leaf> field) {
-        Leaf value = field.stream().anyMatch(PlainValue::isIncrementOfField)
-                ? ElementLeaves.newestValue(Kind.HASH, field)
-                : null;
+        Leaf value = field.stream().anyMatch(PlainValue::isIncrementOfField) ? ElementLeaves.newestValue(field) : null;
         Leaf base = value != null
                 ? value
                 : field.stream()
