@@ -1,7 +1,6 @@
 package io.dotkv.redis.transaction;
 
 import io.dotkv.commands.Argument;
-import io.dotkv.commands.CommandException;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Databases;
@@ -22,15 +21,13 @@ record Queued(CommandSpec command, Request request, int database, int target) {
     /**
      * A word that is not the number of a database names none. As in Valkey, the request then fails by itself when it
      * runs.
-     *
-     * @throws CommandException if it names a database that cannot be used during an upgrade
      */
     static Queued of(CommandSpec command, Request request, int database, Databases databases) {
         List<Bytes> words = request.words();
         int at = targetAt(command, words);
         long number = at == 0 ? NONE : Argument.asInteger(words.get(at)).orElse(NONE);
         boolean isNamed = number >= 0 && number < databases.count();
-        return new Queued(command, request, database, isNamed ? databases.numberIn(words.get(at)) : NONE);
+        return new Queued(command, request, database, isNamed ? (int) number : NONE);
     }
 
     /** The index of the word that names a database; 0 if there is none. */
