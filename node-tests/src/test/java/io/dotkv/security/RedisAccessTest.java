@@ -385,7 +385,8 @@ final class RedisAccessTest {
         assertThat(forward("n2", guest, "stock:guest")).asString().contains("NOPERM", "User guest");
         awaitAudit("writes", "192.0.2.7:1");
         assertThat(Stream.of(new Voucher("nobody", false, 0), new Voucher("guest", false, 9_999), Voucher.ANONYMOUS))
-                .allSatisfy(user -> assertThat(forward("n2", user, "cart:guest")).isEqualTo(NotBegun.UNABLE));
+                .allSatisfy(
+                        user -> assertThat(forward("n2", user, "cart:guest")).isEqualTo(NotBegun.UNABLE));
     }
 
     @Test

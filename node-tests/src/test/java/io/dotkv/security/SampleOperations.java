@@ -2,6 +2,7 @@ package io.dotkv.security;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.Access;
@@ -103,7 +104,7 @@ final class SampleOperations {
         return List.of(
                 delete,
                 new BatchOperation.WriteMany(List.of(delete)),
-                command(Command.of("set", new Key(key), key)),
+                command(Command.of(Verbs.named("set"), new Key(key), key)),
                 new StrictOperation.Transact(Transaction.of(new Transaction.Delete(key)), List.of(), "", 0),
                 new StrictOperation.Next(key, 1, 0, 0, 0),
                 new LockOperation.Lock(new LockOperation.Claim(key, 1, "lease", ""), 0, 0),
@@ -125,7 +126,7 @@ final class SampleOperations {
                 Optional.of(key), Optional.empty(), 0, new Mutation.Expected(true, false, false));
         return List.of(
                 new Operation.Write(new Key(key), ifAbsent, Consistency.ONE, "r", 0),
-                command(Command.of("incr", new Key(key))),
+                command(Command.of(Verbs.named("incr"), new Key(key))),
                 new StrictOperation.Transact(Transaction.of(delete, new Transaction.Exists(key)), List.of(), "", 0),
                 new StrictOperation.Transact(Transaction.of(delete), List.of(key), "", 0),
                 new StrictOperation.Transact(

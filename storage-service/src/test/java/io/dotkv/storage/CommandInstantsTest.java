@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.SeededRandom;
@@ -71,8 +72,10 @@ class CommandInstantsTest {
     }
 
     private Reply run(long instantMillis, String verb, String... words) {
-        Command command =
-                Command.of(verb, Key.of("k"), Stream.of(words).map(Bytes::utf8).toArray(Bytes[]::new));
+        Command command = Command.of(
+                Verbs.named(verb),
+                Key.of("k"),
+                Stream.of(words).map(Bytes::utf8).toArray(Bytes[]::new));
         var answer = storage.call(new Requests.Execute(
                 1,
                 List.of(command),

@@ -8,6 +8,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.MultiValueRegister;
@@ -126,10 +127,23 @@ class ScheduledStorageTest {
     void aReplicationLayerBesideMembersThatAreTooOldGetsNoStorage() {
         Assignment usual = StorageRig.ofOnePartition(1, 0);
         var answer = storage.call(new Requests.Assume(new Assignment(
-                usual.clusterId(), usual.node(), 1, 1, 0, 1, 1, usual.held(), List.of(), usual.retirements(), Feature.OLDEST_FORMAT - 1)));
+                usual.clusterId(),
+                usual.node(),
+                1,
+                1,
+                0,
+                1,
+                1,
+                usual.held(),
+                List.of(),
+                usual.retirements(),
+                Feature.OLDEST_FORMAT - 1)));
         time.runFor(100 * MILLI);
 
-        assertThat(answer.toCompletableFuture().getNow(null)).isInstanceOf(Outcome.Refused.class).asString().contains("a release before");
+        assertThat(answer.toCompletableFuture().getNow(null))
+                .isInstanceOf(Outcome.Refused.class)
+                .asString()
+                .contains("a release before");
     }
 
     private StorageRig.Told put(String value) {

@@ -32,10 +32,10 @@ record SavedFormats(List<SavedFormats.Announced> entries, int ofOthers) {
     record Announced(String node, long incarnation, int format) {}
 
     SavedFormats(List<Announced> entries) {
- this(entries, Feature.UNKNOWN_FORMAT);
- }
+        this(entries, Feature.UNKNOWN_FORMAT);
+    }
 
- static SavedFormats of(List<Member> members) {
+    static SavedFormats of(List<Member> members) {
         return new SavedFormats(members.stream()
                 .filter(member -> member.format() != Feature.UNKNOWN_FORMAT)
                 .map(member -> new Announced(member.node().name(), member.incarnation(), member.format()))
@@ -72,7 +72,7 @@ record SavedFormats(List<SavedFormats.Announced> entries, int ofOthers) {
             Optional<ClusterStore.Saved> saved = store.load(ClusterStore.Document.FORMATS);
             return saved.isEmpty() ? NONE : decode(saved.get().content());
         } catch (IOException | MalformedException e) {
- return DAMAGED;
+            return DAMAGED;
         }
     }
 

@@ -25,9 +25,9 @@ public final class JoinAdmission {
     private final Map<NodeId, Long> silentSinceNanos = new HashMap<>();
 
     /** Stays true even if a member of the last release lets a node in that is too old. */
- private boolean wasUpgraded;
+    private boolean wasUpgraded;
 
- JoinAdmission(MemberTable table, long longestDoubtNanos) {
+    JoinAdmission(MemberTable table, long longestDoubtNanos) {
         this.table = table;
         this.longestDoubtNanos = longestDoubtNanos;
     }
@@ -46,7 +46,7 @@ public final class JoinAdmission {
      */
     private void checkFormat(Member sender) {
         wasUpgraded = wasUpgraded || table.isUpgraded();
- if (sender.isTooOld() && wasUpgraded) {
+        if (sender.isTooOld() && wasUpgraded) {
             throw new PeerRefusedException(
                     Reason.DEPARTED,
                     "the cluster runs format " + Feature.OLDEST_FORMAT + " or later, and node " + sender.node()

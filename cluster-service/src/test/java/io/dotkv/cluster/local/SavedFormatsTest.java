@@ -37,7 +37,7 @@ class SavedFormatsTest {
         node.start();
         cluster.run(1);
         assertThat(node.view().tooOld()).isEmpty();
- assertThat(node.view().format(0)).isEqualTo(Feature.OLDEST_FORMAT);
+        assertThat(node.view().format(0)).isEqualTo(Feature.OLDEST_FORMAT);
         cluster.node(1).start();
         cluster.until("it is told", 5, () -> node.view().format(0) == Feature.CURRENT_FORMAT);
     }

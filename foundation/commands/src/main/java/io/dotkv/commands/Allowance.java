@@ -24,7 +24,7 @@ public final class Allowance {
     public static final Reply.Failed CHANGE_TOO_LARGE = new Reply.Failed(
             "ERR the command would change too much at once: give it at most 16000 elements and 16 MiB",
             Reply.Cause.TOO_LONG);
-    static final Reply.Failed SEARCH_TOO_LONG = new Reply.Failed(
+    public static final Reply.Failed SEARCH_TOO_LONG = new Reply.Failed(
             "ERR the command would search more than 1000000 elements: keep the list shorter, or use a sorted set",
             Reply.Cause.TOO_LONG);
 

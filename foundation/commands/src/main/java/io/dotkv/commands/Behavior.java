@@ -6,7 +6,7 @@ import io.dotkv.commands.Verb.Effect;
  * What the rest of DotKV must know of a command without running it. Each verb names one row of this table, and no
  * column has a default.
  */
-enum Behavior {
+public enum Behavior {
     READS(Effect.READ, Retry.ANY_REPLICA, Waiters.LEFT, OldValue.READ),
     /** Replaces the key, whatever it held. */
     OVERWRITES(Effect.WRITE, Retry.ANY_REPLICA, Waiters.LEFT, OldValue.IGNORED),

@@ -9,10 +9,6 @@ import java.util.List;
  */
 public record Command(Verb verb, Key key, List<Bytes> arguments) implements KeyRequest {
 
-    public static Command of(String verb, Key key, Bytes... arguments) {
-        return new Command(Verbs.named(verb), key, List.of(arguments));
-    }
-
     public static Command of(Verb verb, Key key, Bytes... arguments) {
         return new Command(verb, key, List.of(arguments));
     }

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /** Scores as text, read and written as Valkey does. */
 public final class Doubles {
 
-    static final String NOT_A_FLOAT = "ERR value is not a valid float";
+    public static final String NOT_A_FLOAT = "ERR value is not a valid float";
 
     /** The most bytes of a number. */
     static final int MAX_BYTES = 5 * 1024 - 1;
@@ -33,7 +33,7 @@ public final class Doubles {
     }
 
     /** The double that is nearest to the number in a word, which may be zero or infinite. */
-    static OptionalDouble nearest(Bytes word) {
+    public static OptionalDouble nearest(Bytes word) {
         OptionalLong integer = Argument.asInteger(word);
         if (integer.isPresent()) {
             return OptionalDouble.of((double) integer.getAsLong());

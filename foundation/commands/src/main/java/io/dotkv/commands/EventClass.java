@@ -26,7 +26,7 @@ public enum EventClass {
     }
 
     /** The usual events of a verb: one of this class, and then {@code del} if the last element has gone. */
-    Verb.Events event(String name) {
+    public Verb.Events event(String name) {
         KeyEvent event = new KeyEvent(this, name);
         return (_, executed) -> executed.hasDeleted() ? List.of(event, KeyEvent.DEL) : List.of(event);
     }

@@ -3,7 +3,7 @@ package io.dotkv.commands;
 import io.dotkv.kernel.Bytes;
 
 /** The four ways to say when a key expires, by the names of the options of {@code SET}. */
-enum ExpiryUnit {
+public enum ExpiryUnit {
     EX(1_000, true),
     PX(1, true),
     EXAT(1_000, false),
@@ -18,7 +18,7 @@ enum ExpiryUnit {
     }
 
     /** The time that an amount of this unit means, in milliseconds since 1970. */
-    long millisOf(long amount, long nowMillis, String verb) {
+    public long millisOf(long amount, long nowMillis, String verb) {
         try {
             return Math.addExact(Math.multiplyExact(amount, unitMillis), isRelative ? nowMillis : 0);
         } catch (ArithmeticException _) {
@@ -27,7 +27,7 @@ enum ExpiryUnit {
     }
 
     /** The same for an amount that must be positive. */
-    long millisOfPositive(Bytes word, long nowMillis, String verb) {
+    public long millisOfPositive(Bytes word, long nowMillis, String verb) {
         long amount = Argument.integer(word);
         if (amount <= 0) {
             throw invalid(verb);
@@ -36,7 +36,7 @@ enum ExpiryUnit {
     }
 
     /** The same for an amount that may also be 0. */
-    long millisOfCount(Bytes word, long nowMillis, String verb) {
+    public long millisOfCount(Bytes word, long nowMillis, String verb) {
         long amount = Argument.integer(word);
         if (amount < 0) {
             throw invalid(verb);
@@ -45,7 +45,7 @@ enum ExpiryUnit {
     }
 
     /** A time as the nearest amount of this unit. */
-    long amountOf(long millis, long nowMillis) {
+    public long amountOf(long millis, long nowMillis) {
         long exact = isRelative ? Math.max(0, millis - nowMillis) : millis;
         return Long.divideUnsigned(exact + unitMillis / 2, unitMillis);
     }

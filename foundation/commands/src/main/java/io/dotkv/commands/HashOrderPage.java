@@ -11,18 +11,18 @@ import java.util.List;
  * @param next the cursor of the next page, or 0 after the last. It is the first 53 bits of a hash, since some clients
  *     keep a cursor in a double
  */
-record HashOrderPage(List<Element> elements, long next) {
+public record HashOrderPage(List<Element> elements, long next) {
 
     /** A page ends with the element that takes it beyond so many bytes. */
-    static final int BYTES = 1 << 20;
+    public static final int BYTES = 1 << 20;
 
     /** So many elements fit into a reply with three items for each. */
-    static final int MAX_COUNT = 50_000;
+    public static final int MAX_COUNT = 50_000;
 
     private static final int CURSOR_BITS = 53;
     private static final int DROPPED_BITS = Long.SIZE - 1 - CURSOR_BITS;
 
-    static HashOrderPage read(SlotElements of, long cursor, long count, long mostBytes) {
+    public static HashOrderPage read(SlotElements of, long cursor, long count, long mostBytes) {
         List<Element> elements = new ArrayList<>();
         if (cursor >>> CURSOR_BITS != 0) {
             return new HashOrderPage(elements, 0);

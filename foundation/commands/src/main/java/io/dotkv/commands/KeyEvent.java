@@ -10,7 +10,7 @@ public record KeyEvent(EventClass eventClass, String name) {
     /** A whole value was stored. The command that has computed the value puts its own event in this place. */
     public static final KeyEvent RESTORE = new KeyEvent(EventClass.GENERIC, "restore");
 
-    static final KeyEvent EXPIRE = new KeyEvent(EventClass.GENERIC, "expire");
-    static final KeyEvent PERSIST = new KeyEvent(EventClass.GENERIC, "persist");
-    static final KeyEvent SET = new KeyEvent(EventClass.STRING, "set");
+    public static final KeyEvent EXPIRE = new KeyEvent(EventClass.GENERIC, "expire");
+    public static final KeyEvent PERSIST = new KeyEvent(EventClass.GENERIC, "persist");
+    public static final KeyEvent SET = new KeyEvent(EventClass.STRING, "set");
 }

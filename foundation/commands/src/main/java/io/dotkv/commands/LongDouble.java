@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param exact the value; null for an infinity
  */
-record LongDouble(@Nullable BigDecimal exact) {
+public record LongDouble(@Nullable BigDecimal exact) {
 
-    static final LongDouble ZERO = new LongDouble(BigDecimal.ZERO);
+    public static final LongDouble ZERO = new LongDouble(BigDecimal.ZERO);
 
     private static final int BITS = 64;
     private static final int MAX_BINARY_EXPONENT = 16_384;
@@ -22,7 +22,7 @@ record LongDouble(@Nullable BigDecimal exact) {
     private static final int DECIMALS = 17;
 
     /** The number in a word, or else this error. */
-    static LongDouble parse(Bytes word, String error) {
+    public static LongDouble parse(Bytes word, String error) {
         String text = Doubles.textOf(word);
         if (Doubles.INFINITY.matcher(text).matches()) {
             return new LongDouble(null);
@@ -48,7 +48,7 @@ record LongDouble(@Nullable BigDecimal exact) {
     }
 
     /** The sum as text, without an exponent and without zeros at the end. */
-    Bytes plus(LongDouble other) {
+    public Bytes plus(LongDouble other) {
         BigDecimal sum = exact == null || other.exact == null ? null : nearest(exact.add(other.exact));
         if (sum == null) {
             throw new CommandException("ERR increment would produce NaN or Infinity");

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /** Random elements of a collection. The cost follows how many are asked for, not how many there are. */
-final class Sampling {
+public final class Sampling {
 
     /** Up to this size, each element is exactly as likely as any other. */
     private static final int WALKED_SIZE = 128;
@@ -25,13 +25,13 @@ final class Sampling {
     private final SplittableRandom random;
     private final Allowance allowance = Allowance.ofReply();
 
-    Sampling(SlotElements elements, CommandId id) {
+    public Sampling(SlotElements elements, CommandId id) {
         this.elements = elements;
         this.random = new SplittableRandom(new SplittableRandom(id.high()).nextLong() ^ id.low());
     }
 
     /** The count of {@code HRANDFIELD} and {@code ZRANDMEMBER}, which one option may follow. */
-    static long countBefore(String option, List<Bytes> words) {
+    public static long countBefore(String option, List<Bytes> words) {
         long count = Argument.signedCount(words.getFirst());
         if (words.size() > 2
                 || (words.size() == 2 && !Argument.option(words.get(1)).equals(option))) {
@@ -44,13 +44,13 @@ final class Sampling {
     }
 
     /** The name of one element, or nil. */
-    Reply oneName() {
+    public Reply oneName() {
         List<Element> picked = pick(1);
         return picked.isEmpty() ? Reply.NIL : Reply.of(picked.getFirst().name());
     }
 
     /** At most so many different elements; for a negative count exactly so many, which may repeat. */
-    List<Element> pick(long count) {
+    public List<Element> pick(long count) {
         long size = elements.size();
         if (size == 0 || count == 0) {
             return List.of();

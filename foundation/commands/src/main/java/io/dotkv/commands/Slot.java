@@ -41,11 +41,11 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
     }
 
     /** The number of a writer's node. */
-    static long nodeOf(long writer) {
+    public static long nodeOf(long writer) {
         return writer >> BOOT_BITS;
     }
 
-    boolean exists() {
+    public boolean exists() {
         return state.kind() != null;
     }
 
@@ -54,7 +54,7 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
      *
      * @throws CommandException if it holds only others
      */
-    boolean holds(Kind kind) {
+    public boolean holds(Kind kind) {
         if (state.has(kind)) {
             return true;
         }
@@ -64,17 +64,17 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
 
     /** The string, or null for an absent key. */
     @Nullable
-    Bytes string() {
+    public Bytes string() {
         return holds(Kind.STRING) ? state.string() : null;
     }
 
-    void putString(Bytes value) {
+    public void putString(Bytes value) {
         checkLength(value.length());
         edit.putString(value);
     }
 
     /** Writes the whole string of a key that the edit has cleared. One beyond the limit of a value goes into pages. */
-    void setString(Bytes value) {
+    public void setString(Bytes value) {
         checkCarried(value.length());
         if (value.length() > maxValueBytes) {
             edit.patchString(Patches.of(Patches.Type.VALUE, 0, value));
@@ -84,7 +84,7 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
     }
 
     /** Refuses a string, or a part of one, that is too long for the argument of a command. */
-    void checkCarried(int bytes) {
+    public void checkCarried(int bytes) {
         if (bytes > maxValueBytes) {
             checkLength(bytes, state.takesLongStrings() ? maxSetBytes(maxValueBytes) : maxValueBytes);
         }
@@ -103,12 +103,12 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
     }
 
     /** The length of the string; 0 for an absent key. */
-    int stringLength() {
+    public int stringLength() {
         return holds(Kind.STRING) ? state.stringLength() : 0;
     }
 
     /** Some bytes of the string, which counts as followed by zeros. The caller may change them. */
-    byte[] stringPart(long offset, long count) {
+    public byte[] stringPart(long offset, long count) {
         int length = stringLength();
         byte[] part = offset >= length || count == 0
                 ? new byte[0]
@@ -118,14 +118,14 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
     }
 
     /** Writes some bytes into the string. */
-    void patchString(Patches.Type type, long offset, Bytes part) {
+    public void patchString(Patches.Type type, long offset, Bytes part) {
         checkStringLength(offset);
         checkStringLength(offset + part.length());
         edit.patchString(Patches.of(type, (int) offset, part));
     }
 
     /** Refuses a length that a change in parts must not give to the string. */
-    void checkStringLength(long bytes) {
+    public void checkStringLength(long bytes) {
         if (bytes > maxValueBytes && !state.takesLongStrings()) {
             checkLength(bytes);
         } else {
@@ -133,7 +133,7 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
         }
     }
 
-    void checkLength(long valueBytes) {
+    public void checkLength(long valueBytes) {
         checkLength(valueBytes, maxValueBytes);
     }
 
@@ -154,7 +154,7 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
     }
 
     /** Lets the key expire. A time that has come deletes it. */
-    void expireAt(long millis) {
+    public void expireAt(long millis) {
         if (millis <= nowMillis) {
             edit.clear();
         } else {
@@ -163,7 +163,7 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
     }
 
     /** Takes the expiry away, and says whether there was one. */
-    boolean persist() {
+    public boolean persist() {
         boolean expires = state.expiresMillis() != 0;
         if (expires) {
             edit.expireAt(0);

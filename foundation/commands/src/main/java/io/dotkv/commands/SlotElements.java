@@ -16,7 +16,7 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /** The collection of one kind in a slot: reads and changes it within the limits of a command. One thread. */
-final class SlotElements {
+public final class SlotElements {
 
     private final Slot slot;
     private final Kind kind;
@@ -24,29 +24,29 @@ final class SlotElements {
     private final Allowance changes = Allowance.ofChange();
 
     /** @throws CommandException if the key holds only other kinds */
-    SlotElements(Slot slot, Kind kind) {
+    public SlotElements(Slot slot, Kind kind) {
         this(slot, kind, slot.holds(kind));
     }
 
     /** @param exists false to begin an empty collection, whatever the key holds */
-    SlotElements(Slot slot, Kind kind, boolean exists) {
+    public SlotElements(Slot slot, Kind kind, boolean exists) {
         this.slot = slot;
         this.kind = kind;
         this.exists = exists;
     }
 
-    boolean exists() {
+    public boolean exists() {
         return exists;
     }
 
     /** When the command began. */
-    long size() {
+    public long size() {
         return exists ? slot.state().size(kind) : 0;
     }
 
     /** The element with a name, after the changes that this command has made so far. */
     @Nullable
-    Element get(Bytes name) {
+    public Element get(Bytes name) {
         SequencedMap<Bytes, Edit.Change> changed = slot.edit().elements();
         return switch (changed.isEmpty() ? null : changed.get(name)) {
             case null -> exists ? slot.state().element(kind, name) : null;
@@ -54,16 +54,16 @@ final class SlotElements {
         };
     }
 
-    Iterable<Element> walk(Range range, boolean isReverse, long skipped) {
+    public Iterable<Element> walk(Range range, boolean isReverse, long skipped) {
         return exists ? () -> slot.state().walk(kind, range, isReverse, skipped) : List.of();
     }
 
-    Iterable<Element> all() {
+    public Iterable<Element> all() {
         return walk(Range.ALL, false, 0);
     }
 
     /** All elements, for a reply with so many items for each. Too many are refused before any is read. */
-    Iterable<Element> allToReply(int itemsOfEach) {
+    public Iterable<Element> allToReply(int itemsOfEach) {
         Allowance.ofReply().expect(size() * itemsOfEach);
         return all();
     }
@@ -72,7 +72,7 @@ final class SlotElements {
         return exists ? slot.state().scan(kind, fromHash) : Collections.emptyIterator();
     }
 
-    long count(Range range) {
+    public long count(Range range) {
         if (range.equals(Range.ALL)) {
             return size();
         }
@@ -81,13 +81,13 @@ final class SlotElements {
 
     /** The first or last element, if there is one. */
     @Nullable
-    Element end(boolean isLast) {
+    public Element end(boolean isLast) {
         Iterator<Element> walk = walk(Range.ALL, isLast, 0).iterator();
         return walk.hasNext() ? walk.next() : null;
     }
 
     /** The first elements of a walk, for a reply. */
-    static List<Element> take(Iterable<Element> walk, long most) {
+    public static List<Element> take(Iterable<Element> walk, long most) {
         Allowance allowance = Allowance.ofReply();
         List<Element> taken = new ArrayList<>();
         for (Iterator<Element> rest = walk.iterator(); taken.size() < most && rest.hasNext(); ) {
@@ -99,7 +99,7 @@ final class SlotElements {
     }
 
     /** Removes elements from one end, and passes by those that the edit has already removed. */
-    List<Element> pop(boolean isLast, long most) {
+    public List<Element> pop(boolean isLast, long most) {
         Iterable<Element> walk = walk(Range.ALL, isLast, 0);
         SequencedMap<Bytes, Edit.Change> gone = slot.edit().elements();
         List<Element> popped = take(
@@ -114,7 +114,7 @@ final class SlotElements {
     }
 
     /** The elements at some indexes, which count from the end if it is reverse. It walks from the nearer end. */
-    List<Element> slice(IndexRange range, boolean isReverse) {
+    public List<Element> slice(IndexRange range, boolean isReverse) {
         if (range.count() == 0) {
             return List.of();
         }
@@ -125,20 +125,20 @@ final class SlotElements {
                 : take(walk(Range.ALL, !isReverse, beyond), range.count()).reversed();
     }
 
-    void put(Element element) {
+    public void put(Element element) {
         slot.edit().put(kind, checked(element));
     }
 
     /** Writes an element as it is, so that it survives a concurrent removal. */
-    void keep(Element element) {
+    public void keep(Element element) {
         slot.edit().keep(kind, checked(element));
     }
 
-    void add(Element result, BigDecimal amount) {
+    public void add(Element result, BigDecimal amount) {
         slot.edit().add(kind, checked(result), amount);
     }
 
-    void addDecimal(Element result, BigDecimal amount) {
+    public void addDecimal(Element result, BigDecimal amount) {
         slot.edit().addDecimal(kind, checked(result), amount);
     }
 
@@ -149,13 +149,13 @@ final class SlotElements {
     }
 
     /** Gives a field of a hash another expiry, or none for 0. */
-    void expire(Element field, long millis) {
+    public void expire(Element field, long millis) {
         changes.take(field.sizeBytes());
         slot.edit().expire(field.expiring(millis));
     }
 
     /** The value of a list's element counts, because the write holds it, and the command's size does not bound it. */
-    void remove(Element element) {
+    public void remove(Element element) {
         changes.take(kind == Kind.LIST ? element.sizeBytes() : element.name().length());
         slot.edit().remove(kind, element.name());
         expectWritten(slot.edit().elements().size());
@@ -167,7 +167,7 @@ final class SlotElements {
     }
 
     /** Removes those of the named elements that are there, and says how many they were. */
-    Reply removeNamed(List<Bytes> names) {
+    public Reply removeNamed(List<Bytes> names) {
         long removed = 0;
         for (Bytes name : names) {
             Element element = get(name);
@@ -180,7 +180,7 @@ final class SlotElements {
     }
 
     /** Removes the elements at some indexes. To remove all costs the same for any size. */
-    void removeAt(IndexRange range) {
+    public void removeAt(IndexRange range) {
         if (range.count() == 0) {
             return;
         }
@@ -199,7 +199,7 @@ final class SlotElements {
         }
     }
 
-    boolean isOnlyKind() {
+    public boolean isOnlyKind() {
         return Stream.of(Kind.values())
                 .noneMatch(other -> other != kind && slot.state().has(other));
     }

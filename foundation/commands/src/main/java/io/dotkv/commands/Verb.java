@@ -19,7 +19,7 @@ public final class Verb {
 
     /** A pure function of its arguments. */
     @FunctionalInterface
-    interface Handler {
+    public interface Handler {
 
         /**
          * @param arguments the words after the key, as many as the arity allows
@@ -30,7 +30,7 @@ public final class Verb {
 
     /** The keyspace notifications of a command that has changed its key. */
     @FunctionalInterface
-    interface Events {
+    public interface Events {
 
         Events NONE = (_, _) -> List.of();
         Events DELETION = (_, _) -> List.of(KeyEvent.DEL);
@@ -56,35 +56,35 @@ public final class Verb {
         this.handler = handler;
     }
 
-    static Verb reader(String name, int arity, Handler handler) {
+    public static Verb reader(String name, int arity, Handler handler) {
         return new Verb(name, arity, _ -> Behavior.READS, Events.NONE, handler);
     }
 
     /** A reader that only asks about its key, as {@code TTL} does, and so does not keep the key in a cache. */
-    static Verb inspector(String name, int arity, Handler handler) {
+    public static Verb inspector(String name, int arity, Handler handler) {
         Verb verb = reader(name, arity, handler);
         verb.inspects = true;
         return verb;
     }
 
-    static Verb writer(String name, int arity, Behavior behavior, Events events, Handler handler) {
+    public static Verb writer(String name, int arity, Behavior behavior, Events events, Handler handler) {
         return new Verb(name, arity, _ -> behavior, events, handler);
     }
 
     /** @param behavior takes any arguments, also malformed ones, and always gives a behavior that writes */
-    static Verb writer(
+    public static Verb writer(
             String name, int arity, Function<List<Bytes>, Behavior> behavior, Events events, Handler handler) {
         return new Verb(name, arity, behavior, events, handler);
     }
 
     /** Marks a writer that only removes elements of this kind, and so can be planned as a {@link Removal}. */
-    Verb removing(Kind kind) {
+    public Verb removing(Kind kind) {
         removesFrom = kind;
         return this;
     }
 
     @Nullable
-    Kind removesFrom() {
+    public Kind removesFrom() {
         return removesFrom;
     }
 
@@ -111,11 +111,11 @@ public final class Verb {
         return behavior.apply(arguments);
     }
 
-    Events events() {
+    public Events events() {
         return events;
     }
 
-    Handler handler() {
+    public Handler handler() {
         return handler;
     }
 

@@ -2,6 +2,8 @@ package io.dotkv.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.commands.stream.StreamIds;
+import io.dotkv.commands.verbs.MemoryValue;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Element;

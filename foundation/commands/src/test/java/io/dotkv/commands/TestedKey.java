@@ -1,5 +1,7 @@
 package io.dotkv.commands;
 
+import io.dotkv.commands.verbs.MemoryValue;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Edit;
@@ -10,24 +12,24 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** One key in memory, with a clock that a test sets. */
-final class TestedKey {
+public final class TestedKey {
 
-    static final int MAX_VALUE_BYTES = 1 << 20;
+    public static final int MAX_VALUE_BYTES = 1 << 20;
 
-    final MemoryValue value;
-    long nowMillis = 1_000_000;
+    public final MemoryValue value;
+    public long nowMillis = 1_000_000;
     private int commands;
 
-    TestedKey() {
+    public TestedKey() {
         this(new MemoryValue());
     }
 
-    TestedKey(MemoryValue value) {
+    public TestedKey(MemoryValue value) {
         this.value = value;
     }
 
     /** Arguments are {@link Bytes}, or stand for their text. */
-    static Command command(String verb, List<?> arguments) {
+    public static Command command(String verb, List<?> arguments) {
         return new Command(
                 Verbs.named(verb),
                 new Key(Bytes.utf8("key")),
@@ -37,24 +39,24 @@ final class TestedKey {
     }
 
     /** The slot of a command that is not applied. */
-    Slot slot(KeyState state) {
+    public Slot slot(KeyState state) {
         return new Slot(state, new Edit(), nowMillis, new CommandId(7, commands++), MAX_VALUE_BYTES);
     }
 
-    Executed execute(Command command) {
+    public Executed execute(Command command) {
         return value.run(command, nowMillis, new CommandId(7, commands++), MAX_VALUE_BYTES);
     }
 
-    Reply run(String verb, Object... arguments) {
+    public Reply run(String verb, Object... arguments) {
         return execute(command(verb, List.of(arguments))).reply();
     }
 
     /** The reply as text: its items between spaces, an error after a minus sign. */
-    String text(String verb, Object... arguments) {
+    public String text(String verb, Object... arguments) {
         return textOf(run(verb, arguments));
     }
 
-    static String textOf(Reply reply) {
+    public static String textOf(Reply reply) {
         return switch (reply) {
             case Reply.Status(String text) -> text;
             case Reply.Failed(String text, var _) -> "-" + text;
@@ -67,16 +69,16 @@ final class TestedKey {
         };
     }
 
-    static List<Reply> itemsOf(Reply reply) {
+    public static List<Reply> itemsOf(Reply reply) {
         return ((Reply.Items) reply).items();
     }
 
-    static Bytes bytesOf(Reply reply) {
+    public static Bytes bytesOf(Reply reply) {
         return ((Reply.Bulk) reply).bytes();
     }
 
     /** The names m0, m1 and so on. */
-    static Object[] names(int count) {
+    public static Object[] names(int count) {
         return IntStream.range(0, count).mapToObj(index -> "m" + index).toArray();
     }
 }

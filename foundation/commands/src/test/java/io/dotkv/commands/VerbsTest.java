@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.commands.testkit.CommandForms;
 import io.dotkv.commands.testkit.RandomCommands;
 import io.dotkv.commands.testkit.StreamForms;
+import io.dotkv.commands.verbs.MemoryValue;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Element;

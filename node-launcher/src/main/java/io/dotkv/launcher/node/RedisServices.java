@@ -133,7 +133,9 @@ final class RedisServices {
         ForwardingPorts forwarding = forwardingPorts(layers, ports, lua.forwarded());
         sessions.route(new ProgramForwarder(forwarding, databases));
         this.host = new ProgramHost(
-                sessions, forwarding, () -> listening != null && facts.isServing().getAsBoolean());
+                sessions,
+                forwarding,
+                () -> listening != null && facts.isServing().getAsBoolean());
         layers.programService().serve(host);
         layers.transferService().serve(new SessionLibraryLoader(sessions, ports::loopHere));
         DataCommands.addTo(sessions, lines, unconfirmed, layers.bus().bookmarks(), layers::replicas);

@@ -1,13 +1,13 @@
 package io.dotkv.replication.api;
 
-import io.dotkv.commands.Claim;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.ConfirmRequest;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Claim;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.storage.api.Requests;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.dotkv.replication.backup;
 
-import io.dotkv.commands.MemoryValue;
+import io.dotkv.commands.verbs.MemoryValue;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.collections.Element;

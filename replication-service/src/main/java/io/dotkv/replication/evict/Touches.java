@@ -2,7 +2,7 @@ package io.dotkv.replication.evict;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Verb;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.coordinate.RequestPorts;

@@ -2,7 +2,7 @@ package io.dotkv.replication.evict;
 
 import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.commands.Command;
-import io.dotkv.commands.ObjectVerbs;
+import io.dotkv.commands.key.ObjectVerbs;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.Consistency;

@@ -10,7 +10,7 @@ import io.dotkv.commands.ConfirmRequest;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
@@ -324,7 +324,7 @@ class CommandCoordinationTest {
                 .map(line -> line.split(" "))
                 .<KeyRequest>map(words -> words[0].equals("confirm")
                         ? new ConfirmRequest(Key.of(words[1]), new Dot(new Actor(1, 1), 1))
-                        : Command.of(words[0], Key.of(words[1])))
+                        : Command.of(Verbs.named(words[0]), Key.of(words[1])))
                 .toList();
         return new RunCommands(commands, Consistency.QUORUM, ID, 0, 0, staged, false, DEADLINE);
     }

@@ -1,6 +1,7 @@
 package io.dotkv.simulation.redis;
 
 import io.dotkv.commands.Command;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
@@ -70,7 +71,7 @@ final class Increments implements CommandHistory {
     private Command commandOf(String line) {
         List<String> words = List.of(line.split(" ", -1));
         return Command.of(
-                words.getFirst().toLowerCase(Locale.ROOT),
+                Verbs.named(words.getFirst().toLowerCase(Locale.ROOT)),
                 DatabaseKeys.stored(database, Key.of(words.get(1))),
                 words.stream().skip(2).map(Bytes::utf8).toArray(Bytes[]::new));
     }

@@ -1,6 +1,7 @@
 package io.dotkv.simulation.regional;
 
 import io.dotkv.commands.Command;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.RandomSource;
@@ -192,7 +193,7 @@ public final class CollectedCounters implements RegionalProgram {
     private static Command commandOf(String line) {
         List<String> words = List.of(line.split(" ", -1));
         return Command.of(
-                words.getFirst().toLowerCase(Locale.ROOT),
+                Verbs.named(words.getFirst().toLowerCase(Locale.ROOT)),
                 Key.of(words.get(1)),
                 words.stream().skip(2).map(Bytes::utf8).toArray(Bytes[]::new));
     }

@@ -1,7 +1,7 @@
 package io.dotkv.simulation.regional;
 
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.StreamIds;
+import io.dotkv.commands.stream.StreamIds;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.StreamId;
 import io.dotkv.redis.Request;

@@ -134,8 +134,8 @@ final class RedisSessions {
                     node.endpoint().scheduler(),
                     null);
             sessions.route(new ProgramForwarder(forwarding, sessions.databases()));
-            ProgramHost host =
-                    new ProgramHost(sessions, forwarding, () -> replication.status().ready());
+            ProgramHost host = new ProgramHost(
+                    sessions, forwarding, () -> replication.status().ready());
             port = new Port(node.endpoint(), sessions, host);
             byNode.put(node.id(), port);
         }

@@ -8,7 +8,7 @@ import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;

@@ -7,6 +7,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
@@ -252,7 +253,7 @@ class BoundedCommandsTest {
 
     private static Command command(String verb, String key, Object... words) {
         return Command.of(
-                verb,
+                Verbs.named(verb),
                 Key.of(key),
                 Stream.of(words).map(word -> Bytes.utf8(word.toString())).toArray(Bytes[]::new));
     }

@@ -7,6 +7,7 @@ import io.dotkv.cluster.api.state.KeyspaceSettings.CacheLimit;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
@@ -52,7 +53,7 @@ class CacheFloodTest {
 
     private CompletionStage<Boolean> write(int database, int count) {
         ScriptedNode node = c.nodes().get(++writes % 3);
-        Command set = Command.of("set", DatabaseKeys.stored(database, Key.of("k" + writes)), VALUE);
+        Command set = Command.of(Verbs.named("set"), DatabaseKeys.stored(database, Key.of("k" + writes)), VALUE);
         return node.replication()
                 .run(new RunCommands(
                         List.of(set), Consistency.QUORUM, new CommandId(1, writes), 0, false, node.deadlineNanos()))

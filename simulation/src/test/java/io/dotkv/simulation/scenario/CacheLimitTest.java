@@ -9,6 +9,7 @@ import io.dotkv.cluster.api.state.KeyspaceSettings.CacheLimit;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
@@ -152,7 +153,7 @@ class CacheLimitTest {
     private Reply run(SimulatedCluster c, String verb, String name, String... words) {
         ScriptedNode node = c.nodes().getFirst();
         Command command = Command.of(
-                verb,
+                Verbs.named(verb),
                 DatabaseKeys.stored(CACHE, Key.of(name)),
                 Stream.of(words).map(Bytes::utf8).toArray(Bytes[]::new));
         return c.done(node.replication()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
@@ -219,7 +220,7 @@ class DeletedCollectionsTest {
         Bytes[] arguments =
                 Stream.of(words).map(word -> Bytes.utf8(word.toString())).toArray(Bytes[]::new);
         RunCommands one = new RunCommands(
-                List.of(Command.of(verb, Key.of("k"), arguments)),
+                List.of(Command.of(Verbs.named(verb), Key.of("k"), arguments)),
                 Consistency.QUORUM,
                 new CommandId(1, ++commands),
                 0,

@@ -7,6 +7,7 @@ import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.CancelLeaves;
 import io.dotkv.kernel.DotSet;
@@ -93,7 +94,7 @@ class ElementRowsTest {
 
     private Reply runAs(long id, ScriptedNode node, Consistency level, String verb, String key, Object... words) {
         Command command = Command.of(
-                verb,
+                Verbs.named(verb),
                 Key.of(key),
                 Stream.of(words).map(word -> Bytes.utf8(word.toString())).toArray(Bytes[]::new));
         RunCommands one = new RunCommands(List.of(command), level, new CommandId(1, id), 0, true, node.deadlineNanos());
@@ -127,7 +128,7 @@ class ElementRowsTest {
         c.cut(node.name(), others);
         c.passUntil(() -> node.replication().streams().stream().noneMatch(ReplicationStatus.StreamStatus::isReachable));
         RunCommands size = new RunCommands(
-                List.of(Command.of("scard", Key.of(key))),
+                List.of(Command.of(Verbs.named("scard"), Key.of(key))),
                 Consistency.ONE,
                 new CommandId(1, ++commands),
                 0,

@@ -11,9 +11,9 @@ import io.dotkv.cluster.api.state.KeyspaceSettings.CacheLimit;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
-import io.dotkv.commands.ObjectVerbs;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.key.ObjectVerbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
@@ -362,7 +362,7 @@ class EvictionTest {
     private Reply run(int database, String line) {
         String[] words = line.split(" ", -1);
         Command command = Command.of(
-                words[0],
+                Verbs.named(words[0]),
                 key(database, words[1]),
                 Stream.of(words).skip(2).map(Bytes::utf8).toArray(Bytes[]::new));
         return c.done(begin(c.nodes().get((int) (commands % 3)), command))

@@ -8,6 +8,7 @@ import io.dotkv.cluster.api.state.EvictionPolicy;
 import io.dotkv.cluster.api.state.KeyspaceSettings.CacheLimit;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
@@ -74,7 +75,8 @@ class FullLinkTest {
     private final ScriptedNode us1 = c.node("us1");
 
     private void set(ScriptedNode node, String key) {
-        Command set = Command.of("set", DatabaseKeys.stored(CACHE, Key.of(key)), Bytes.wrap(new byte[8_000]));
+        Command set =
+                Command.of(Verbs.named("set"), DatabaseKeys.stored(CACHE, Key.of(key)), Bytes.wrap(new byte[8_000]));
         CommandId id = new CommandId(1, c.nowNanos());
         c.done(node.replication()
                 .run(new RunCommands(List.of(set), Consistency.DEFAULT, id, 0, false, node.deadlineNanos())));

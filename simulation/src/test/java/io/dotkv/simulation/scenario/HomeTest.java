@@ -10,6 +10,7 @@ import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
@@ -311,7 +312,7 @@ class HomeTest {
         KeyRequest command = line.matches("[A-Z]+")
                 ? new LatchRequest(LatchRequest.Action.valueOf(line), Key.of("k"))
                 : Command.of(
-                        words[0],
+                        Verbs.named(words[0]),
                         Key.of("k"),
                         Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
         return node.replication()

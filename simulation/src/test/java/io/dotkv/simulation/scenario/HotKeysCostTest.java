@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.CommitCommands;
@@ -118,7 +119,7 @@ class HotKeysCostTest {
     private void run(String line, long holder, @Nullable StagedWrites staged) {
         List<String> words = List.of(line.split(" "));
         Command command = Command.of(
-                words.getFirst(),
+                Verbs.named(words.getFirst()),
                 Key.of(words.get(1)),
                 words.stream().skip(2).map(Bytes::utf8).toArray(Bytes[]::new));
         RunCommands run = new RunCommands(

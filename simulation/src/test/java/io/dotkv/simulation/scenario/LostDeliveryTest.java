@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.Consistency;
@@ -118,7 +119,9 @@ class LostDeliveryTest {
     private RunCommands request(String line, ScriptedNode node) {
         String[] words = line.split(" ", -1);
         Command command = Command.of(
-                words[0], Key.of("k"), Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
+                Verbs.named(words[0]),
+                Key.of("k"),
+                Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
         return new RunCommands(
                 List.of(command), Consistency.QUORUM, new CommandId(++runs, 0), 0, false, node.deadlineNanos());
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.Consistency;
@@ -82,7 +83,7 @@ class MergedValuesTest {
 
     private Reply run(ScriptedNode node, List<String> words) {
         Command command = Command.of(
-                words.getFirst(),
+                Verbs.named(words.getFirst()),
                 Key.of(words.get(1)),
                 words.stream().skip(2).map(Bytes::utf8).toArray(Bytes[]::new));
         RunCommands one = new RunCommands(

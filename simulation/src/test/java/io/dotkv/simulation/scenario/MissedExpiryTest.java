@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
@@ -157,7 +158,7 @@ class MissedExpiryTest {
     private Reply run(
             SimulatedCluster c, ScriptedNode node, Consistency level, String verb, String key, Bytes... words) {
         RunCommands one = new RunCommands(
-                List.of(Command.of(verb, Key.of(key), words)),
+                List.of(Command.of(Verbs.named(verb), Key.of(key), words)),
                 level,
                 new CommandId(1, ++requests),
                 0,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
@@ -151,7 +152,7 @@ class PagedStringsTest {
         for (String line : lines) {
             List<String> words = List.of(line.split(" ", -1));
             Command command = Command.of(
-                    words.getFirst(),
+                    Verbs.named(words.getFirst()),
                     Key.of(words.get(1)),
                     words.stream().skip(2).map(Bytes::utf8).toArray(Bytes[]::new));
             RunCommands one = new RunCommands(

@@ -7,6 +7,7 @@ import io.dotkv.cluster.api.state.EvictionPolicy;
 import io.dotkv.cluster.api.state.KeyspaceSettings.CacheLimit;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
@@ -86,7 +87,7 @@ class RegionAloneTest {
         c.region("us").cutOff();
         c.pass(10 * SECOND);
         long began = eu1.machine().clock().monotonicNanos();
-        Command get = Command.of("get", Key.of("k"));
+        Command get = Command.of(Verbs.named("get"), Key.of("k"));
         assertThat(c.await(eu1.replication()
                                 .run(new RunCommands(
                                         List.of(get),
@@ -109,7 +110,8 @@ class RegionAloneTest {
         c.region("us").cutOff();
         c.pass(10 * SECOND);
         for (int key = 0; key < 100; key++) {
-            Command set = Command.of("set", DatabaseKeys.stored(cache, Key.of("k" + key)), Bytes.wrap(new byte[8_000]));
+            Command set = Command.of(
+                    Verbs.named("set"), DatabaseKeys.stored(cache, Key.of("k" + key)), Bytes.wrap(new byte[8_000]));
             c.done(us1.replication()
                     .run(new RunCommands(
                             List.of(set), Consistency.DEFAULT, new CommandId(1, key), 0, false, us1.deadlineNanos())));

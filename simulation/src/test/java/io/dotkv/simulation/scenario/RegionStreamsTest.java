@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.Consistency;
@@ -184,7 +185,9 @@ class RegionStreamsTest {
     private List<String> run(ScriptedNode node, String line) {
         String[] words = line.strip().split(" ", -1);
         Command command = Command.of(
-                words[0], Key.of("k"), Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
+                Verbs.named(words[0]),
+                Key.of("k"),
+                Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
         RunCommands request = new RunCommands(
                 List.of(command), Consistency.LOCAL_QUORUM, new CommandId(++runs, 0), 0, false, node.deadlineNanos());
         Reply reply = cluster.done(node.replication().run(request))

@@ -8,6 +8,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.Consistency;
@@ -75,7 +76,7 @@ class RegionTransactionsTest {
         KeyRequest command = line.matches("[A-Z]+")
                 ? new LatchRequest(LatchRequest.Action.valueOf(line), Key.of("k"))
                 : Command.of(
-                        words[0],
+                        Verbs.named(words[0]),
                         Key.of("k"),
                         Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
         RunCommands request = new RunCommands(

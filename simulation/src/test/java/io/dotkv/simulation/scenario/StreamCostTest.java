@@ -7,6 +7,7 @@ import com.google.common.collect.Maps;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.testkit.Soak;
@@ -132,7 +133,7 @@ class StreamCostTest {
         List<Command> commands = Stream.of(lines)
                 .map(line -> line.split(" ", -1))
                 .map(words -> Command.of(
-                        words[0],
+                        Verbs.named(words[0]),
                         Key.of("k"),
                         Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new)))
                 .toList();

@@ -3,6 +3,7 @@ package io.dotkv.simulation.workload;
 import static java.util.function.UnaryOperator.identity;
 
 import io.dotkv.commands.Command;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.testkit.PlantedSeeds;
 import io.dotkv.simulation.Run;
@@ -40,8 +41,9 @@ class PlantedJobFaultsTest {
     }
 
     private static FaultHooks readingInsteadOf(String verb, String index) {
-        return PlantedRedisFaultsTest.commands(right ->
-                right.verb().name().equals(verb) ? Command.of("lindex", right.key(), Bytes.utf8(index)) : right);
+        return PlantedRedisFaultsTest.commands(right -> right.verb().name().equals(verb)
+                ? Command.of(Verbs.named("lindex"), right.key(), Bytes.utf8(index))
+                : right);
     }
 
     private static void assertFound(String fault, FaultHooks hooks, String check, String words) {

@@ -3,6 +3,7 @@ package io.dotkv.simulation.workload;
 import static java.util.function.UnaryOperator.identity;
 
 import io.dotkv.commands.Command;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
@@ -49,37 +50,42 @@ class PlantedRedisFaultsTest {
                 new Planted(
                         "increments are lost",
                         "CommandsMerge",
-                        commands(
-                                right -> right.verb().name().equals("incr") ? Command.of("decr", right.key()) : right)),
+                        commands(right -> right.verb().name().equals("incr")
+                                ? Command.of(Verbs.named("decr"), right.key())
+                                : right)),
                 new Planted(
                         "a string is lost",
                         "StringsHaveSuccessors",
                         commands(right -> right.verb().name().equals("set") && isOfString(right)
-                                ? Command.of("del", right.key())
+                                ? Command.of(Verbs.named("del"), right.key())
                                 : right)),
                 new Planted(
                         "a deleted string stays",
                         "StringsHaveSuccessors",
-                        commands(right ->
-                                right.verb().name().equals("getdel") ? Command.of("get", right.key()) : right)),
+                        commands(right -> right.verb().name().equals("getdel")
+                                ? Command.of(Verbs.named("get"), right.key())
+                                : right)),
                 new Planted(
                         "an increment counts negatively",
                         "CountersStayPositive",
-                        commands(right -> right.equals(Command.of("incr", Key.of(ResetCounter.KEY)))
-                                ? Command.of("decr", right.key())
+                        commands(right -> right.equals(Command.of(Verbs.named("incr"), Key.of(ResetCounter.KEY)))
+                                ? Command.of(Verbs.named("decr"), right.key())
                                 : right)),
                 new Planted(
                         "a lock has two winners",
                         "CalmCommandsAreLinearizable",
                         commands(right -> right.verb().name().equals("set") && !isOfString(right)
                                 ? Command.of(
-                                        "set", right.key(), right.arguments().getFirst())
+                                        Verbs.named("set"),
+                                        right.key(),
+                                        right.arguments().getFirst())
                                 : right)),
                 new Planted(
                         "a delete leaves the rows",
                         "DeletedCollectionsLeaveNothing",
-                        commands(right ->
-                                right.verb().name().equals("del") ? Command.of("exists", right.key()) : right)));
+                        commands(right -> right.verb().name().equals("del")
+                                ? Command.of(Verbs.named("exists"), right.key())
+                                : right)));
     }
 
     static Stream<Planted> faultsOfDatabases() {
@@ -98,18 +104,23 @@ class PlantedRedisFaultsTest {
                         "StreamsMerge",
                         "xack",
                         right -> Command.of(
-                                ".xgroup-setid", right.key(), right.arguments().getFirst(), Bytes.utf8("$"))),
+                                Verbs.named(".xgroup-setid"),
+                                right.key(),
+                                right.arguments().getFirst(),
+                                Bytes.utf8("$"))),
                 replacing(
                         "a field takes its hash with it",
                         "FieldsExpireAlone",
                         "hpexpire",
                         right -> Command.of(
-                                "pexpire", right.key(), right.arguments().getFirst())),
+                                Verbs.named("pexpire"),
+                                right.key(),
+                                right.arguments().getFirst())),
                 replacing(
                         "increments go to database 0",
                         "DatabasesStayApart",
                         "incr",
-                        right -> Command.of("incr", new Key(DatabaseKeys.nameOf(right.key())))));
+                        right -> Command.of(Verbs.named("incr"), new Key(DatabaseKeys.nameOf(right.key())))));
     }
 
     static Stream<Planted> faultsOfRegionalPrograms() {
@@ -119,24 +130,28 @@ class PlantedRedisFaultsTest {
                         "TrimsSpareUndeliveredEntries",
                         commands(right -> right.verb().name().equals(".xtrim")
                                 ? Command.of(
-                                        ".xtrim", right.key(), Bytes.utf8("0"), Bytes.utf8("maxlen"), Bytes.utf8("1"))
+                                        Verbs.named(".xtrim"),
+                                        right.key(),
+                                        Bytes.utf8("0"),
+                                        Bytes.utf8("maxlen"),
+                                        Bytes.utf8("1"))
                                 : right),
                         RunOptions.Workload.REGIONAL),
                 inRegional(
                         "a reset takes nothing",
                         "ResetsTakeWhatTheySaw",
                         "getdel",
-                        right -> Command.of("get", right.key())),
+                        right -> Command.of(Verbs.named("get"), right.key())),
                 inRegional(
                         "a limit gets no expiry",
                         "RateLimitsEnd",
                         "pexpire",
-                        right -> Command.of("exists", right.key())),
+                        right -> Command.of(Verbs.named("exists"), right.key())),
                 inRegional(
                         "a session gets no expiry",
                         "KeysEndAsAWhole",
                         "pexpire",
-                        right -> Command.of("exists", right.key())));
+                        right -> Command.of(Verbs.named("exists"), right.key())));
     }
 
     private static Planted inRegional(String fault, String check, String verb, UnaryOperator<Command> instead) {

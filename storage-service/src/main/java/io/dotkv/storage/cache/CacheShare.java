@@ -1,6 +1,6 @@
 package io.dotkv.storage.cache;
 
-import io.dotkv.commands.ObjectVerbs;
+import io.dotkv.commands.key.ObjectVerbs;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;

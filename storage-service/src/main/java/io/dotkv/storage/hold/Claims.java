@@ -1,8 +1,8 @@
 package io.dotkv.storage.hold;
 
-import io.dotkv.commands.Claim;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Claim;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.storage.api.Refusal;

@@ -1,7 +1,7 @@
 package io.dotkv.storage.hold;
 
-import io.dotkv.commands.Claim;
 import io.dotkv.commands.Command;
+import io.dotkv.commands.verbs.Claim;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
 import java.util.Objects;

@@ -2,6 +2,7 @@ package io.dotkv.storage.local;
 
 import com.google.common.util.concurrent.AtomicLongMap;
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
@@ -104,7 +105,9 @@ final class AssignedReplicas {
         if (assignment.format() != Feature.UNKNOWN_FORMAT && assignment.format() < Feature.OLDEST_FORMAT) {
             // In a split deployment, the replication layer can be of a release that still serves beside such members.
             return Outcome.refused(new Refusal(
-                    Refusal.Reason.NOT_UNDERSTOOD, 0, "the cluster has members of a release before " + Feature.OLDEST_RELEASE));
+                    Refusal.Reason.NOT_UNDERSTOOD,
+                    0,
+                    "the cluster has members of a release before " + Feature.OLDEST_RELEASE));
         }
         if (before == null) {
             return assumeFirst(assignment);

@@ -1,7 +1,7 @@
 package io.dotkv.storage.strict;
 
 import com.google.common.hash.Hashing;
-import io.dotkv.commands.MemoryValue;
+import io.dotkv.commands.verbs.MemoryValue;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Key;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Partitioning;
@@ -57,7 +58,8 @@ class SeveralStreamsTest {
         Key other = keys().filter(key -> !serverOf(key).equals(serverOf(Messages.KEY)))
                 .findFirst()
                 .orElseThrow();
-        List<Command> commands = List.of(Command.of("get", other), Command.of("get", Messages.KEY));
+        List<Command> commands =
+                List.of(Command.of(Verbs.named("get"), other), Command.of(Verbs.named("get"), Messages.KEY));
         return remote.call(new Requests.Execute(
                         7,
                         commands,

@@ -3,11 +3,12 @@ package io.dotkv.storage.hold;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Argument;
-import io.dotkv.commands.Claim;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
-import io.dotkv.commands.MemoryValue;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Claim;
+import io.dotkv.commands.verbs.MemoryValue;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import java.io.IOException;
@@ -31,10 +32,11 @@ class HoldersTest {
     private static final Key KEY = Key.of("k");
     private static final long OWN = 1;
     private static final long OTHER = 2;
-    private static final Command RANGE = Command.of("lrange", KEY, Argument.of(0), Argument.of(-1));
-    private static final Command TRIM = Command.of("ltrim", KEY, Argument.of(0), Argument.of(0));
-    private static final Command PUSH = Command.of("rpush", KEY, Bytes.utf8("a"));
-    private static final Command CLAIM = Claim.of(Bytes.utf8("token"), Command.of("lpop", KEY, Argument.of(1)));
+    private static final Command RANGE = Command.of(Verbs.named("lrange"), KEY, Argument.of(0), Argument.of(-1));
+    private static final Command TRIM = Command.of(Verbs.named("ltrim"), KEY, Argument.of(0), Argument.of(0));
+    private static final Command PUSH = Command.of(Verbs.named("rpush"), KEY, Bytes.utf8("a"));
+    private static final Command CLAIM =
+            Claim.of(Bytes.utf8("token"), Command.of(Verbs.named("lpop"), KEY, Argument.of(1)));
 
     private @Nullable Writer writer;
     private long undone;
@@ -132,7 +134,7 @@ class HoldersTest {
         hold("claim");
 
         assertThat(goes(PUSH, 0, false)).isTrue();
-        assertThat(goes(Command.of("llen", KEY), 0, false)).isTrue();
+        assertThat(goes(Command.of(Verbs.named("llen"), KEY), 0, false)).isTrue();
         assertThat(goes(PUSH, OWN, true)).isFalse();
     }
 

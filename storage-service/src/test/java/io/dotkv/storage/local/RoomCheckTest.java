@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
@@ -311,7 +312,9 @@ class RoomCheckTest {
     private CompletionStage<Outcome<List<Execution>>> execute(String line) {
         String[] words = line.split(" ", -1);
         Command command = Command.of(
-                words[0], Key.of("s"), Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
+                Verbs.named(words[0]),
+                Key.of("s"),
+                Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
         Requests.Execute.Mode mode =
                 new Requests.Execute.Mode(Requests.Execute.Retries.NONE, Requests.Execute.Durability.AT_ONCE);
         return storage.call(new Requests.Execute(1, List.of(command), new CommandId(1, ++counter), 0, 0, mode, soon()));

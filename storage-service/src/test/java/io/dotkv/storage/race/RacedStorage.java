@@ -6,6 +6,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
@@ -146,7 +147,8 @@ final class RacedStorage {
     }
 
     static Command command(String verb, Key key, String... words) {
-        return Command.of(verb, key, Stream.of(words).map(Bytes::utf8).toArray(Bytes[]::new));
+        return Command.of(
+                Verbs.named(verb), key, Stream.of(words).map(Bytes::utf8).toArray(Bytes[]::new));
     }
 
     /** Sends commands outside of any program. */

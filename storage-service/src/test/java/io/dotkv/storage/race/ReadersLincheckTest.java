@@ -5,10 +5,10 @@ import static io.dotkv.storage.race.RacedStorage.NEIGHBOUR;
 import static io.dotkv.storage.race.RacedStorage.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.commands.Claim;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Claim;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.Execution;

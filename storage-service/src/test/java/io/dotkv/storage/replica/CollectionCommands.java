@@ -6,6 +6,7 @@ import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -224,7 +225,10 @@ final class CollectionCommands {
         Execution execution = peer.replica
                 .commands()
                 .run(
-                        Command.of(verb, KEY, words.stream().map(Bytes::utf8).toArray(Bytes[]::new)),
+                        Command.of(
+                                Verbs.named(verb),
+                                KEY,
+                                words.stream().map(Bytes::utf8).toArray(Bytes[]::new)),
                         new CommandRunner.Attempt(
                                 new CommandId(random.nextLong(), random.nextLong()),
                                 ANYWAY,

@@ -7,6 +7,7 @@ import com.google.common.collect.Iterables;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.HybridTime;
@@ -380,7 +381,10 @@ class CommandRetriesTest {
         Execution execution = peer.replica
                 .commands()
                 .run(
-                        Command.of(verb, KEY, Stream.of(words).map(Bytes::utf8).toArray(Bytes[]::new)),
+                        Command.of(
+                                Verbs.named(verb),
+                                KEY,
+                                Stream.of(words).map(Bytes::utf8).toArray(Bytes[]::new)),
                         new CommandRunner.Attempt(
                                 new CommandId(0, id),
                                 mode,

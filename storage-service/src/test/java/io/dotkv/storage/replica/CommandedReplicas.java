@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
@@ -59,7 +60,9 @@ final class CommandedReplicas {
     static Command commandOf(String line) {
         List<String> words = List.of(line.split(" "));
         return Command.of(
-                words.getFirst(), KEY, words.stream().skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
+                Verbs.named(words.getFirst()),
+                KEY,
+                words.stream().skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
     }
 
     /** Each other replica gets the change at once, later or never. Returns the words of the reply. */

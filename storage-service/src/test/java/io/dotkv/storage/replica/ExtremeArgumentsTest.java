@@ -7,7 +7,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
@@ -172,7 +172,7 @@ class ExtremeArgumentsTest {
                 .commands()
                 .run(
                         Command.of(
-                                words.getFirst(),
+                                Verbs.named(words.getFirst()),
                                 key,
                                 words.stream().skip(1).map(Bytes::utf8).toArray(Bytes[]::new)),
                         new CommandRunner.Attempt(

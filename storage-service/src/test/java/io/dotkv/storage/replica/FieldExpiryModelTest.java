@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
-import io.dotkv.commands.MemoryValue;
+import io.dotkv.commands.verbs.MemoryValue;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;

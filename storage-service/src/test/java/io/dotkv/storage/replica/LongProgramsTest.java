@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
@@ -79,8 +80,8 @@ class LongProgramsTest {
                 BEGAN,
                 wallMillis,
                 true);
-        Command command =
-                Command.of(verb, KEY, Stream.of(words).map(Bytes::utf8).toArray(Bytes[]::new));
+        Command command = Command.of(
+                Verbs.named(verb), KEY, Stream.of(words).map(Bytes::utf8).toArray(Bytes[]::new));
         Reply reply = peer.replica.commands().run(command, attempt).reply();
         peer.write();
         return reply;

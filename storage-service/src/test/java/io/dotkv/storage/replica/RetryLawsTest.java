@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -152,7 +153,7 @@ class RetryLawsTest {
                 .commands()
                 .run(
                         Command.of(
-                                words.getFirst(),
+                                Verbs.named(words.getFirst()),
                                 KEY,
                                 words.stream().skip(1).map(Bytes::utf8).toArray(Bytes[]::new)),
                         new CommandRunner.Attempt(

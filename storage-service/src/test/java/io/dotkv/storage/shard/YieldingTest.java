@@ -6,7 +6,7 @@ import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
@@ -41,8 +41,8 @@ class YieldingTest {
     private static final Key OTHER = Key.of(StorageRig.keyIn(2));
     private static final Command ADD = new Command(
             Verbs.SADD, LARGE, IntStream.range(0, 300).mapToObj(Argument::of).toList());
-    private static final Command COUNT = Command.of("scard", LARGE);
-    private static final Command INCREMENT = Command.of("incr", OTHER);
+    private static final Command COUNT = Command.of(Verbs.named("scard"), LARGE);
+    private static final Command INCREMENT = Command.of(Verbs.named("incr"), OTHER);
 
     private final SimulatedTime time = new SimulatedTime(1);
     private final ScriptedEngine engine = new ScriptedEngine(new HeapEngine());
@@ -71,7 +71,7 @@ class YieldingTest {
     void aLongReadYieldsToo() {
         send(ADD);
         answers().clear();
-        send(Command.of("smembers", LARGE));
+        send(Command.of(Verbs.named("smembers"), LARGE));
         send(INCREMENT);
         assertThat(answers()).containsExactly("incr 1", "smembers 300");
     }

@@ -1,7 +1,7 @@
 package io.dotkv.commands.rdb;
 
 import io.dotkv.commands.CommandException;
-import io.dotkv.commands.PassedOrigins;
+import io.dotkv.commands.stream.PassedOrigins;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.StreamId;

@@ -2,8 +2,8 @@ package io.dotkv.commands.steps;
 
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
-import io.dotkv.commands.MemberQuery;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.set.MemberQuery;
 import io.dotkv.kernel.Bytes;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.dotkv.commands.steps;
 
 import io.dotkv.commands.Command;
-import io.dotkv.commands.ListSearch;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.list.ListSearch;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;

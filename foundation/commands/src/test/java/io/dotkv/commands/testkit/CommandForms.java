@@ -9,7 +9,7 @@ import java.util.List;
  */
 public final class CommandForms {
 
-    /** The verbs of {@link io.dotkv.commands.Verbs}. */
+    /** The verbs of {@link io.dotkv.commands.verbs.Verbs}. */
     public static final List<String> ONE_KEY =
             """
             set @string $text nx|xx|ifeq,$text? get? keepttl|ex,$seconds|px,$millis|exat,$at|pxat,$atMillis?

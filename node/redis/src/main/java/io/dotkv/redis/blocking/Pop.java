@@ -1,9 +1,9 @@
 package io.dotkv.redis.blocking;
 
-import io.dotkv.commands.Claim;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Claim;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.Keyspace;

@@ -4,7 +4,7 @@ import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.database.Databases;

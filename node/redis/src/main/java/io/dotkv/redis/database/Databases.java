@@ -5,7 +5,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
-import io.dotkv.commands.MemoryValue;
+import io.dotkv.commands.verbs.MemoryValue;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;

@@ -1,7 +1,7 @@
 package io.dotkv.redis.database;
 
 import io.dotkv.commands.Argument;
-import io.dotkv.commands.MemoryValue;
+import io.dotkv.commands.verbs.MemoryValue;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.replication.api.StrictOperation;
 import io.dotkv.storage.api.strict.Group;

@@ -5,7 +5,7 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Doubles;
 import io.dotkv.commands.EventClass;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.ScoreAggregate;
+import io.dotkv.commands.set.ScoreAggregate;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Kind;

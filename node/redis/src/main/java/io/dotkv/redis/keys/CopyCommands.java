@@ -7,7 +7,7 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.EventClass;
 import io.dotkv.commands.KeyEvent;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Element;

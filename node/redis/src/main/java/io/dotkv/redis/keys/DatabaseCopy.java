@@ -2,7 +2,7 @@ package io.dotkv.redis.keys;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyNames;

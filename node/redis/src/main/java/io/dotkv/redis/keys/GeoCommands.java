@@ -6,7 +6,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.EventClass;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;

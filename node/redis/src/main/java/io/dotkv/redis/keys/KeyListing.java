@@ -1,7 +1,7 @@
 package io.dotkv.redis.keys;
 
 import io.dotkv.commands.CommandException;
-import io.dotkv.commands.MemoryValue;
+import io.dotkv.commands.verbs.MemoryValue;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.collections.Kind;

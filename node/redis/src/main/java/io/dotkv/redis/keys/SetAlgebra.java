@@ -2,7 +2,7 @@ package io.dotkv.redis.keys;
 
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.ScoreAggregate;
+import io.dotkv.commands.set.ScoreAggregate;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;

@@ -8,7 +8,7 @@ import io.dotkv.commands.Doubles;
 import io.dotkv.commands.EventClass;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.ReplyItems;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Element;

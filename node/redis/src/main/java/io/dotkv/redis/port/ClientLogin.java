@@ -101,7 +101,7 @@ public final class ClientLogin {
             throw new CommandException(
                     denial.code() == Code.UNAUTHENTICATED
                             ? new Reply.Failed("WRONGPASS invalid username-password pair or user is disabled.")
- : errorOf(denial));
+                            : errorOf(denial));
         }
     }
 

@@ -2,8 +2,8 @@ package io.dotkv.redis.program;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
-import io.dotkv.commands.Removal;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Removal;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.StagedWrites;

@@ -1,6 +1,6 @@
 package io.dotkv.redis.session;
 
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import java.util.List;
 import java.util.SortedMap;

@@ -62,8 +62,8 @@ public final class TransactionCommands {
         List<Queued> all = new ArrayList<>(program.requests().size());
         int selected = program.database();
         for (Request request : program.requests()) {
-            CommandSpec command =
-                    Objects.requireNonNull(session.commands().find(request.words().getFirst()));
+            CommandSpec command = Objects.requireNonNull(
+                    session.commands().find(request.words().getFirst()));
             all.add(Queued.of(command, request, selected, session.databases()));
             selected = all.getLast().selectedAfter();
         }

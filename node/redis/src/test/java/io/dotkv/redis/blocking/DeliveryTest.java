@@ -2,7 +2,7 @@ package io.dotkv.redis.blocking;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.commands.Claim;
+import io.dotkv.commands.verbs.Claim;
 import io.dotkv.redis.SessionClient;
 import io.dotkv.redis.SimulatedRedis;
 import java.time.Duration;

@@ -8,6 +8,7 @@ import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.SeededRandom;
@@ -123,7 +124,7 @@ class LatchedRunTest {
                 .run(
                         caller,
                         new Scope(List.of(keys), false, true),
-                        keyspace -> computed.thenCompose(_ -> keyspace.run(Command.of("get", KEY))))
+                        keyspace -> computed.thenCompose(_ -> keyspace.run(Command.of(Verbs.named("get"), KEY))))
                 .toCompletableFuture();
     }
 

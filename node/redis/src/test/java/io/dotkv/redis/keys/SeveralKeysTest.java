@@ -1,7 +1,7 @@
 package io.dotkv.redis.keys;
 
 import io.dotkv.commands.Command;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.SessionClient;
@@ -111,7 +111,7 @@ class SeveralKeysTest {
     }
 
     private static Command onSource(String verb, String word) {
-        return Command.of(verb, Key.of("source"), Bytes.utf8(word));
+        return Command.of(Verbs.named(verb), Key.of("source"), Bytes.utf8(word));
     }
 
     private static boolean removes(Command command) {

@@ -8,6 +8,7 @@ import io.dotkv.bus.Topic;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
@@ -145,7 +146,7 @@ final class ChannelRolesTest {
         events.listener(sessions.commands())
                 .changed(
                         0,
-                        Command.of("set", Key.of(key), Bytes.EMPTY),
+                        Command.of(Verbs.named("set"), Key.of(key), Bytes.EMPTY),
                         new Executed(Reply.OK, Executed.Effect.CHANGED, 1),
                         "set",
                         null);

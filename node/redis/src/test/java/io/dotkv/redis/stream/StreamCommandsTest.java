@@ -2,7 +2,7 @@ package io.dotkv.redis.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.SessionClient;
 import io.dotkv.redis.SimulatedRedis;

@@ -5,7 +5,7 @@ import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.collections.Scores;

@@ -7,7 +7,7 @@ import io.dotkv.commands.Argument;
 import io.dotkv.commands.Doubles;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.proto.collection.v1.AddRequest;

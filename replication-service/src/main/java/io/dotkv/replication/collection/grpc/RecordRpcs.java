@@ -4,7 +4,7 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.proto.collection.v1.Kind;

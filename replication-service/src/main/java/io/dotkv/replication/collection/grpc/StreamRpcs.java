@@ -2,7 +2,7 @@ package io.dotkv.replication.collection.grpc;
 
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.collections.StreamId;

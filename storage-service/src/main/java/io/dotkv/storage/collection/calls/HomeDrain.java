@@ -1,8 +1,8 @@
 package io.dotkv.storage.collection.calls;
 
-import io.dotkv.commands.Claim;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.LatchRequest;
+import io.dotkv.commands.verbs.Claim;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.Outcome;

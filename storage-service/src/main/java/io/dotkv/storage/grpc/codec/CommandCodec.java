@@ -9,7 +9,7 @@ import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.LatchRequest.Action;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;

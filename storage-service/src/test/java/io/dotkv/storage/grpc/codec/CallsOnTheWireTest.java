@@ -133,7 +133,17 @@ class CallsOnTheWireTest {
             }
         });
 
-        assertThat(got.toCompletableFuture().join()).isEqualTo(Outcome.done(answer));
+        assertThat(got.toCompletableFuture().join().map(CallsOnTheWireTest::comparable))
+                .isEqualTo(Outcome.done(comparable(answer)));
+    }
+
+    /** Packed writes are compared by their bytes. */
+    private static Object comparable(Object answer) {
+        return answer instanceof List<?> programs
+                ? programs.stream()
+                        .map(writes -> ((PackedWrites) writes).encode())
+                        .toList()
+                : answer;
     }
 
     private record FixedAnswer(@Nullable HomeCall<?> expected, Object answer) implements Storage {

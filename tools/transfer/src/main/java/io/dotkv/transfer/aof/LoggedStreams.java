@@ -3,7 +3,7 @@ package io.dotkv.transfer.aof;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import java.util.ArrayList;
 import java.util.List;

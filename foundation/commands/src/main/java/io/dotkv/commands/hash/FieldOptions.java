@@ -1,0 +1,62 @@
+package io.dotkv.commands.hash;
+
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.ExpiryUnit;
+import io.dotkv.kernel.Bytes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options of {@code HGETEX} and {@code HSETEX}.
+ *
+ * @param given their names, in lower case
+ * @param unit of the new expiry, if there is one
+ */
+record FieldOptions(List<String> given, @Nullable ExpiryUnit unit, Bytes amount) {
+
+    /** The options of one list exclude each other. */
+    static final List<List<String>> OF_GET = List.of(List.of("ex", "px", "exat", "pxat", "persist"));
+
+    static final List<List<String>> OF_SET =
+            List.of(List.of("ex", "px", "exat", "pxat", "keepttl"), List.of("nx", "xx"), List.of("fnx", "fxx"));
+
+    static FieldOptions parse(List<Bytes> words, List<List<String>> allowed) {
+        List<String> given = new ArrayList<>();
+        ExpiryUnit unit = null;
+        Bytes amount = Bytes.EMPTY;
+        for (Iterator<Bytes> rest = words.iterator(); rest.hasNext(); ) {
+            String option = Argument.option(rest.next());
+            given.remove(option);
+            if (allowed.stream().noneMatch(rivals -> rivals.contains(option) && Collections.disjoint(rivals, given))) {
+                throw CommandException.syntax();
+            }
+            given.add(option);
+            for (ExpiryUnit each : ExpiryUnit.values()) {
+                if (each.name().equalsIgnoreCase(option)) {
+                    unit = each;
+                    amount = Argument.next(rest);
+                }
+            }
+        }
+        return new FieldOptions(given, unit, amount);
+    }
+
+    boolean has(String option) {
+        return given.contains(option);
+    }
+
+    OptionalLong expiresMillis(long nowMillis, String verb) {
+        return unit == null ? OptionalLong.empty() : OptionalLong.of(unit.millisOfCount(amount, nowMillis, verb));
+    }
+
+    /** Whether the command has ended its fields at once, as far as that shows without the time at which it ran. */
+    boolean hasEnded(Executed executed) {
+        return executed.hasDeleted() || amount.equals(Argument.of(0));
+    }
+}

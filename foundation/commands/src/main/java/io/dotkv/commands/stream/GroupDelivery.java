@@ -1,0 +1,166 @@
+package io.dotkv.commands.stream;
+
+import io.dotkv.kernel.collections.StreamId;
+import io.dotkv.kernel.collections.StreamRecord.Entry;
+import io.dotkv.kernel.collections.StreamRecord.Group;
+import io.dotkv.kernel.collections.StreamRecord.Origin;
+import io.dotkv.kernel.collections.StreamRecord.Writer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds the entries that a consumer group delivers next: first the late ones, then those above its cursor. It changes
+ * nothing. One thread.
+ *
+ * <p>An entry is late if it has reached this replica after the cursor had moved beyond its id. The cursor cannot tell
+ * such an entry from a delivered one. But each writer numbers its entries without gaps, and the group keeps the numbers
+ * that it has passed. Without a fault, the first number that is not passed belongs to an entry above the cursor, so the
+ * search costs one look-up for each writer with news.
+ */
+final class GroupDelivery {
+
+    /** For each writer. The next read goes on where this one has ended. */
+    private static final int MAX_LOOKUPS = 1_000;
+
+    private final SlotStream stream;
+    private final Group group;
+    private final long most;
+    private final PassedOrigins passed;
+    private final StreamReplies room = new StreamReplies();
+    private final List<Entry> entries = new ArrayList<>();
+    private boolean isFull;
+    private boolean hasGivenUp;
+    private boolean hasLeftGap;
+
+    GroupDelivery(SlotStream stream, Group group, long most) {
+        this.stream = stream;
+        this.group = group;
+        this.most = most;
+        this.passed = new PassedOrigins(group.passed());
+        findUncounted();
+        stream.writers().forEach(this::findLate);
+        entries.sort(Comparator.comparing(Entry::id));
+        walkOn();
+    }
+
+    /** In the order of their ids. */
+    List<Entry> entries() {
+        return entries;
+    }
+
+    /** The group once it has delivered the entries. */
+    Group advanced() {
+        StreamId cursor = group.cursor();
+        long read = group.entriesRead();
+        for (Entry entry : entries) {
+            read = GroupLag.readAfter(stream, read, cursor, entry.id());
+            cursor = cursor.max(entry.id());
+        }
+        Group advanced = new Group(group.name(), group.start(), cursor, read, passed.runs());
+        return hasLate() || hasLeftGap ? advanced.contended() : advanced;
+    }
+
+    boolean hasLate() {
+        return !entries.isEmpty() && !entries.getFirst().id().isAbove(group.cursor());
+    }
+
+    /** Whether no further entry would fit. Otherwise the entries are all that the search has found. */
+    boolean isFull() {
+        return isFull || entries.size() == most;
+    }
+
+    /** Whether the search for late entries has used up its look-ups. */
+    boolean hasGivenUp() {
+        return hasGivenUp;
+    }
+
+    /** How many of the entries that the writers have counted are still not passed after this delivery. */
+    long unpassed() {
+        return stream.writers().stream()
+                .mapToLong(writer -> passed.countMissing(writer.token(), writer.count()))
+                .sum();
+    }
+
+    /**
+     * A deletion of the key can remove the record of a writer, and miss entries that the record has counted. These are
+     * older than the new stream, so they are its lowest entries.
+     */
+    private void findUncounted() {
+        Entry first = stream.first();
+        if (first == null || !group.cursor().isAbove(group.start()) || stream.isCounted(first.origin())) {
+            return;
+        }
+        int left = MAX_LOOKUPS;
+        for (Entry entry : stream.entries(group.start().next(), group.cursor(), false)) {
+            if (left-- == 0 || stream.isCounted(entry.origin()) || !(passed.contains(entry.origin()) || take(entry))) {
+                return;
+            }
+        }
+    }
+
+    private void findLate(Writer writer) {
+        long token = writer.token();
+        boolean hasSkipped = false;
+        long number = passed.firstMissing(token, 1);
+        for (int left = MAX_LOOKUPS; left > 0 && number <= writer.count(); left--) {
+            Entry entry = stream.entry(new Origin(token, number));
+            if (entry != null && entry.id().isAbove(group.start())) {
+                if (entry.id().isAbove(group.cursor()) || !take(entry)) {
+                    return;
+                }
+            } else if (entry != null || stream.hasAllOf(writer)) {
+                passed.add(token, number, number);
+                passed.add(token, 1, hasSkipped ? 0 : lastSkipped(writer));
+                hasSkipped = true;
+            }
+            number = passed.firstMissing(token, number + 1);
+        }
+        hasGivenUp |= number <= writer.count();
+    }
+
+    /** A number up to which all entries of a writer are trimmed, or not above the start. There can be millions. */
+    private long lastSkipped(Writer writer) {
+        if (!stream.hasAllOf(writer)) {
+            return 0;
+        }
+        Entry lowest = SlotStream.firstOf(stream.entriesAbove(group.start()));
+        if (lowest != null && lowest.origin().token() == writer.token()) {
+            return Math.min(writer.count(), lowest.origin().number() - 1);
+        }
+        return lowest == null || lowest.id().isAbove(writer.latest()) ? writer.count() : 0;
+    }
+
+    private void walkOn() {
+        Map<Long, Long> previous = new HashMap<>();
+        for (Iterator<Entry> rest = stream.entriesAbove(group.cursor()).iterator();
+                entries.size() < most && rest.hasNext(); ) {
+            Entry entry = rest.next();
+            if (!take(entry)) {
+                return;
+            }
+            Origin origin = entry.origin();
+            Long before = previous.put(origin.token(), origin.number());
+            if (before != null && before + 1 < origin.number() && !stream.mayArrive(origin)) {
+                // Otherwise each deleted entry would leave a run of its own.
+                passed.add(origin.token(), before, origin.number());
+            }
+            Origin below = new Origin(origin.token(), origin.number() - 1);
+            hasLeftGap |= below.number() > 0 && !passed.contains(below) && stream.mayArrive(below);
+        }
+    }
+
+    private boolean take(Entry entry) {
+        if (entries.size() == most || !room.admit(entry)) {
+            isFull = true;
+            return false;
+        }
+        entries.add(entry);
+        passed.add(
+                entry.origin().token(), entry.origin().number(), entry.origin().number());
+        return true;
+    }
+}

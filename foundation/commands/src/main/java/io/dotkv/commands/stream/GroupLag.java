@@ -1,0 +1,102 @@
+package io.dotkv.commands.stream;
+
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.collections.StreamId;
+import io.dotkv.kernel.collections.StreamRecord.Group;
+import io.dotkv.kernel.collections.StreamRecord.Origin;
+
+/**
+ * How many entries a group has read, and how many it has left.
+ *
+ * <p>Valkey derives both from a counter of deliveries, which is right only if entries arrive in the order of their ids.
+ * So that counter answers for a stream with one writer and no late entry, and the figures are then unknown in the same
+ * cases as in Valkey. In any other stream, the lag is counted from the entries that the group has not passed.
+ */
+record GroupLag(Reply read, Reply lag) {
+
+    static final long UNKNOWN = -1;
+
+    /** So many entries are counted one by one. The rest follows from the counts of their writers. */
+    private static final int SAMPLE = 20;
+
+    static GroupLag of(SlotStream stream, Group stored) {
+        Group group = new DoubtedDeliveries(new SlotGroup(stream, stored, stored.digest())).takenBack();
+        boolean isShared = group.isContended() || !followsOneWriter(stream, group);
+        if (stream.length() == 0 || stream.firstId().isAbove(group.cursor())) {
+            return isShared ? counted(stream, group, stream.length()) : byCounter(stream, group);
+        }
+        GroupDelivery next = new GroupDelivery(stream, group, isShared ? SAMPLE : 1);
+        boolean isContended = group.isContended() || next.hasLate();
+        if (!isContended && (!isShared || next.hasGivenUp())) {
+            return byCounter(stream, group);
+        } else if (next.hasGivenUp()
+                || (next.isFull() && stream.meta().maxDeleted().isAbove(group.cursor()))) {
+            return new GroupLag(replyOf(group.entriesRead()), Reply.NIL);
+        }
+        long owed = next.entries().size() + (next.isFull() ? next.unpassed() : 0);
+        return counted(stream, group, Math.min(owed, stream.length()));
+    }
+
+    /**
+     * Whether the stream has at most one writer, whose count covers all that the group has passed. It does not if the
+     * group has outlived a deletion of the key, or has arrived before the entries.
+     */
+    private static boolean followsOneWriter(SlotStream stream, Group group) {
+        return stream.writers().size() <= 1
+                && group.passed().stream()
+                        .allMatch(run -> stream.isCounted(new Origin(run.first().token(), run.lastNumber())));
+    }
+
+    private static GroupLag counted(SlotStream stream, Group group, long lag) {
+        return new GroupLag(
+                replyOf(group.entriesRead() == UNKNOWN ? UNKNOWN : stream.entriesAdded() - lag), Reply.of(lag));
+    }
+
+    private static GroupLag byCounter(SlotStream stream, Group group) {
+        return new GroupLag(replyOf(group.entriesRead()), lagByCounter(stream, group));
+    }
+
+    /** The count of read entries after one more delivery. */
+    static long readAfter(SlotStream stream, long read, StreamId cursor, StreamId delivered) {
+        if (!delivered.isAbove(cursor)) {
+            return read == UNKNOWN ? UNKNOWN : Math.min(read + 1, stream.entriesAdded());
+        }
+        return isExact(stream, read, cursor) && !stream.firstId().isAbove(cursor)
+                ? read + 1
+                : addedUpTo(stream, delivered);
+    }
+
+    private static Reply replyOf(long read) {
+        return read == UNKNOWN ? Reply.NIL : Reply.of(read);
+    }
+
+    private static Reply lagByCounter(SlotStream stream, Group group) {
+        if (stream.entriesAdded() == 0) {
+            return Reply.of(0);
+        }
+        long read = isExact(stream, group.entriesRead(), group.cursor())
+                ? group.entriesRead()
+                : addedUpTo(stream, group.cursor());
+        return read == UNKNOWN ? Reply.NIL : Reply.of(stream.entriesAdded() - read);
+    }
+
+    private static boolean isExact(SlotStream stream, long read, StreamId cursor) {
+        StreamId deleted = stream.meta().maxDeleted();
+        return read != UNKNOWN && (stream.length() == 0 || deleted.equals(StreamId.ZERO) || cursor.isAbove(deleted));
+    }
+
+    /** How many entries were ever added up to an id. That is known only at the two ends of the stream. */
+    private static long addedUpTo(SlotStream stream, StreamId id) {
+        if (id.isAbove(stream.lastId())) {
+            return UNKNOWN;
+        } else if (stream.length() == 0 || id.equals(stream.lastId())) {
+            return stream.entriesAdded();
+        }
+        StreamId deleted = stream.meta().maxDeleted();
+        boolean hasHoles = !stream.firstId().isAbove(deleted) || (deleted.isAbove(id) && id.isAbove(StreamId.ZERO));
+        if (hasHoles || id.isAbove(stream.firstId())) {
+            return UNKNOWN;
+        }
+        return stream.entriesAdded() - stream.length() + (id.equals(stream.firstId()) ? 1 : 0);
+    }
+}

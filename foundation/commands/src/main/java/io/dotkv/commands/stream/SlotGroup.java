@@ -1,0 +1,121 @@
+package io.dotkv.commands.stream;
+
+import io.dotkv.commands.Allowance;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.EventClass;
+import io.dotkv.commands.KeyEvent;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verb;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.StreamId;
+import io.dotkv.kernel.collections.StreamRecord.Consumer;
+import io.dotkv.kernel.collections.StreamRecord.Entry;
+import io.dotkv.kernel.collections.StreamRecord.Group;
+import io.dotkv.kernel.collections.StreamRecord.Pending;
+import io.dotkv.kernel.collections.StreamRecords;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** A consumer group of the stream in a slot. One thread. */
+record SlotGroup(SlotStream stream, Group state, Bytes digest) {
+
+    /** The events of a verb that {@link #answer answers} a consumer. */
+    static final Verb.Events NEW_CONSUMER = (_, executed) -> executed.reply() instanceof Reply.Items parts
+                    && parts.items().getLast().equals(Reply.of(true))
+            ? List.of(new KeyEvent(EventClass.STREAM, "xgroup-createconsumer"))
+            : List.of();
+
+    /** Each pending entry repeats the name of its consumer. */
+    private static final int MAX_NAME_BYTES = 1_024;
+
+    /** A consumer that polls in vain causes one write in this time. */
+    private static final long SEEN_MILLIS = 1_000;
+
+    static @Nullable SlotGroup find(SlotStream stream, Bytes name) {
+        Bytes digest = Element.digestOf(name);
+        Group state = stream.get(Group.class, StreamRecords.groupName(digest));
+        return state == null ? null : new SlotGroup(stream, state, digest);
+    }
+
+    static SlotGroup existing(SlotStream stream, Bytes name) {
+        SlotGroup group = find(stream, name);
+        if (group == null) {
+            throw new CommandException(CommandException.NO_GROUP);
+        }
+        return group;
+    }
+
+    static Bytes checked(Bytes name) {
+        CommandException.unless(
+                name.length() <= MAX_NAME_BYTES,
+                "ERR the name of a group or consumer has at most " + MAX_NAME_BYTES + " bytes");
+        return name;
+    }
+
+    @Nullable
+    Pending pending(StreamId id) {
+        return stream.get(Pending.class, StreamRecords.pendingName(digest, id));
+    }
+
+    Iterable<Pending> pending(StreamId first, StreamId last) {
+        return stream.pending(digest, first, last);
+    }
+
+    Iterable<Pending> pendingOf(Bytes consumer, StreamId first, StreamId last) {
+        return stream.pending(digest, consumer, first, last);
+    }
+
+    long pendingCount() {
+        return stream.groupIndex().pendingCount(digest);
+    }
+
+    /** How many entries are pending, for each consumer that has any. */
+    SortedMap<Bytes, Long> pendingCounts() {
+        SortedMap<Bytes, Long> counts = new TreeMap<>();
+        Allowance names = Allowance.ofReply();
+        stream.groupIndex().forEachPendingCount(digest, (consumer, count) -> {
+            names.take(consumer.length());
+            counts.put(consumer, count);
+        });
+        return counts;
+    }
+
+    static long total(SortedMap<Bytes, Long> counts) {
+        return counts.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Makes an entry pending for a consumer. */
+    void assign(Entry entry, Bytes consumer, long deliveredMillis, long deliveries) {
+        stream.put(new Pending(digest, entry.id(), entry.origin(), checked(consumer), deliveredMillis, deliveries));
+    }
+
+    long idleMillis(Pending pending) {
+        return Math.max(0, stream.nowMillis() - pending.deliveredMillis());
+    }
+
+    @Nullable
+    Consumer consumer(Bytes name) {
+        return stream.get(Consumer.class, StreamRecords.consumerName(digest, checked(name)));
+    }
+
+    List<Consumer> consumers() {
+        return stream.consumers(digest);
+    }
+
+    /**
+     * Notes that a consumer was here. Returns the reply for the consumer, followed by 1 if the consumer is new.
+     *
+     * @param isActive whether entries have become pending for it
+     */
+    Reply answer(Bytes name, boolean isActive, Reply reply) {
+        Consumer old = consumer(name);
+        long now = stream.nowMillis();
+        if (old == null || isActive || now - old.seenMillis() >= SEEN_MILLIS) {
+            stream.put(new Consumer(digest, name, now, isActive ? now : old == null ? -1 : old.activeMillis()));
+        }
+        return StreamReplies.array(reply, Reply.of(old == null));
+    }
+}

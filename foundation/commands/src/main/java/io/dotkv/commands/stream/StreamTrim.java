@@ -1,0 +1,141 @@
+package io.dotkv.commands.stream;
+
+import io.dotkv.commands.Allowance;
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.CommandException;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.StreamId;
+import io.dotkv.kernel.collections.StreamRecord.Entry;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The trimming options of {@code XADD} and {@code XTRIM}, and one step of what they ask for. One thread. */
+final class StreamTrim {
+
+    /** An approximate trim removes whole blocks of so many entries, so that most commands remove nothing. */
+    static final int BLOCK = 100;
+
+    /** The blocks of a small {@code MAXLEN} are half as long as it, but have at least so many entries. */
+    private static final int SMALLEST_BLOCK = 10;
+
+    /** A part of a block goes too if it has so many bytes, where Redis ends a block. The lowest entry is the sample. */
+    private static final int BLOCK_BYTES = 4096;
+
+    private static final long DEFAULT_LIMIT = 100 * BLOCK;
+
+    private long maxLength = -1;
+    private @Nullable StreamId minId;
+    private boolean isApproximate;
+    private long limit = -1;
+
+    /** Reads the option that some words begin with, and returns how many words it has: 0 if it is no such option. */
+    int read(List<Bytes> words) {
+        String option = words.size() < 2 ? "" : Argument.option(words.getFirst());
+        if (option.equals("limit")) {
+            limit = Argument.integer(words.get(1));
+            CommandException.unless(limit >= 0, "ERR The LIMIT argument must be >= 0.");
+            return 2;
+        } else if (!option.equals("maxlen") && !option.equals("minid")) {
+            return 0;
+        }
+        CommandException.unless(
+                !isAsked(), "ERR syntax error, MAXLEN and MINID options at the same time are not compatible");
+        isApproximate = words.size() > 2 && StreamIds.is(words.get(1), '~');
+        int at = isApproximate || (words.size() > 2 && StreamIds.is(words.get(1), '=')) ? 2 : 1;
+        if (option.equals("minid")) {
+            minId = StreamIds.exact(words.get(at));
+        } else {
+            maxLength = Argument.integer(words.get(at));
+            CommandException.unless(maxLength >= 0, "ERR The MAXLEN argument must be >= 0.");
+        }
+        return at + 1;
+    }
+
+    /** Refuses options that do not fit together. */
+    void check(boolean isOptional) {
+        CommandException.unless(
+                isAsked() || limit <= 0,
+                "ERR syntax error, LIMIT cannot be used without specifying a trimming strategy");
+        CommandException.unless(
+                isAsked() || isOptional, "ERR syntax error, XTRIM must be called with a trimming strategy");
+        CommandException.unless(
+                isApproximate || limit < 0, "ERR syntax error, LIMIT cannot be used without the special ~ option");
+    }
+
+    private boolean isAsked() {
+        return maxLength >= 0 || minId != null;
+    }
+
+    /**
+     * How many of the lowest entries have to go.
+     *
+     * @param added the id of an entry that this command adds, which counts too
+     * @param removed by earlier steps
+     */
+    long due(SlotStream stream, @Nullable StreamId added, long removed) {
+        if (!isAsked()) {
+            return 0;
+        }
+        long length = stream.length() + (added == null ? 0 : 1);
+        long excess = minId == null
+                ? Math.max(0, length - maxLength)
+                : added != null && minId.isAbove(added) ? length : stream.countBelow(minId);
+        if (!isApproximate) {
+            return excess;
+        }
+        long allowed = limit == 0 ? excess : Math.clamp((limit < 0 ? DEFAULT_LIMIT : limit) - removed, 0, excess);
+        Entry first = allowed == 0 || allowed == length ? null : stream.first();
+        if (first == null) {
+            return allowed;
+        }
+        // A trim that stops at its limit is far from the threshold, and removes the same blocks as Redis.
+        int block = minId == null && allowed == excess ? Math.clamp(maxLength / 2, SMALLEST_BLOCK, BLOCK) : BLOCK;
+        long spared = Math.min(allowed, (first.origin().number() - 1 + allowed) % block);
+        return spared * StreamReplies.bytesOf(first) < BLOCK_BYTES ? allowed - spared : allowed;
+    }
+
+    /**
+     * What one step has done.
+     *
+     * @param hasMore whether another step has to follow
+     * @param hasSpared whether it has passed an entry that a group needs
+     */
+    record Step(long removed, boolean hasMore, boolean hasSpared) {}
+
+    /** Removes the lowest entries that are not {@linkplain SparedEntries spared}: at most so many, and one step. */
+    Step removeLowest(SlotStream stream, long due) {
+        if (due == 0) {
+            return new Step(0, false, false);
+        }
+        SparedEntries spared = minId == null ? null : new SparedEntries(stream, minId);
+        StreamId last = minId == null ? StreamId.MAX : minId.previous();
+        Iterator<Entry> rest = stream.entries(StreamId.ZERO, last, false).iterator();
+        boolean hasSpared = false;
+        long removed = 0;
+        for (long bytes = 0; removed < due && rest.hasNext(); ) {
+            if (removed == SlotStream.STEP || bytes >= Allowance.MAX_BYTES) {
+                return new Step(removed, true, hasSpared);
+            }
+            Entry entry = rest.next();
+            StreamId kept = spared == null ? null : spared.upTo(entry);
+            if (kept == null) {
+                stream.remove(entry);
+                bytes += StreamReplies.bytesOf(entry);
+                removed++;
+            } else {
+                hasSpared = true;
+                rest = last.isAbove(kept)
+                        ? stream.entries(kept.next(), last, false).iterator()
+                        : Collections.emptyIterator();
+            }
+        }
+        return new Step(removed, false, hasSpared);
+    }
+
+    /** Whether a group needs an entry that is due. */
+    boolean spares(SlotStream stream, Entry entry) {
+        return minId != null && new SparedEntries(stream, minId).upTo(entry) != null;
+    }
+}
