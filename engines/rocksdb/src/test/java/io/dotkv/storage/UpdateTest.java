@@ -35,7 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Updates of data types on two storages. */
 @Tag("integration")
 class UpdateTest {
-    private static final Key KEY = Key.of("cart");
+    /** The key is too long to own element rows, so all its elements count towards the limits of one row. */
+    private static final String CART = "cart".repeat(Key.MAX_BYTES / 4);
+
+    private static final Key KEY = Key.of(CART);
     private static final Step COUNT = new Step(new Place(List.of(), DataType.COUNTER), new TypeChange.Increase(5));
 
     @AutoClose
@@ -87,11 +90,11 @@ class UpdateTest {
     @Test
     void aPutAndAnUpdateLeaveEachOtherAloneAndADeleteTakesBoth() {
         ann.done(updating("r1", COUNT));
-        ann.put("cart", "plain");
+        ann.put(CART, "plain");
         ann.done(updating("r2", adding("fig")));
         assertThat(content(ann).types()).containsExactly(DataType.REGISTER, DataType.COUNTER, DataType.ADD_WINS_SET);
-        ann.done(deleting("cart"));
-        assertThat(ann.row("cart").leaves()).isEmpty();
+        ann.done(deleting(CART));
+        assertThat(ann.row(CART).leaves()).isEmpty();
     }
 
     @Test
@@ -148,7 +151,7 @@ class UpdateTest {
 
     private static Content content(StorageRig replica) {
         try {
-            return Content.of(replica.row("cart").leaves());
+            return Content.of(replica.row(CART).leaves());
         } catch (MalformedException e) {
             throw new AssertionError(e);
         }

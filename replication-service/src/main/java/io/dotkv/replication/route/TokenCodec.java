@@ -65,7 +65,7 @@ public final class TokenCodec {
     private static final int TIMED_CONTEXT = 0x15;
     private static final int TIMED_RANGED_CONTEXT = 0x16;
 
-    /** Up to here a context has the form that every release reads. It leaves room for a key in a line of HTTP. */
+    /** Up to this length a context lists its dots. The limit leaves room for a key in a line of HTTP. */
     private static final int MAX_LISTED_CHARACTERS = 12 * 1024;
 
     private static final int MAX_FEED_CHARACTERS = 8 << 20;

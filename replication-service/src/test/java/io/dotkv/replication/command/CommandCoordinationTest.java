@@ -283,7 +283,9 @@ class CommandCoordinationTest {
 
     @Test
     void aTransactionReadsAKeyOnlyWhereItHasWrittenIt() {
-        assertThat(of(1, stagedAt(B), "get a").proceed(targets, 0)).containsExactly(call(B, 0, 1));
+        assertThat(of(1, stagedAt(B), "get a").proceed(targets, 0))
+                .containsExactly(new Execute(
+                        B, 0, 1, new Mode(Retries.ANYWHERE, Durability.DEFERRED).with(Option.MAY_LACK_EXPIRY)));
         down.add(B);
         assertThat(endings(of(1, stagedAt(B), "get a").proceed(targets, 0))).isEqualTo("NotApplied");
     }

@@ -213,7 +213,7 @@ class WriteCoordinationTest {
         assertThat(write.kept(1, Outcome.done(1L))).isEmpty();
         assertThat(only(write.ended(DONE)))
                 .isEqualTo(new Result.Done<>(new AppliedWrite(
-                        TOKENS.context(PARTITION, DELTA.context(), HybridTime.ZERO),
+                        TOKENS.context(PARTITION, DELTA.context(), DELTA.leaves()),
                         2,
                         List.of(A),
                         Optional.of(DOT),
@@ -415,7 +415,7 @@ class WriteCoordinationTest {
 
     private static Result<AppliedWrite> applied(NodeId... by) {
         return new Result.Done<>(new AppliedWrite(
-                TOKENS.context(PARTITION, DELTA.context(), HybridTime.ZERO),
+                TOKENS.context(PARTITION, DELTA.context(), DELTA.leaves()),
                 2,
                 List.of(by),
                 Optional.of(DOT),

@@ -93,6 +93,7 @@ final class RacedStorage {
     private static final ManagedStrategyGuarantee STEPS = forClasses(
                     Claims.class.getName(),
                     Latches.class.getName(),
+                    Latches.class.getName() + "$1",
                     StagedProgram.class.getName(),
                     JointRounds.class.getName(),
                     "io.dotkv.storage.shard.OpenBatch",

@@ -13,6 +13,8 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Marks;
+import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.ports.RandomSource;
@@ -171,17 +173,17 @@ final class CollectionCommands {
     }
 
     CollectionHistory.Sight sightOf(Peer peer) {
+        List<Leaf> leaves = peer.present(KEY);
+        Row live = new Row(leaves, Row.dotsOf(leaves)).liveAt(wallMillis.getAsLong());
         return new CollectionHistory.Sight(
-                peer.replica::has,
-                peer.present(KEY).stream()
-                        .anyMatch(leaf ->
-                                LargeCollections.headOf(leaf) == kind && !leaf.isExpiredAt(wallMillis.getAsLong())));
+                peer.replica::has, !LargeCollections.heads(live, kind).isEmpty());
     }
 
     private void forEachNewLeaf(Execution execution, BiConsumer<Key, Leaf> visitor) {
         rowsOf(Objects.requireNonNull(execution.delta()))
                 .forEach(part -> part.leaves().stream()
                         .filter(leaf -> part.events().contains(leaf.dot()) && ElementLeaves.kindOf(leaf) == kind)
+                        .filter(leaf -> !Marks.isRecord(leaf))
                         .forEach(leaf -> visitor.accept(part.key(), leaf)));
     }
 

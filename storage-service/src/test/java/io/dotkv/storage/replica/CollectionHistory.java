@@ -5,27 +5,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.types.ElementLeaves;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The definition of one collection, from the history of its commands. A write is in force until a command ends it that
  * has seen it: a removal, a delete, a put of the same element, or its actor's next increment. An element is there while
  * one of its writes is in force. Its number is its newest put plus the shares of its increments.
  *
- * <p>Two things are left open. A replica may have an element row without showing it, when the head of the key is still
- * on its way; and an expiry may end a write that is concurrent with it. Such a write may be in force or not.
+ * <p>Three things are left open. A replica may have an element row without showing it, when the head of the key is
+ * still on its way. An expiry may end a write that is concurrent with it. And the removal of a field or a score may end
+ * an older put that it has not seen, by its removal mark. Such a write may be in force or not.
  */
 final class CollectionHistory {
 
     private final Map<String, List<Write>> writes = new TreeMap<>();
+
+    /** For each field or score, the newest put that a removal has seen. */
+    private final Map<String, Leaf> newestRemoved = new TreeMap<>();
+
     private boolean isExpiring;
 
     /** A put of a number, or an actor's share of the increments, which is known within bounds. */
@@ -37,6 +46,10 @@ final class CollectionHistory {
         long most;
         boolean mayBeEnded;
 
+        /** The actor's next share, which has taken this one over. */
+        @Nullable
+        Write next;
+
         /** The events of each command that has ended it. */
         final List<List<Dot>> endedBy = new ArrayList<>();
 
@@ -46,6 +59,12 @@ final class CollectionHistory {
             this.isShare = isShare;
             this.least = number;
             this.most = number;
+        }
+
+        /** Whether this is a put of a field or a score, of which only the newest counts. */
+        boolean competes() {
+            Kind kind = ElementLeaves.kindOf(leaf);
+            return !isShare && (kind == Kind.HASH || kind == Kind.SORTED_SET);
         }
 
         boolean isEndedAt(Sight replica) {
@@ -77,15 +96,37 @@ final class CollectionHistory {
         writes.forEach((name, all) -> {
             if (names.test(name)) {
                 all.forEach(write -> end(write, command));
+                all.forEach(write -> cancel(write, command));
+                all.stream()
+                        .filter(write -> write.competes() && command.sight.has.test(write.leaf.dot()))
+                        .forEach(write ->
+                                newestRemoved.merge(name, write.leaf, BinaryOperator.minBy(Leaf.NEWEST_FIRST)));
+                all.forEach(write -> write.mayBeEnded |= hasLostToARemovedPut(name, write));
             }
         });
     }
 
+    private boolean hasLostToARemovedPut(String name, Write write) {
+        Leaf removed = newestRemoved.get(name);
+        return removed != null && write.competes() && Leaf.NEWEST_FIRST.compare(removed, write.leaf) < 0;
+    }
+
     /** A put does the same, but need not tell of writes that another command has ended. */
     void replaces(String name, Done put) {
+        writes.getOrDefault(name, List.of()).forEach(write -> cancel(write, put));
         writes.getOrDefault(name, List.of()).stream()
                 .filter(write -> write.endedBy.isEmpty())
                 .forEach(write -> end(write, put));
+    }
+
+    /** A command that removes a share also takes its amount from the later versions of that share. */
+    private static void cancel(Write share, Done command) {
+        if (command.sight.has.test(share.leaf.dot())) {
+            long added = 0;
+            for (Write later = share.next; later != null; later = later.next) {
+                later.least = Math.min(later.least, ++added);
+            }
+        }
     }
 
     private void end(Write write, Done command) {
@@ -110,6 +151,7 @@ final class CollectionHistory {
                 .ifPresent(last -> {
                     share.least += last.mayBeEnded ? 0 : last.least;
                     share.most += last.isEndedAt(command.sight) ? 0 : last.most;
+                    last.next = share;
                     last.mayBeEnded = true;
                     last.endedBy.add(command.events);
                 });
@@ -117,7 +159,7 @@ final class CollectionHistory {
     }
 
     private void add(String name, Write write) {
-        write.mayBeEnded = isExpiring;
+        write.mayBeEnded = isExpiring || hasLostToARemovedPut(name, write);
         writes.computeIfAbsent(name, _ -> new ArrayList<>()).add(write);
     }
 

@@ -208,7 +208,9 @@ final class CollectionModel {
     private void checkIndex(Host host, boolean hasHead, List<String> shown) {
         Row control = host.peer.stored(rows.control());
         DotSet cleared = LargeCollections.cleared(control);
-        boolean showsRows = hasHead && !LargeCollections.isPastDeadline(control, wallMillis);
+        boolean headDecides = !LargeCollections.decidingHeads(host.peer.stored(CollectionCommands.KEY), commands.kind)
+                .isEmpty();
+        boolean showsRows = hasHead && (headDecides || !LargeCollections.isPastDeadline(control, wallMillis));
         Map<Key, Row> all = host.rows();
         assertThat(deltas.stream()
                         .flatMap(delta -> Stream.concat(Stream.of(delta), delta.parts().stream()))
@@ -216,9 +218,16 @@ final class CollectionModel {
                         .filter(key -> !host.cachesAsStored(key, all)))
                 .as("the rows that the cache has wrong")
                 .isEmpty();
+        // A field or score hides the older ones of its element, even if a clear mark covers it.
+        List<Row> hiding = all.entrySet().stream()
+                .filter(row ->
+                        hasHead && commands.kind.hasIncrements() && row.getKey().isReserved())
+                .map(Map.Entry::getValue)
+                .toList();
         List<Leaf> live = new ArrayList<>();
         all.forEach((key, row) -> row.liveAt(wallMillis).leaves().stream()
                 .filter(leaf -> !key.isReserved() || (showsRows && !cleared.contains(leaf.dot())))
+                .filter(leaf -> hiding.stream().noneMatch(other -> ElementLeaves.hasLost(leaf, other)))
                 .forEach(live::add));
         List<String> stored = ElementLeaves.byName(commands.kind, live).values().stream()
                 .sorted(Comparator.comparing(
