@@ -233,18 +233,17 @@ public final class ReplicaWrites {
 
         /** What a message has to wait for. A message with a whole range also changes rows that it does not list. */
         private @Nullable Blocker blockerOf(StorageState.Lookup lookup, PullMessage message) {
-            if (!(lookup instanceof StorageState.Found found)
-                    || !found.replica().rollbackLog().hasOpenPrograms()
-                    || !(message instanceof PullMessage.Rows rows)) {
+            if (!(lookup instanceof StorageState.Found found) || !(message instanceof PullMessage.Rows rows)) {
                 return null;
             }
-            return rows.whole().isPresent()
-                    ? programs.undecidedAt(found.replica())
-                    : rows.deltas().stream()
-                            .map(delta -> blocker(found, delta.key()))
-                            .filter(Objects::nonNull)
-                            .findFirst()
-                            .orElse(null);
+            if (rows.whole().isPresent()) {
+                return found.replica().rollbackLog().hasOpenPrograms() ? programs.undecidedAt(found.replica()) : null;
+            }
+            return rows.deltas().stream()
+                    .map(delta -> blocker(found, delta.key()))
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse(null);
         }
 
         private void taken(Outcome<Integer> part) {
