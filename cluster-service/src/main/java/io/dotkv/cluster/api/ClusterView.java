@@ -16,8 +16,8 @@ import java.util.OptionalInt;
  *
  * @param self the member that has this view
  * @param expect how many nodes must meet to form the cluster
- * @param agreement what is agreed, once the cluster has formed
- * @param members everybody known, the member itself included, in ascending order of name
+ * @param agreement the agreed state; empty until the cluster has formed
+ * @param members all known nodes, including {@code self}, in ascending order of name
  */
 public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement, List<Member> members) {
     public ClusterView {
@@ -37,7 +37,7 @@ public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement
 
     /**
      * The members whose last known format is before {@link Feature#OLDEST_FORMAT}, in order of name. A member whose
-     * record has not arrived yet is not among them.
+     * record has not arrived yet is not listed.
      */
     public List<NodeId> tooOld() {
         return members.stream()
@@ -50,7 +50,7 @@ public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement
     }
 
     /**
-     * The lowest format that the members of the agreement have announced.
+     * The lowest {@linkplain Feature format} that the members of the agreed state have announced.
      *
      * @param used the format that the caller has used so far. It stands for a member whose record has not arrived yet,
      *     so that a node which joins does not switch features off for a moment
@@ -63,7 +63,7 @@ public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement
                 .orElse(Feature.UNKNOWN_FORMAT);
     }
 
-    /** The members that run the commands of their regions, in order of name. */
+    /** The members that are the homes of their own regions, in order of name. */
     public List<NodeId> homes() {
         if (agreement.isEmpty()) {
             return List.of();
@@ -90,8 +90,8 @@ public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement
     }
 
     /**
-     * Whether no live member has a smaller number than this one. That member does the work that only one member has to
-     * do. For a time, two members may both believe that they are the first.
+     * Whether this member has the smallest node number among the members that are alive. The first member does the work
+     * that only one member has to do. For a time, two members may both believe that they are the first.
      */
     public boolean isFirstAlive() {
         if (agreement.isEmpty()) {

@@ -7,21 +7,22 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The record of one member. Mergeable: the higher incarnation wins, at equal incarnation the worse health; boot is the
- * maximum of both, and of one and the same suspicion the accusers come together. The format is the highest that is
- * known of the higher incarnation.
+ * What a node knows about one member. Two records of a member can be merged: the higher incarnation wins, and at equal
+ * incarnations the worse health wins. The result has the higher boot number, and the highest format that is known for
+ * the winning incarnation. If both records report the same suspicion, the result has the accusers of both.
  *
- * @param node its name
- * @param incarnation raised by the member itself only: at each start, and to refute a suspicion
- * @param health what it is believed to be doing
- * @param addresses where its layers are
- * @param instance the random id of this life of its cluster data, which tells two nodes of one name apart
- * @param boot the highest boot number of its storage that is known, 0 for none
+ * @param node the name of the member
+ * @param incarnation a version number that only the member itself raises: at each start, and to refute a suspicion
+ * @param health whether the member is believed to be alive, suspect, dead or stopped
+ * @param addresses the addresses of the member's layers
+ * @param instance a random id that the member creates with its cluster data, and that tells two nodes of one name apart
+ * @param boot the highest known boot number of the member's storage, 0 for none
  * @param noticedBy who noticed the last change of health
- * @param reason why, in words
- * @param sinceMillis wall time of this observer when the health changed, in milliseconds since 1970; never sent
- * @param accusers of a suspect, those who found on their own that it does not answer, in order of name: the first
- *     {@value #MAX_ACCUSERS} names, since more make no difference; else empty
+ * @param reason why the health has changed, as text for operators
+ * @param sinceMillis the wall time at the node that holds this record when the health changed, in milliseconds since
+ *     1970; never sent
+ * @param accusers the nodes that have each found that a suspect does not answer, in order of name. Only the first
+ *     {@value #MAX_ACCUSERS} are kept, since more make no difference. Empty unless the member is a suspect
  * @param format the {@linkplain Feature format} of this incarnation. Unknown if the member announces none
  */
 public record Member(
@@ -36,17 +37,17 @@ public record Member(
         long sinceMillis,
         List<NodeId> accusers,
         int format) {
-    /** The first accuser of a suspect, and as many further accusers as still make a difference. */
+    /** The most accusers that a record keeps. Further accusers would not change how a suspicion is treated. */
     public static final int MAX_ACCUSERS = 4;
 
-    /** The largest incarnation; far beyond what a node reaches, and room to grow by one. */
+    /** The largest valid incarnation. No node reaches it in practice, and adding one cannot overflow. */
     public static final long MAX_INCARNATION = 1L << 52;
 
-    /** The largest boot number that is believed; far beyond what a node reaches, and room to go on from it. */
+    /** The largest valid boot number. No node reaches it in practice, and counting on from it cannot overflow. */
     public static final int MAX_BOOT = 1 << 30;
 
-    /* Two nodes of one name can have the same incarnation while nobody has noticed yet; the instance makes the outcome
-     * of a merge the same everywhere. */
+    /* Two nodes with one name can have the same incarnation until the conflict is noticed. Comparing their instances
+     * gives a merge the same result on every node. */
     private static final Comparator<Member> PRECEDENCE = Comparator.comparingLong(Member::incarnation)
             .thenComparing(Member::health)
             .thenComparing(Member::instance);
@@ -92,8 +93,9 @@ public record Member(
     }
 
     /**
-     * What both records of the same member say together. Commutative, associative and idempotent, but for the
-     * explanations (noticedBy, reason, sinceMillis), which come from the record that wins, and on a tie from this one.
+     * Merges two records of the same member. The merge is commutative, associative and idempotent, except for
+     * {@code noticedBy}, {@code reason} and {@code sinceMillis}. These fields come from the winning record, or from
+     * this record on a tie.
      */
     public Member merge(Member other) {
         int order = PRECEDENCE.compare(this, other);
@@ -155,7 +157,7 @@ public record Member(
         return newBoot == boot ? this : with(newBoot, sinceMillis, accusers, format);
     }
 
-    /** This record with another health. If that is a suspicion, the noticer becomes its accuser. */
+    /** This record with another health. If the new health is {@code SUSPECT}, the noticer is the only accuser. */
     public Member withHealth(Health newHealth, NodeId noticer, String why) {
         List<NodeId> accuser = newHealth == Health.SUSPECT ? List.of(noticer) : List.of();
         return inState(incarnation, newHealth, noticer.name(), why, accuser);
@@ -169,14 +171,12 @@ public record Member(
         return millis == sinceMillis ? this : with(boot, millis, accusers, format);
     }
 
-    /** Whether this suspicion has as many accusers as make a difference. */
+    /** Whether this suspicion has reached {@link #MAX_ACCUSERS} accusers. */
     public boolean isConfirmed() {
         return accusers.size() >= MAX_ACCUSERS;
     }
 
-    /**
-     * The suspicion that a death becomes for an observer who only heard of it; nobody stands behind it as an accuser.
-     */
+    /** This record as a suspicion without accusers. A node that has only heard of a death records this instead. */
     public Member asSuspicion() {
         return inState(incarnation, Health.SUSPECT, noticedBy, reason, List.of());
     }

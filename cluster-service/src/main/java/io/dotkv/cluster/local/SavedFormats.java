@@ -16,15 +16,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The formats of the other members on disk, so that a node knows them at its start, also of members that are down. The
- * formats have a document of their own, which is saved before that of the members.
+ * The {@linkplain Feature formats} of the other members, saved on disk so that a starting node knows them even for
+ * members that are down. The formats have a document of their own, which is saved before the document of the members.
  *
  * @param ofOthers the format of a member without an entry
  */
 record SavedFormats(List<SavedFormats.Announced> entries, int ofOthers) {
     static final SavedFormats NONE = new SavedFormats(List.of());
 
-    /** Members whose formats are lost must not count as too old, which would keep this node from serving. */
+    /** Replaces a damaged document. No member counts as too old here, since that would keep this node from serving. */
     private static final SavedFormats DAMAGED = new SavedFormats(List.of(), Feature.OLDEST_FORMAT);
 
     private static final int MAX_NAME_BYTES = 4_096;
@@ -43,7 +43,8 @@ record SavedFormats(List<SavedFormats.Announced> entries, int ofOthers) {
     }
 
     /**
-     * The members with their formats. No member goes back to an older format, so a saved one holds for later starts.
+     * Gives the members their saved formats. A member never returns to an older format, so a saved format is also valid
+     * after that member has restarted.
      */
     List<Member> addTo(List<Member> members) {
         Map<String, Announced> byNode = new TreeMap<>();
@@ -66,7 +67,10 @@ record SavedFormats(List<SavedFormats.Announced> entries, int ofOthers) {
         return Bytes.wrap(writer.toByteArray());
     }
 
-    /** Damage is no error: the first exchange with another member tells the formats again. */
+    /**
+     * Reads the formats. A damaged document is no error, because the first exchange with another member supplies the
+     * formats again.
+     */
     static SavedFormats read(ClusterStore store) {
         try {
             Optional<ClusterStore.Saved> saved = store.load(ClusterStore.Document.FORMATS);

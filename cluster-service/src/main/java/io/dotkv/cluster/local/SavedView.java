@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads what a stopped member last knew of its cluster, without a change of its disk. */
+/** Reads what a stopped member last knew of its cluster, without changing the disk. */
 public final class SavedView {
     private SavedView() {}
 
     /**
-     * The view, without a record of the member itself. Empty if the disk is of no member, or cannot be read: the start
-     * of the cluster layer then says what is wrong.
+     * The saved view, which has no record of this node itself. Empty if the disk belongs to no member or cannot be
+     * read. The cluster layer then reports any problem when it starts.
      */
     public static Optional<ClusterView> read(ClusterStore store) {
         try {
@@ -36,8 +36,9 @@ public final class SavedView {
     }
 
     /**
-     * The members that are too old for this build, if any member still runs an earlier release. Otherwise the operator
-     * has stopped all nodes to upgrade them together, and no member keeps this one from starting.
+     * The members that keep this node from starting, because they are too old for this build. The list is empty unless
+     * some member still runs an earlier release, since the operator has otherwise stopped all nodes to upgrade them
+     * together.
      *
      * @param running the formats of the members that have answered
      */

@@ -21,8 +21,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores the state of a node from its disk. The incarnation is raised durably before its use. So is the start number
- * of an acceptor whose disk is a copy, because a copy may have forgotten promises.
+ * Restores the state of a node from its disk. The node's incarnation is raised and saved before it is used. If the disk
+ * is a copy, the start number of the acceptor is raised and saved too, because a copy may lack Paxos promises that the
+ * original has made.
  */
 final class StateLoader {
     private static final int INSTANCE_BYTES = 16;
@@ -43,11 +44,11 @@ final class StateLoader {
     /**
      * What a node begins with.
      *
-     * @param state what was saved, its incarnation already raised for this start
-     * @param agreed the agreement that was saved, if any was
-     * @param acceptor the record of its acceptor, on disk already
+     * @param state the saved state, with its incarnation already raised for this start
+     * @param agreed the saved agreed state, if there is one
+     * @param acceptor the record of the node's acceptor, which is already on disk
      * @param grants the boots that this node has given to other nodes
-     * @param life 64 random bits of this process
+     * @param life a random number that identifies this process
      */
     record Start(
             DurableState state, Optional<Accepted> agreed, AcceptorRecord acceptor, KeptGrants grants, long life) {}
@@ -66,7 +67,7 @@ final class StateLoader {
                 ? Optional.empty()
                 : Optional.of(decoded(chosen.get(), RegisterFormat::decodeAccepted));
         KeptGrants grants = grants();
-        // The acceptor is saved first: members without an acceptor's record mean that promises were lost.
+        // The acceptor's record is saved first, so a members document without that record means lost promises.
         AcceptorRecord acceptor = acceptor(state.instance(), members.isPresent());
         ports.store().save(Document.MEMBERS, state.encode());
         return new Start(state.with(SavedFormats.read(ports.store())), agreed, acceptor, grants, randomLong());
@@ -88,7 +89,7 @@ final class StateLoader {
 
     /**
      * Whether the disk has the record of an acceptor that has done anything. An empty record proves nothing, because a
-     * new disk gets it before the members.
+     * new disk gets an empty record before it gets the members document.
      */
     private boolean hasPromised() throws IOException {
         Optional<Saved> saved = ports.store().load(Document.ACCEPTOR);

@@ -14,17 +14,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides which nodes can communicate with this one: members of the same cluster, and one node of each name. A newcomer
- * with the name of a member that is perhaps alive is let in only after that member was asked in vain. Refuses by
- * {@link PeerRefusedException}. One thread.
+ * Decides which nodes can communicate with this one: members of the same cluster, and one node of each name. If a
+ * newcomer has the name of a member that may be alive, it is admitted only after that member has failed to answer. The
+ * checks refuse a node by throwing {@link PeerRefusedException}. Used by one thread.
  */
 public final class JoinAdmission {
     private final MemberTable table;
     private final long longestDoubtNanos;
-    /** Since when members have not answered where they were, while this node did not probe. */
+    /** When each member first failed to answer at its known address. Only used while this node does not probe. */
     private final Map<NodeId, Long> silentSinceNanos = new HashMap<>();
 
-    /** Stays true even if a member of the last release lets a node in that is too old. */
+    /**
+     * Whether all members were once known not to be too old. It stays true even if a member that runs the previous
+     * release later admits a node that is too old.
+     */
     private boolean wasUpgraded;
 
     JoinAdmission(MemberTable table, long longestDoubtNanos) {
@@ -32,7 +35,7 @@ public final class JoinAdmission {
         this.longestDoubtNanos = longestDoubtNanos;
     }
 
-    /** Refuses whoever may not exchange state with this node. */
+    /** Refuses a sender that may not exchange state with this node. */
     public void check(Knowledge theirs) {
         checkCluster(theirs.clusterId());
         checkRival(theirs.sender());
@@ -41,8 +44,9 @@ public final class JoinAdmission {
     }
 
     /**
-     * Refuses a node of a release that is too old, with a reason at which that release stops. A cluster that still has
-     * such members lets the node pass, because they may serve while this node waits for their upgrade.
+     * Refuses a node of a release that is too old, with a reason that makes that release stop. The check passes while
+     * the cluster still has members that are too old, because those members may serve while this node waits for their
+     * upgrade.
      */
     private void checkFormat(Member sender) {
         wasUpgraded = wasUpgraded || table.isUpgraded();
@@ -109,9 +113,9 @@ public final class JoinAdmission {
     }
 
     /**
-     * A member of the sender's name that is perhaps alive, and another than the sender: it has another instance, or it
-     * is elsewhere with the same one, because one of the two works on a copy of the other's data. To be asked before
-     * the sender is let in.
+     * The <i>incumbent</i>: a known member that has the sender's name, is not the sender, and may be alive. It has
+     * another instance, or the same instance at another address if one of the two runs on a copy of the other's data.
+     * The caller must contact the incumbent before it admits the sender.
      */
     public Optional<Member> incumbent(Member sender) {
         return table.get(sender.node())
@@ -123,8 +127,9 @@ public final class JoinAdmission {
      * Refuses the newcomer if the incumbent is alive, or may be.
      *
      * @param answer who answered at the incumbent's address, if anybody did
-     * @param probes whether this node has joined, and so finds out who is dead. If all nodes have restarted at new
-     *     addresses, none has; then the incumbent gets as much time as a suspect
+     * @param probes whether this node has joined, and so detects dead members by probing them. After all nodes have
+     *     restarted at new addresses, no node has joined. A silent incumbent then counts as dead after as much time as
+     *     a suspect gets
      */
     public void judgeClaim(Member newcomer, Member incumbent, Optional<Member> answer, boolean probes, Now now) {
         if (answer.filter(there -> isSame(there, newcomer)).isPresent()) {
@@ -137,7 +142,8 @@ public final class JoinAdmission {
         boolean isOverdue = !probes
                 && now.nanos() - silentSinceNanos.computeIfAbsent(incumbent.node(), _ -> now.nanos())
                         >= longestDoubtNanos;
-        // Also when it is the same instance elsewhere: a copy must not win because its original was busy for a moment.
+        // This also applies to the same instance at another address: a node on a copy of the data must not win because
+        // the original was busy for a moment.
         if (incumbent.health() != Health.DEAD && !isOverdue) {
             throw new PeerRefusedException(
                     Reason.NAME_IN_DOUBT,

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The newest record of every known node, including this one, ordered by name, with a hash for comparison with other
- * nodes. Bounded; one thread. Looking up, changing and hashing one record costs O(log n); lists are made when a member
- * has come, gone or changed its health, and kept until the next such change.
+ * nodes. The size is bounded. Used by one thread. Looking up, changing and hashing one record costs O(log n). The lists
+ * of the other live members are built on demand, and cached until a record changes.
  */
 public final class MemberTable {
     private final NodeId self;
@@ -41,13 +41,13 @@ public final class MemberTable {
         this.self = self;
     }
 
-    /** A record that took the place of another. */
+    /** The record of one member before and after a change. */
     record Change(Optional<Member> before, Member after) {
         boolean isOfHealth() {
             return before.isEmpty() || before.get().health() != after.health();
         }
 
-        /** Whether what must survive a restart of this node has changed. */
+        /** Whether the change concerns a field that this node saves on disk. */
         boolean isDurable() {
             return before.isEmpty()
                     || before.get().boot() != after.boot()
@@ -103,20 +103,23 @@ public final class MemberTable {
         aliveOthers = null;
     }
 
-    /** These nodes count for the hash, dead or alive, and are never forgotten. Others count only while live. */
+    /**
+     * Sets the nodes that are never forgotten, and that count for the hash even when dead. Other nodes count for the
+     * hash only while they are live.
+     */
     void keep(Collection<NodeId> nodes) {
         kept = new TreeSet<>(nodes);
         hash.reset();
         members.values().forEach(member -> hash.replace(null, member, kept));
     }
 
-    /** Members that the cluster has agreed on are kept. */
+    /** Takes over an agreed state, and {@linkplain #keep keeps} its members. */
     void learn(Agreement agreed) {
         agreement = agreed;
         keep(agreed.state().members().stream().map(RegisteredMember::node).toList());
     }
 
-    /** The id of the cluster that this node belongs to, empty while it has not formed. */
+    /** The id of the cluster that this node belongs to, or empty while no cluster has formed. */
     public String clusterId() {
         return agreement == null ? "" : agreement.clusterId();
     }
@@ -154,7 +157,10 @@ public final class MemberTable {
         return agreement == null ? Optional.empty() : agreement.state().departure(member.node(), member.instance());
     }
 
-    /** Whether this was a node of a region that is given up. It is refused, and so takes live members for dead. */
+    /**
+     * Whether the named node belonged to a region that was given up. All members refuse that node, so it wrongly
+     * reports them as dead.
+     */
     boolean isGivenUp(String name) {
         return state().filter(state -> !state.regions().givenUp().isEmpty()
                         && state.members().stream()
@@ -174,10 +180,10 @@ public final class MemberTable {
     }
 
     /**
-     * Merges the record in; empty when it was no news, or there is no room for one more member.
+     * Merges a record into the table. Empty if the record adds nothing, or if there is no room for one more member.
      *
-     * @param witnessed whether this node saw for itself what the record says; else the death of somebody who is
-     *     believed to be there is a suspicion, see {@link Health}
+     * @param witnessed whether this node has itself observed what the record says. If not, the reported death of a
+     *     member that is believed to be live may count only as a suspicion, see {@link Health}
      */
     Optional<Change> merge(Member heard, boolean witnessed, Now now) {
         Optional<Member> before = get(heard.node());
@@ -204,7 +210,7 @@ public final class MemberTable {
         return heard.health() == Health.DEAD && !isLegal ? heard.asSuspicion() : heard;
     }
 
-    /** Whether a node of another region has called a member of this region dead, as it does after a cut. */
+    /** Whether a node of another region has declared a member of this region dead, as happens in a cut. */
     private boolean isFarVerdict(Member heard) {
         if (heard.health() != Health.DEAD
                 || agreement == null
@@ -226,7 +232,7 @@ public final class MemberTable {
         return members.size();
     }
 
-    /** An order-independent hash of the records that count, so nodes with equal records have equal hashes. */
+    /** An order-independent hash of the records of live and {@linkplain #keep kept} nodes. */
     long hash() {
         return hash.value();
     }

@@ -23,8 +23,8 @@ import java.util.Optional;
 
 /**
  * Proposes the changes of the register that this node needs: its membership and role, the boot of its storage, and the
- * replacement of acceptors. Each is asked for again and again until the agreement that is known here says so. One
- * thread.
+ * replacement of acceptors. Each change is proposed again until the agreed state that this node knows contains it. Used
+ * by one thread.
  */
 final class Reconciler {
 
@@ -64,7 +64,7 @@ final class Reconciler {
     }
 
     /**
-     * @param hasMet whether another node has let this one in, or there is none
+     * @param hasMet whether another node has admitted this node, or no other node exists
      * @param own the region, zone and capacity that this node is to have
      */
     List<RegisterEffect> tick(boolean hasMet, ClusterSettings.OwnNode own, Now now) {
@@ -172,8 +172,8 @@ final class Reconciler {
     }
 
     /**
-     * A member that starts without the option keeps its region. The first region waits until no member is too old to
-     * read it.
+     * Proposes the region of this member. A member that starts without a region option keeps its region. The first
+     * region of a cluster is proposed only when no member is too old to read regions.
      */
     private List<RegisterEffect> name(RegisteredMember self, ClusterState state, String option, Now now) {
         String named = state.regions().named(self.number());
@@ -195,8 +195,8 @@ final class Reconciler {
 
     private List<RegisterEffect> keepAcceptors(ClusterState state, Now now) {
         if (metNanos == Long.MAX_VALUE) {
-            // A member that was alive before this node's start may be dead by now. The pause lets that show, because a
-            // dead acceptor is worse than none.
+            // A member that was alive before this node's start may be dead by now. The pause gives time to detect that,
+            // because a dead acceptor is worse than none.
             metNanos = now.nanos();
             upkeep.pauseUntil(now.nanos() + SETTLE_NANOS);
         }
@@ -214,7 +214,8 @@ final class Reconciler {
                 .orElse(List.of());
     }
 
-    /* A proposer may die before it tells of a chosen value. An acceptor learns the value by an empty proposal. */
+    /* A proposer may die before it announces a chosen value. An acceptor then learns that value by making a proposal
+     * that changes nothing. */
     private List<RegisterEffect> learn(Now now) {
         if (!register.isAhead()) {
             aheadSinceNanos = Long.MAX_VALUE;

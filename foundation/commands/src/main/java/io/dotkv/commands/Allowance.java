@@ -4,8 +4,8 @@ import java.util.stream.Stream;
 
 /**
  * What one command may return or change at once: {@value #MAX_ITEMS} items and {@value #MAX_BYTES} bytes. A command
- * beyond that is refused without a change, and the Redis port then runs it {@linkplain io.dotkv.commands.steps in
- * steps} if it can. One thread.
+ * that exceeds a limit is refused without a change, and the Redis port then runs it
+ * {@linkplain io.dotkv.commands.steps in steps} if it can. One thread.
  */
 public final class Allowance {
 
@@ -18,7 +18,8 @@ public final class Allowance {
     /** The most ids of a stream that one command names. The write also changes some other records. */
     public static final int MAX_IDS = 16_000;
 
-    // A node of format 6 has other texts. Its refusals must lead to no steps, since it runs the rest of a pipeline.
+    // A node of format 6 refuses with other texts, which therefore do not count as TOO_LONG. That node goes on with the
+    // rest of a pipeline, so a command that it has refused must not be run again in steps.
     public static final Reply.Failed REPLY_TOO_LARGE = new Reply.Failed(
             "ERR the reply would have more than 250000 items or 16 MiB: ask for fewer elements", Reply.Cause.TOO_LONG);
     public static final Reply.Failed CHANGE_TOO_LARGE = new Reply.Failed(
@@ -32,7 +33,7 @@ public final class Allowance {
     public static final Reply POSTPONED =
             new Reply.Failed("ERR the command was not run, because an earlier one on its key was too long");
 
-    /** A full page of a scan and the name of a field, which must fit beside the largest value. */
+    /** The room beside one very large item: enough for a full page of a scan and the name of a field. */
     private static final int BESIDE_LARGEST_BYTES = 2 << 20;
 
     private final Reply.Failed error;
@@ -52,13 +53,13 @@ public final class Allowance {
         return new Allowance(CHANGE_TOO_LARGE);
     }
 
-    /** Whether a text is that of one of these refusals. */
+    /** Whether a text is that of one of the three errors for a command that is too long. */
     static boolean isRefusal(String text) {
         return Stream.of(CHANGE_TOO_LARGE, REPLY_TOO_LARGE, SEARCH_TOO_LONG)
                 .anyMatch(each -> each.text().equals(text));
     }
 
-    /** Refuses a command early if so many further items are sure to exceed the allowance. */
+    /** Refuses a command early if {@code moreItems} further items are sure to exceed the allowance. */
     public void expect(long moreItems) {
         if (moreItems > MAX_ITEMS - items) {
             throw new CommandException(error);

@@ -3,8 +3,8 @@ package io.dotkv.commands;
 import io.dotkv.commands.Verb.Effect;
 
 /**
- * What the rest of DotKV must know of a command without running it. Each verb names one row of this table, and no
- * column has a default.
+ * What the rest of DotKV must know of a command without running it. Each verb names one of these constants, and each
+ * constant must state all four properties.
  */
 public enum Behavior {
     READS(Effect.READ, Retry.ANY_REPLICA, Waiters.LEFT, OldValue.READ),
@@ -13,21 +13,32 @@ public enum Behavior {
     CHANGES(Effect.WRITE, Retry.ANY_REPLICA, Waiters.LEFT, OldValue.READ),
     /** Changes the key, and replies with some of its content. */
     EXCHANGES(Effect.READ_WRITE, Retry.ANY_REPLICA, Waiters.LEFT, OldValue.READ),
-    /** Adds to an integer. A second attempt counts too, until the replicas cancel it. */
+    /** Adds to an integer. If a retry adds the amount twice, both additions count until the replicas cancel one. */
     INCREMENTS(Effect.READ_WRITE, Retry.ANY_REPLICA_OUTSIDE_SCRIPTS, Waiters.LEFT, OldValue.READ),
     /** May create a collection for which a blocking command waits. */
     FEEDS(Effect.WRITE, Retry.ANY_REPLICA, Waiters.WOKEN, OldValue.READ),
-    /** Removes what it finds, so an attempt at another replica could remove more than the reply shows. */
+    /**
+     * Removes elements that depend on the replica's data, so a retry at another replica could remove more than the
+     * reply shows.
+     */
     TRIMS(Effect.WRITE, Retry.SAME_REPLICA, Waiters.LEFT, OldValue.READ),
-    /** Removes what it finds, and replies with those elements. */
+    /** Removes elements that depend on the replica's data, and replies with them. */
     POPS(Effect.READ_WRITE, Retry.SAME_REPLICA, Waiters.LEFT, OldValue.READ),
-    /** An increment of a score is retried only at the same replica, unlike that of an integer. */
+    /** Adds to a score. Unlike an addition to an integer, it is retried only at the same replica. */
     ADDS_TO_SCORE(Effect.READ_WRITE, Retry.SAME_REPLICA, Waiters.WOKEN, OldValue.READ),
-    /** Changes a stream for its readers. Another replica would choose another id, or overwrite a shared record. */
+    /**
+     * Changes a stream and wakes its readers. A retry at another replica would choose another entry id, or overwrite a
+     * shared record.
+     */
     APPENDS(Effect.WRITE, Retry.SAME_REPLICA, Waiters.WOKEN, OldValue.READ),
-    /** Adds to a float. That can write the sum as a value, so a second attempt cannot always be cancelled. */
+    /**
+     * Adds to a float. The command may store the sum as a plain value, so a second attempt cannot always be cancelled.
+     */
     ADDS_DECIMAL(Effect.READ_WRITE, Retry.SAME_REPLICA, Waiters.LEFT, OldValue.READ),
-    /** Writes a union of the old value. Taking back a second attempt would take the additions of others with it. */
+    /**
+     * Merges into the old value, as {@code PFADD} does. Undoing a second attempt would also undo what other commands
+     * have added to that value.
+     */
     UNITES(Effect.WRITE, Retry.SAME_REPLICA, Waiters.LEFT, OldValue.READ);
 
     /** Where a command may run again after its answer was lost. */
@@ -43,7 +54,7 @@ public enum Behavior {
         WOKEN
     }
 
-    /** Whether the reply, the change or the events depend on what the key held. */
+    /** Whether the reply, the change or the keyspace notifications depend on what the key held. */
     enum OldValue {
         READ,
         IGNORED

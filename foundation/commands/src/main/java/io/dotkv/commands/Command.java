@@ -49,7 +49,10 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) implements KeyR
         return verb.behavior(arguments).waiters == Behavior.Waiters.WOKEN;
     }
 
-    /** False if reply, change and events are the same whatever the key holds, as for an unconditional {@code SET}. */
+    /**
+     * Whether the reply, the change or the keyspace notifications depend on what the key holds. False for an
+     * unconditional {@code SET}.
+     */
     public boolean readsOldValue() {
         return verb.behavior(arguments).oldValue == Behavior.OldValue.READ;
     }

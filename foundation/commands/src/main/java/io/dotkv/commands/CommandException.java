@@ -29,14 +29,14 @@ public final class CommandException extends RuntimeException {
         return new CommandException("ERR wrong number of arguments for '" + verb + "' command");
     }
 
-    /** Ends the command with this error, unless all is well. */
+    /** Ends the command with this error if {@code isWell} is false. */
     public static void unless(boolean isWell, String text) {
         if (!isWell) {
             throw new CommandException(text);
         }
     }
 
-    /** Ends the command with this error and its cause, unless all is well. */
+    /** Ends the command with this error and its cause if {@code isWell} is false. */
     public static void unless(boolean isWell, Reply.Failed error) {
         if (!isWell) {
             throw new CommandException(error);

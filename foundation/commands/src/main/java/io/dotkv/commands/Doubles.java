@@ -23,7 +23,7 @@ public final class Doubles {
 
     private Doubles() {}
 
-    /** The number in a word. One that is too large or too small for a double is none, and neither is NaN. */
+    /** The number in a word. Empty if the word is no number, is NaN, or is too large or too small for a double. */
     public static OptionalDouble asDouble(Bytes word) {
         OptionalDouble nearest = nearest(word);
         double number = nearest.orElse(1);
@@ -51,7 +51,7 @@ public final class Doubles {
         return parse(word, NOT_A_FLOAT);
     }
 
-    /** The number in a word, or else this error. */
+    /** Parses a number, and ends the command with {@code error} if the word is not one. */
     public static double parse(Bytes word, String error) {
         return asDouble(word).orElseThrow(() -> new CommandException(error));
     }

@@ -25,7 +25,10 @@ public enum EventClass {
         return letter;
     }
 
-    /** The usual events of a verb: one of this class, and then {@code del} if the last element has gone. */
+    /**
+     * The usual notifications of a verb: the named one in this class, and then {@code del} if the command has removed
+     * the last element.
+     */
     public Verb.Events event(String name) {
         KeyEvent event = new KeyEvent(this, name);
         return (_, executed) -> executed.hasDeleted() ? List.of(event, KeyEvent.DEL) : List.of(event);

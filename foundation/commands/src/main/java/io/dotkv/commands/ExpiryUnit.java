@@ -26,7 +26,7 @@ public enum ExpiryUnit {
         }
     }
 
-    /** The same for an amount that must be positive. */
+    /** As {@link #millisOf}, for an amount that must be positive. */
     public long millisOfPositive(Bytes word, long nowMillis, String verb) {
         long amount = Argument.integer(word);
         if (amount <= 0) {
@@ -35,7 +35,7 @@ public enum ExpiryUnit {
         return millisOf(amount, nowMillis, verb);
     }
 
-    /** The same for an amount that may also be 0. */
+    /** As {@link #millisOf}, for an amount that must not be negative. */
     public long millisOfCount(Bytes word, long nowMillis, String verb) {
         long amount = Argument.integer(word);
         if (amount < 0) {

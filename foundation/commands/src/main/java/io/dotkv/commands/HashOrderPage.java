@@ -6,17 +6,18 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Elements in the order of their hashes. An element that is there from the first page to the last is on exactly one.
+ * One page of a scan, with elements in the order of their hashes. An element that exists during the whole scan is on
+ * exactly one page.
  *
  * @param next the cursor of the next page, or 0 after the last. It is the first 53 bits of a hash, since some clients
  *     keep a cursor in a double
  */
 public record HashOrderPage(List<Element> elements, long next) {
 
-    /** A page ends with the element that takes it beyond so many bytes. */
+    /** A page ends with the element that takes it beyond this number of bytes. */
     public static final int BYTES = 1 << 20;
 
-    /** So many elements fit into a reply with three items for each. */
+    /** The most elements of a page. They fit into one reply even if each element takes three items. */
     public static final int MAX_COUNT = 50_000;
 
     private static final int CURSOR_BITS = 53;

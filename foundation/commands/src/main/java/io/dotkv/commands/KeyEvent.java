@@ -7,7 +7,7 @@ public record KeyEvent(EventClass eventClass, String name) {
     public static final KeyEvent EXPIRED = new KeyEvent(EventClass.EXPIRED, "expired");
     public static final KeyEvent EVICTED = new KeyEvent(EventClass.EVICTED, "evicted");
 
-    /** A whole value was stored. The command that has computed the value puts its own event in this place. */
+    /** A whole value was stored. A command that has computed the value sends its own notification instead. */
     public static final KeyEvent RESTORE = new KeyEvent(EventClass.GENERIC, "restore");
 
     public static final KeyEvent EXPIRE = new KeyEvent(EventClass.GENERIC, "expire");

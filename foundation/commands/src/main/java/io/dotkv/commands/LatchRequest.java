@@ -7,8 +7,8 @@ import io.dotkv.kernel.Key;
  * Acquires, renews or releases a latch. A latch is a lock in the memory of a replica, by which a script or transaction
  * keeps other commands away from a key.
  *
- * @param key the roles of the user are checked for this key, and the name of the latch follows from it
- * @param note what a renewal leaves on the latch for the detection of deadlocks; otherwise empty
+ * @param key the key that determines the name of the latch, and for which the roles of the user are checked
+ * @param note the data that {@link Action#RENEW} stores on the latch to detect deadlocks; empty for other actions
  */
 public record LatchRequest(Action action, Target target, Key key, Bytes note) implements KeyRequest {
     public static final int MAX_NOTE_BYTES = 128;
@@ -19,7 +19,10 @@ public record LatchRequest(Action action, Target target, Key key, Bytes note) im
         ACQUIRE,
         /** Acquires the latch if it is free, and replies the storage's number of shards. Otherwise replies nil. */
         TRY_ACQUIRE,
-        /** Extends the lease of the latch, and never waits. If another holder has the latch, the reply is its note. */
+        /**
+         * Extends the lease of the latch, and never waits. If another holder has the latch, the reply is that holder's
+         * note.
+         */
         RENEW,
         RELEASE;
 

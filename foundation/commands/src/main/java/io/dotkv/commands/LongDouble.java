@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The arithmetic of {@code INCRBYFLOAT}: binary floating point with 64 significant bits, the {@code long double} of
- * x86-64. With it 0.1 and 0.2 add up to 0.3 in 17 decimals, as they do in Valkey.
+ * x86-64. At this precision, 0.1 and 0.2 add up to 0.3 in 17 decimals, as they do in Valkey.
  *
  * @param exact the value; null for an infinity
  */
@@ -21,7 +21,7 @@ public record LongDouble(@Nullable BigDecimal exact) {
     private static final int MAX_DECIMAL_EXPONENT = 4_950;
     private static final int DECIMALS = 17;
 
-    /** The number in a word, or else this error. */
+    /** Parses a number, and ends the command with {@code error} if the word is not one. */
     public static LongDouble parse(Bytes word, String error) {
         String text = Doubles.textOf(word);
         if (Doubles.INFINITY.matcher(text).matches()) {

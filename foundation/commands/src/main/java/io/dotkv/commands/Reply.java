@@ -4,12 +4,12 @@ import io.dotkv.kernel.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The answer to a command, in the types of RESP3. Each also has a form in RESP2. */
+/** The answer to a command, in the types of RESP3. Each type also has a form in RESP2. */
 public sealed interface Reply {
 
     Reply OK = new Status("OK");
 
-    /** For a command that would add to a database beyond its limit. */
+    /** The error for a command that would add data to a database beyond its limit. */
     Failed OOM = new Failed("OOM command not allowed when used memory > 'maxmemory'.");
 
     Reply NIL = new Nil(false);
@@ -22,7 +22,8 @@ public sealed interface Reply {
      * An error.
      *
      * @param text begins with a code, such as {@code ERR} or {@code WRONGTYPE}
-     * @param cause what the node acts on. A script can make up any text, so the text is only for the client
+     * @param cause why the command has failed, which decides what the node does next. A script can make up any text, so
+     *     the text is only for the client
      */
     record Failed(String text, Cause cause) implements Reply {
         private static final String NOT_APPLIED_CODE = "TRYAGAIN";
@@ -41,7 +42,10 @@ public sealed interface Reply {
             return new Failed(UNKNOWN_CODE + " " + sentence, Cause.UNKNOWN);
         }
 
-        /** Restores an error that has passed a border which only texts cross: a connection, or a Lua script. */
+        /**
+         * Restores an error and its cause from the text alone, after it has passed through a connection or a Lua
+         * script.
+         */
         public static Failed decode(String text) {
             if (text.startsWith(NOT_APPLIED_CODE)) {
                 return new Failed(text, Cause.NOT_APPLIED);
@@ -86,7 +90,7 @@ public sealed interface Reply {
 
     record Bulk(Bytes bytes) implements Reply {}
 
-    /** @param isArray whether RESP2 has a null array for it, instead of a null bulk string */
+    /** @param isArray whether RESP2 shows this nil as a null array, instead of a null bulk string */
     record Nil(boolean isArray) implements Reply {}
 
     record Items(Shape shape, List<Reply> items) implements Reply {}

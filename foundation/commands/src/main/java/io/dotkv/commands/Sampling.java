@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** Random elements of a collection. The cost follows how many are asked for, not how many there are. */
+/**
+ * Random elements of a collection. The cost depends on the number of elements asked for, not on the size of the
+ * collection.
+ */
 public final class Sampling {
 
     /** Up to this size, each element is exactly as likely as any other. */
@@ -18,7 +21,10 @@ public final class Sampling {
 
     private static final int MOST_SEEKS = 64;
 
-    /** An element after a wide gap of hashes is found more often. To skip a few evens that out. */
+    /**
+     * A seek to a random hash favours elements that follow a wide gap between hashes. Each seek therefore skips a
+     * random number of elements below this bound.
+     */
     private static final int MOST_SKIPPED = 16;
 
     private final SlotElements elements;
@@ -49,7 +55,10 @@ public final class Sampling {
         return picked.isEmpty() ? Reply.NIL : Reply.of(picked.getFirst().name());
     }
 
-    /** At most so many different elements; for a negative count exactly so many, which may repeat. */
+    /**
+     * Picks at most {@code count} different elements. A negative count picks exactly {@code -count} elements, which may
+     * repeat.
+     */
     public List<Element> pick(long count) {
         long size = elements.size();
         if (size == 0 || count == 0) {
@@ -90,7 +99,7 @@ public final class Sampling {
         return picked;
     }
 
-    /** Takes short runs of elements from random hashes on. */
+    /** Picks short runs of consecutive elements, each of which begins at a random hash. */
     private List<Element> bySeeks(int count) {
         LinkedHashMap<Bytes, Element> picked = new LinkedHashMap<>();
         int run = Math.ceilDiv(count, MOST_SEEKS);
@@ -104,7 +113,10 @@ public final class Sampling {
         return List.copyOf(picked.sequencedValues());
     }
 
-    /** Returns how many are still to be skipped when the scan ends. */
+    /**
+     * Adds elements from a hash onwards to {@code picked}, after skipping some. Returns how many elements remain to be
+     * skipped if the scan ends first.
+     */
     private int fill(Map<Bytes, Element> picked, int wanted, long fromHash, int skipped) {
         int toSkip = skipped;
         for (Iterator<Element> scan = elements.scan(fromHash); picked.size() < wanted && scan.hasNext(); ) {

@@ -12,14 +12,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key of a running command.
+ * What a running command works with: the state of its key, and the edit that collects its changes.
  *
  * @param nowMillis the wall time
  * @param id random, and the same for each attempt of the command. Ids of list elements and random choices follow from
  *     it
- * @param maxValueBytes of a string that is written whole, a field's value or a list element
+ * @param maxValueBytes the size limit of a string that is written whole, a field's value or a list element
  * @param writer {@linkplain #writerOf stands for} the actor that writes the edit; 0 if the key has no concurrent
- *     writers, as a strict key
+ *     writers, as is the case for a strict key
  */
 public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int maxValueBytes, long writer) {
 
@@ -28,7 +28,7 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
     private static final int NODE_BITS = 16;
     private static final int BOOT_BITS = 24;
 
-    /** A key that is only read, or has no concurrent writers. */
+    /** A slot for a key that is only read, or that has no concurrent writers. */
     public Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int maxValueBytes) {
         this(state, edit, nowMillis, id, maxValueBytes, 0);
     }
@@ -50,9 +50,9 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
     }
 
     /**
-     * Whether the key holds a kind.
+     * Whether the key holds a value of this kind, such as a hash or a list.
      *
-     * @throws CommandException if it holds only others
+     * @throws CommandException if the key holds only other kinds
      */
     public boolean holds(Kind kind) {
         if (state.has(kind)) {
@@ -73,7 +73,10 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
         edit.putString(value);
     }
 
-    /** Writes the whole string of a key that the edit has cleared. One beyond the limit of a value goes into pages. */
+    /**
+     * Writes the whole string of a key that the edit has cleared. A string longer than {@code maxValueBytes} is stored
+     * in pages.
+     */
     public void setString(Bytes value) {
         checkCarried(value.length());
         if (value.length() > maxValueBytes) {
@@ -90,12 +93,15 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
         }
     }
 
-    /** The longest string that {@code SET} stores in pages. A limit of values below the default is meant for it too. */
+    /**
+     * The longest string that {@code SET} stores in pages. If the operator has set the limit of a value below its
+     * default, that limit applies to {@code SET} too.
+     */
     public static int maxSetBytes(int maxValueBytes) {
         return maxValueBytes < DEFAULT_VALUE_BYTES ? maxValueBytes : PagedString.MAX_BYTES;
     }
 
-    /** Ends the error for a value beyond a limit. */
+    /** The advice at the end of the error message for a value that exceeds a limit. */
     public static String remedyBeyond(int maxBytes) {
         return maxBytes < PagedString.MAX_BYTES
                 ? "; --max-value-bytes allows up to 16 MiB"
@@ -107,7 +113,7 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
         return holds(Kind.STRING) ? state.stringLength() : 0;
     }
 
-    /** Some bytes of the string, which counts as followed by zeros. The caller may change them. */
+    /** Reads a part of the string. Bytes beyond its end are zeros. The caller may change the returned array. */
     public byte[] stringPart(long offset, long count) {
         int length = stringLength();
         byte[] part = offset >= length || count == 0
@@ -124,7 +130,7 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
         edit.patchString(Patches.of(type, (int) offset, part));
     }
 
-    /** Refuses a length that a change in parts must not give to the string. */
+    /** Refuses a length that the string must not reach through a partial write, such as {@code APPEND}. */
     public void checkStringLength(long bytes) {
         if (bytes > maxValueBytes && !state.takesLongStrings()) {
             checkLength(bytes);
@@ -153,7 +159,7 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
         checkLength(element.value().length(), maxValueBytes);
     }
 
-    /** Lets the key expire. A time that has come deletes it. */
+    /** Lets the key expire. A time that is not in the future deletes the key at once. */
     public void expireAt(long millis) {
         if (millis <= nowMillis) {
             edit.clear();

@@ -39,7 +39,7 @@ public final class SlotElements {
         return exists;
     }
 
-    /** When the command began. */
+    /** The number of elements when the command began. */
     public long size() {
         return exists ? slot.state().size(kind) : 0;
     }
@@ -62,7 +62,10 @@ public final class SlotElements {
         return walk(Range.ALL, false, 0);
     }
 
-    /** All elements, for a reply with so many items for each. Too many are refused before any is read. */
+    /**
+     * All elements, for a reply with {@code itemsOfEach} items per element. If that reply would have too many items,
+     * the command is refused before any element is read.
+     */
     public Iterable<Element> allToReply(int itemsOfEach) {
         Allowance.ofReply().expect(size() * itemsOfEach);
         return all();
@@ -98,7 +101,7 @@ public final class SlotElements {
         return taken;
     }
 
-    /** Removes elements from one end, and passes by those that the edit has already removed. */
+    /** Removes elements from one end, and skips the elements that the edit has already removed. */
     public List<Element> pop(boolean isLast, long most) {
         Iterable<Element> walk = walk(Range.ALL, isLast, 0);
         SequencedMap<Bytes, Edit.Change> gone = slot.edit().elements();
@@ -113,7 +116,10 @@ public final class SlotElements {
         return popped;
     }
 
-    /** The elements at some indexes, which count from the end if it is reverse. It walks from the nearer end. */
+    /**
+     * The elements in a range of indexes, which count from the end if {@code isReverse}. The walk begins at the nearer
+     * end of the collection.
+     */
     public List<Element> slice(IndexRange range, boolean isReverse) {
         if (range.count() == 0) {
             return List.of();
@@ -129,7 +135,7 @@ public final class SlotElements {
         slot.edit().put(kind, checked(element));
     }
 
-    /** Writes an element as it is, so that it survives a concurrent removal. */
+    /** Writes an unchanged element again, so that it survives a concurrent removal. */
     public void keep(Element element) {
         slot.edit().keep(kind, checked(element));
     }
@@ -154,19 +160,24 @@ public final class SlotElements {
         slot.edit().expire(field.expiring(millis));
     }
 
-    /** The value of a list's element counts, because the write holds it, and the command's size does not bound it. */
+    /**
+     * Removes an element. In a list, its value counts against the allowance too, because the write holds that value,
+     * and the size of the command does not bound it.
+     */
     public void remove(Element element) {
         changes.take(kind == Kind.LIST ? element.sizeBytes() : element.name().length());
         slot.edit().remove(kind, element.name());
         expectWritten(slot.edit().elements().size());
     }
 
-    /** Ends a removal early that the storage would refuse. A strict key has no such limit. */
+    /**
+     * Fails early if a removal has more elements than the storage takes in one write. A strict key has no such limit.
+     */
     private void expectWritten(long elements) {
         CommandException.unless(elements <= Allowance.MAX_WRITTEN || slot.writer() == 0, Allowance.CHANGE_TOO_LARGE);
     }
 
-    /** Removes those of the named elements that are there, and says how many they were. */
+    /** Removes the named elements, and replies with how many of them existed. */
     public Reply removeNamed(List<Bytes> names) {
         long removed = 0;
         for (Bytes name : names) {
@@ -179,7 +190,7 @@ public final class SlotElements {
         return Reply.of(removed);
     }
 
-    /** Removes the elements at some indexes. To remove all costs the same for any size. */
+    /** Removes the elements at some indexes. Removing all elements costs the same for a collection of any size. */
     public void removeAt(IndexRange range) {
         if (range.count() == 0) {
             return;

@@ -12,7 +12,7 @@ public final class Verb {
     /** What a command does to its key, which decides the role that a user needs. */
     public enum Effect {
         READ,
-        /** Changes the key, and tells nothing of what it held but how much was changed. */
+        /** Changes the key. The reply may say how much was changed, but shows none of the key's content. */
         WRITE,
         READ_WRITE
     }
@@ -60,7 +60,9 @@ public final class Verb {
         return new Verb(name, arity, _ -> Behavior.READS, Events.NONE, handler);
     }
 
-    /** A reader that only asks about its key, as {@code TTL} does, and so does not keep the key in a cache. */
+    /**
+     * A reading verb that only asks about its key, as {@code TTL} does. A cache does not count it as a use of the key.
+     */
     public static Verb inspector(String name, int arity, Handler handler) {
         Verb verb = reader(name, arity, handler);
         verb.inspects = true;
@@ -77,7 +79,7 @@ public final class Verb {
         return new Verb(name, arity, behavior, events, handler);
     }
 
-    /** Marks a writer that only removes elements of this kind, and so can be planned as a {@link Removal}. */
+    /** Marks a writing verb that only removes elements of this kind, and so can be planned as a {@link Removal}. */
     public Verb removing(Kind kind) {
         removesFrom = kind;
         return this;
@@ -93,7 +95,7 @@ public final class Verb {
         return name;
     }
 
-    /** The number of words with name and key; negative for at least so many. */
+    /** The number of words, including the verb and the key. As in Redis, {@code -n} means at least {@code n}. */
     public int arity() {
         return arity;
     }
@@ -123,7 +125,7 @@ public final class Verb {
         return name.charAt(0) == '.';
     }
 
-    /** Whether the verb takes so many words after the key. */
+    /** Whether the verb takes this number of words after the key. */
     public boolean takes(int arguments) {
         return arity < 0 ? arguments + 2 >= -arity : arguments + 2 == arity;
     }

@@ -7,7 +7,10 @@ import java.util.TreeMap;
 
 /** Finds the <i>cancels</i> among leaves, which take additions away from the shares at their path. */
 public final class CancelLeaves {
-    /** Begins a cancel, where a zero follows, or a share with a span. No amount of several bytes begins with 127. */
+    /**
+     * The first payload byte of a cancel, and of a share that stores its span. In a cancel, the second byte is 0. A
+     * plain amount cannot be mistaken for either, because no amount of several bytes begins with 127.
+     */
     public static final byte ESCAPE = 0x7f;
 
     private CancelLeaves() {}

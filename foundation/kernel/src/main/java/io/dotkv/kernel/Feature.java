@@ -1,8 +1,8 @@
 package io.dotkv.kernel;
 
 /**
- * What a node may use only if its peers understand it, each with the first format that has it. A format is one number
- * for everything that the nodes of a release send to each other.
+ * The features that a node may use only if its peers understand them. Each names the first format that has it. A format
+ * is one number for everything that the nodes of a release send to each other.
  *
  * <p>The replication layer asks {@code Topology.supports}, and a replica asks {@code Peers.support}. A field that older
  * nodes can ignore without harm needs no feature, and neither does anything that {@link #OLDEST_FORMAT} has.
@@ -22,7 +22,7 @@ public enum Feature {
     /** The version of the release that has {@link #OLDEST_FORMAT}, for messages. */
     public static final String OLDEST_RELEASE = "1.2.0";
 
-    /** Stands for the format of a node that has told none. It has no feature. */
+    /** Stands for the format of a node that has announced no format. This format has no feature. */
     public static final int UNKNOWN_FORMAT = 0;
 
     private final int firstFormat;

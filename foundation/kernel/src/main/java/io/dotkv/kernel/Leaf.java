@@ -6,17 +6,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A current value of a key, or of a place inside it, with the dot of the event that wrote it. A dot labels at most one
- * leaf, and the leaf of a dot is the same everywhere, except for its expiry. That is a last-writer-wins register which
- * lives and dies with the dot.
+ * leaf, and the leaf of a dot is the same everywhere, except for its expiry. The expiry is a last-writer-wins register
+ * that exists as long as the leaf does.
  *
  * @param dot the event that wrote it
  * @param path the place inside the key; empty for a register
  * @param time when the coordinating replica took the write
  * @param payload the value
- * @param expiresMillis from this wall time on nobody reads it, in milliseconds since 1970; 0 if it does not expire.
- *     A time after {@link #LAST_MILLIS} is taken for that one
+ * @param expiresMillis the wall time from which readers no longer see the leaf, in milliseconds since 1970; 0 if it
+ *     does not expire. A later time than {@link #LAST_MILLIS} is reduced to that limit
  * @param renewal what set the expiry; null if the write itself did
- * @param role says whether that expiry counts, or that of the key
+ * @param role says whether the leaf's own expiry applies, or the expiry of its key
  */
 public record Leaf(
         Dot dot,
@@ -36,7 +36,7 @@ public record Leaf(
     public static final Comparator<Leaf> NEWEST_FIRST =
             Comparator.comparing(Leaf::time).thenComparing(Leaf::dot).reversed();
 
-    /* A folder of format 2 has leaves without their renewals, so the expiry decides between two that have none. */
+    /* A data folder of format 2 stores no renewals, so the expiry decides between two leaves without a renewal. */
     private static final Comparator<Leaf> LAST_RENEWED = Comparator.comparing(
                     Leaf::renewal, Comparator.nullsFirst(Comparator.<Renewal>naturalOrder()))
             .thenComparingLong(leaf -> leaf.expiresMillis == 0 ? Long.MAX_VALUE : leaf.expiresMillis);
@@ -75,12 +75,18 @@ public record Leaf(
         return other.equals(role) ? this : new Leaf(dot, path, time, payload, expiresMillis, renewal, other);
     }
 
-    /** The wall time at which the leaf was written, or the string or key that it continues. */
+    /**
+     * The wall time at which the leaf was written. For a leaf that continues an older string or key, it is the time at
+     * which that string or key began.
+     */
     public long bornMillis() {
         return time.millis() - role.ageMillis();
     }
 
-    /** Of two states of the leaf of one dot, the one that was renewed last: commutative, associative, idempotent. */
+    /**
+     * Of two copies of the leaf with one dot, the copy that was renewed last. The join is commutative, associative and
+     * idempotent.
+     */
     public Leaf join(Leaf other) {
         return LAST_RENEWED.compare(this, other) >= 0 ? this : other;
     }

@@ -4,7 +4,7 @@ package io.dotkv.kernel;
  * What a leaf is for. No kind is stored: {@link #of} concludes the kind from path and payload, without allocating.
  * Code that treats several kinds differently switches over this type, so the compiler finds it when a kind is added.
  *
- * <p>Who writes, reads and frees each kind, and how to add one: {@code docs/internals/convergence.md}.
+ * <p>Which code writes, reads and frees each kind, and how to add a kind: {@code docs/internals/convergence.md}.
  */
 public enum LeafKind {
     /** A plain value, or a register, flag or element of a data type. A leaf of an unknown type is a value too. */
@@ -27,7 +27,10 @@ public enum LeafKind {
     DEADLINE,
     /** Says that a replica with the clock in its payload had no deleted leaves left in the element rows. */
     SWEPT_MARK,
-    /** The origin and length of a string in pages, and the pages of a short one. */
+    /**
+     * Describes a string that is stored in pages: the write that began it, its length, and the pages themselves if the
+     * string is short.
+     */
     HEADER,
     /** A page of a long string, in an element row. */
     PAGE;
@@ -69,7 +72,8 @@ public enum LeafKind {
         if (last < 0 || (path[last] != COUNTER && path[last] != DECIMAL)) {
             return false;
         }
-        // The last byte can also be the end of a set's element. It is a type only if the names before it end there.
+        // The last byte can also be the end of a set's element. It is a type code only if it directly follows the last
+        // name in the path.
         int at = 0;
         while (at < last && (path[at] == MAP || path[at] == SORTED_SET)) {
             int nameBytes = 0;
@@ -95,7 +99,10 @@ public enum LeafKind {
         };
     }
 
-    /** Whether such a leaf is the record of a removal. Deletes spare records, because late writes may still come. */
+    /**
+     * Whether such a leaf is the record of a removal. A delete keeps these records, because concurrent writes may still
+     * arrive.
+     */
     public boolean isRecord() {
         return switch (this) {
             case RESET_CANCEL, REMOVAL_MARK -> true;

@@ -8,8 +8,8 @@ import java.util.List;
  * Expiry marks and removal marks, which change how the other leaves of their row are read. No reader sees a mark.
  *
  * <p>The path of a removal mark is the byte 18 and the path of the removed value. The mark has the time of that value,
- * and its payload is the dot of that value: 4 bytes node, 4 bytes boot, 8 bytes counter. A removal mark expires when it
- * is written, so that the sweep frees it, and has its effect for as long as it is stored.
+ * and its payload is the dot of that value: 4 bytes node, 4 bytes boot, 8 bytes counter. A removal mark is written as
+ * already expired, so that the cleanup of expired leaves frees it. It has its effect for as long as it is stored.
  */
 public final class Marks {
     /** The path of an expiry mark. */
@@ -51,25 +51,34 @@ public final class Marks {
         return Arrays.equals(marked, 1, marked.length, path, 0, path.length);
     }
 
-    /** Whether a command has written a value, and that value has lost to the one that a removal mark stands for. */
+    /**
+     * Whether a removal mark hides a value: a Redis command has written the value, and it is older than the removed
+     * value at the same path.
+     */
     public static boolean hides(Leaf mark, Leaf value) {
         if (value.role().isOwn() || !concerns(mark, value)) {
             return false;
         }
         int order = PlainLeaves.rankOf(value).compareTo(mark.time());
-        // A header with the time of the removed value is a change of that value, and has not lost to it.
+        // A header with the time of the removed value is a change of that value, so it is not hidden.
         return order < 0
                 || (order == 0
                         && !value.path().equals(PlainLeaves.HEADER)
                         && sortable(value.dot()).compareTo(mark.payload()) < 0);
     }
 
-    /** The path at which a value competes. The header of a string in pages competes with the plain values. */
+    /**
+     * The path at which a value competes with others for being the newest. The header of a string in pages competes
+     * with the plain values.
+     */
     private static Bytes placeOf(Leaf value) {
         return PlainLeaves.isOfValue(value.path()) ? Bytes.EMPTY : value.path();
     }
 
-    /** Whether the other leaves have a newer value of a command than this value, or the removal mark of one. */
+    /**
+     * Whether a value that a Redis command has written is superseded: the other leaves have a newer value of a command
+     * at its path, or a removal mark that hides it.
+     */
     public static boolean hasLost(Leaf value, List<Leaf> others) {
         for (Leaf other : others) {
             if (isRemoval(other)

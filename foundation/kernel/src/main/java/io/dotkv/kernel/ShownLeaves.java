@@ -4,9 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Turns the stored leaves of a row into those that readers see, whatever the time. Values that have lost to a removed
- * value are left out, and so are {@link Marks} and cancels without a share. The remaining leaves get the {@linkplain
- * KeyExpiry expiry of their key}. Rows are joined, stored and sent with all their leaves, never in this form.
+ * Turns the stored leaves of a row into those that readers see, without checking for expiry. Values that a removal mark
+ * hides are left out, and so are {@link Marks} and cancels without a share. The remaining leaves get the
+ * {@linkplain KeyExpiry expiry of their key}. Rows are joined, stored and sent with all their leaves, never in this
+ * form.
  */
 public final class ShownLeaves {
     private static final byte VALUE = 2;
@@ -42,7 +43,7 @@ public final class ShownLeaves {
         return CancelLeaves.followingShares(shown);
     }
 
-    /** Whether a clear mark deletes a leaf. Records of removals are spared, since late writes may still come. */
+    /** Whether a clear mark deletes a leaf. Records of removals are kept, since concurrent writes may still arrive. */
     public static boolean isDeleted(Leaf leaf, DotSet cleared) {
         return !cleared.isEmpty() && cleared.contains(leaf.dot()) && !Marks.isRecord(leaf);
     }

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks the data folder of a node before any layer opens it. The folder belongs to the engine that made it. Only the
- * user who runs the node may read it, because it holds all values and the key of the cluster.
+ * user who runs the node may read the folder, because it holds all values and the key of the cluster.
  */
 final class DataFolder {
     private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
@@ -48,7 +48,7 @@ final class DataFolder {
                 throw belongsTo(other.name());
             }
         }
-        // Only a durable engine has an identity file beside it, also when its own files are lost.
+        // Only a durable engine has an identity file, which remains even if the engine's own files are lost.
         if (!chosen.isDurable() && Files.exists(NodeSettings.identityIn(settings.data()))) {
             throw belongsTo(EngineProvider.DEFAULT);
         }

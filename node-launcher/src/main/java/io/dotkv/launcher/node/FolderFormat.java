@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The format of a data folder: one number for all encodings in it. A node reads it before any layer opens the folder,
- * because a layer takes a row or record that it cannot decode for damage, and repairs it.
+ * The format of a data folder: one number for all encodings in it. A node reads the number before any layer opens the
+ * folder, because a layer treats a row or record that it cannot decode as damaged, and repairs it.
  *
  * <p>The storage and the cluster layer can run in different processes, so each has the number in its own subfolder.
- * Folders of the formats 1 and 2 have none, and their releases go by the format of the identity file.
+ * Folders of the formats 1 and 2 have no such number, and their releases check the format of the identity file instead.
  */
 final class FolderFormat {
     /** A release raises this number if it writes anything to disk that the release before cannot read. */
@@ -48,7 +48,7 @@ final class FolderFormat {
         return read(file(data, Service.CLUSTER)) == CURRENT;
     }
 
-    /** Records the current format for the layers of this process, before they write anything in it. */
+    /** Records the current format for the layers of this process, before they write anything in that format. */
     static void raise(NodeSettings settings) throws IOException {
         for (Service layer : LAYERS) {
             DurableFile file = file(settings.data(), layer);

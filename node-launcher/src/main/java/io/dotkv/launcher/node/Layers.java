@@ -62,7 +62,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The layers of one process, put together by the {@link NodeAssembly}, and their gRPC services. A layer calls another
- * directly if that runs in this process, and otherwise through its gRPC client.
+ * directly if both run in this process, and otherwise through its gRPC client.
  */
 final class Layers {
     private static final Logger LOG = LoggerFactory.getLogger(Layers.class);
@@ -106,7 +106,7 @@ final class Layers {
         assembly.onClose(diagnostics::close);
     }
 
-    /** Builds the layers. They answer calls, but begin nothing yet. */
+    /** Builds the layers. They answer calls, but begin no work of their own until {@link #start}. */
     void build() throws IOException {
         if (settings.demo().isPresent()) {
             DemoAgent agent = DemoAgent.start(
@@ -159,7 +159,7 @@ final class Layers {
         services.add(LayerService.of(service, own));
     }
 
-    /** This node, as its cluster layer has shown it. */
+    /** The identity of this node, from the latest view of the cluster layer. */
     private NodeIdentity self() {
         return self;
     }
@@ -224,7 +224,10 @@ final class Layers {
         return Objects.requireNonNull(bus);
     }
 
-    /** Only for a process with the replication layer. The service takes programs only once it has a host. */
+    /**
+     * Only for a process with the replication layer. The service accepts forwarded programs only after the Redis port
+     * has given it a {@code ProgramHost} to run them.
+     */
     ProgramGrpcService programService() {
         return Objects.requireNonNull(programService);
     }
@@ -401,7 +404,7 @@ final class Layers {
         return attached;
     }
 
-    /** Whether the node leaves the cluster for good on its own wish, or did. */
+    /** Whether the node is leaving the cluster permanently, or has left, as opposed to being removed. */
     boolean isLeavingForGood() {
         return cluster != null && cluster.isLeaving();
     }
@@ -417,7 +420,7 @@ final class Layers {
         }
     }
 
-    /** Ends what does not depend on the network any more, from the top down. */
+    /** Closes the layers, from replication down to storage. Call this once the network is no longer needed. */
     void close() {
         assembly.close();
     }

@@ -39,9 +39,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One node, from its start to its stop.
  *
- * <p>The stop goes from the top down and leaves nothing half done: health says NOT_SERVING, requests that were taken
- * are finished, new ones are refused as surely not applied, the other members are told, and the storage is synced and
- * closed last.
+ * <p>The stop leaves nothing half done: the health check says NOT_SERVING, accepted requests are finished, new requests
+ * are refused as surely not applied, the other members are told, and the storage is synced and closed last.
  */
 final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -71,8 +70,8 @@ final class Node {
     }
 
     /**
-     * @param log empty if the log of the process is another program's
-     * @param route gives the address to connect to, for that of another process
+     * @param log empty if the node runs inside another application, which owns the logging
+     * @param route maps the address of another process to the address to connect to
      */
     Node(NodeSettings settings, Optional<LogQueue> log, UnaryOperator<HostPort> route) throws IOException {
         this.settings = settings;
@@ -104,7 +103,7 @@ final class Node {
             this.redis = settings.redis().map(_ -> new RedisServices(settings, ports, layers, server));
             redis.ifPresent(port -> port.observeBy(metrics));
         } catch (IOException | RuntimeException e) {
-            // An engine in memory has loaded its data, and only its close saves that again.
+            // An engine in memory has loaded its data, and saves the data again only when it is closed.
             metrics.close();
             layers.leave();
             close();
@@ -113,7 +112,7 @@ final class Node {
         }
     }
 
-    /** Runs a node until the process is told to end; the exit code. */
+    /** Runs a node until the process is told to end, and returns the exit code. */
     static int run(NodeSettings settings, Optional<PodSupervisor> pod) throws InterruptedException {
         settings.live().logs().format().install(settings.name().name());
         LogQueue log = LogQueue.install();
@@ -178,7 +177,7 @@ final class Node {
         return files >= FileLimits.LEAST;
     }
 
-    /** Asked before anything is made or opened, so that a wrong port leaves no data folder behind. */
+    /** Checks the ports before anything is made or opened, so that a wrong port leaves no data folder behind. */
     private static boolean canListen(NodeSettings settings) {
         return canListen(settings, "--listen", settings.listen())
                 && settings.redis().stream().allMatch(redis -> canListen(settings, "--redis", redis.listen()));
@@ -215,15 +214,18 @@ final class Node {
         return "Is it an address of this machine, and may this user take the port? Choose another";
     }
 
-    /** A shutdown may cut the opening of a durable engine short. An engine in memory has to save what it has loaded. */
+    /**
+     * The shutdown hook. It does not wait for a durable engine that is still opening. It does wait for an engine in
+     * memory, which has to save what it has loaded.
+     */
     private static void endOfProcess(NodeSettings settings, CompletableFuture<Optional<Node>> built, LogQueue log) {
         Optional<Node> node = settings.storage().engine().isDurable() ? built.getNow(Optional.empty()) : built.join();
         node.ifPresent(running -> running.stopAndHalt(log));
     }
 
     /**
-     * The exit code of a process that a signal ends would be that of the signal. The halt gives a node that has stopped
-     * in order the code 0.
+     * Stops the node and halts the JVM, so that an orderly stop has the exit code 0. Without the halt, the exit code
+     * would be that of the signal.
      */
     private void stopAndHalt(LogQueue log) {
         pod.ifPresent(PodSupervisor::awaitStop);

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps a node from taking over its data folder while its cluster still runs with members that are too old for this
- * release. The folder then stays as its release has written it.
+ * release. The folder then stays as the earlier release has written it.
  *
  * <p>If no member answers with an earlier release, the operator has stopped all nodes to upgrade them together. The
  * node then starts, and its replication layer waits until no member is too old.
@@ -33,7 +33,7 @@ final class UpgradeCheck {
 
     private UpgradeCheck() {}
 
-    /** @throws IOException if the node must not start; the message names the steps */
+    /** @throws IOException if the node must not start; the message says how to upgrade */
     static void run(NodeSettings settings, PeerChannels channels) throws IOException {
         if (!settings.runs(Service.CLUSTER) || FolderFormat.isCurrent(settings.data())) {
             return;
@@ -47,7 +47,7 @@ final class UpgradeCheck {
         }
     }
 
-    /** Asks the storages of all members at once, because every release tells its format there. */
+    /** Asks the storages of all members at once, because the storage of every release reports its format. */
     private static Map<NodeId, Integer> runningFormats(ClusterView saved, PeerChannels channels) {
         Map<NodeId, Future<DescribeResponse>> asked = new TreeMap<>();
         for (Member member : saved.members()) {

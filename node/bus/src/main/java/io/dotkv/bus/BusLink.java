@@ -30,20 +30,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The stream over which this node listens at one other member. One request is under way at a time, and the changes that
- * come meanwhile go into the next. A stream that breaks is opened again, with all interests.
+ * The gRPC stream over which this node receives bus messages from one other member. This node sends requests that name
+ * the topics it listens to. One request is under way at a time, and changes that come meanwhile go into the next
+ * request. A broken stream is opened again, and all topics are sent again.
  *
- * <p>The scheduler's thread; messages are delivered on that of the transport.
+ * <p>Runs on the scheduler's thread. Messages are delivered on the thread of the transport.
  */
 final class BusLink {
 
-    /** For how long a member may keep others waiting, before they go on without it. */
+    /** How long callers wait for a member's acknowledgement before they go on without it. */
     static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final Logger LOG = LoggerFactory.getLogger(BusLink.class);
     private static final long REQUEST_BYTES = 256 << 10;
 
-    /** Beyond so many bytes of topics that have no listeners any more, a new stream is cheaper. */
+    /**
+     * While a member is silent, topics that have lost their listeners pile up unsent. Beyond this many bytes of them,
+     * opening a new stream is cheaper.
+     */
     private static final long ENDED_BYTES = 1 << 20;
 
     private final BusPorts ports;
@@ -53,7 +57,10 @@ final class BusLink {
     private final Supplier<Channel> channel;
     private final FarMembers.Reach reach;
 
-    /** The keys in the request under way to a far member. It signals no push that comes before that request. */
+    /**
+     * The keys in the request that is under way to a far member. That member signals no push that happens before the
+     * request arrives, so the local listeners of these keys are signalled on the acknowledgement.
+     */
     private final List<Topic> unsignalled = new ArrayList<>();
 
     private @Nullable Attempt attempt;
@@ -64,10 +71,10 @@ final class BusLink {
     /** Whether the member has failed to answer since its last acknowledgement. Nobody waits for it then. */
     private boolean isSilent;
 
-    /** Ends when the member has what no request has taken yet; null if there is nothing. */
+    /** Completes when the member has the changes that are not in a request yet; null if there are none. */
     private @Nullable CompletableFuture<Void> unsent;
 
-    /** The same for the request under way. */
+    /** Completes when the member has acknowledged the request under way; null if there is none. */
     private @Nullable CompletableFuture<Void> sent;
 
     BusLink(
@@ -98,7 +105,7 @@ final class BusLink {
         }
     }
 
-    /** Sends the present state of these topics, and of the setting. */
+    /** Sends the present state of these topics, and the setting for keyspace notifications. */
     void tell(Collection<Topic> topics) {
         if (attempt == null) {
             return;
@@ -115,7 +122,7 @@ final class BusLink {
         }
     }
 
-    /** Ends when the member has all that it was told, or is found not to answer. */
+    /** Completes when the member has acknowledged all changes so far, or is found not to answer. */
     CompletableFuture<Void> settled() {
         CompletableFuture<Void> last = unsent != null ? unsent : sent;
         return last == null || isSilent ? CompletableFuture.completedFuture(null) : last;
@@ -212,7 +219,7 @@ final class BusLink {
         }
     }
 
-    /** One stream. */
+    /** One gRPC stream, from its opening until it breaks. */
     private final class Attempt implements ClientResponseObserver<ListenRequest, ListenResponse> {
 
         private @Nullable ClientCallStreamObserver<ListenRequest> requests;

@@ -3,7 +3,10 @@ package io.dotkv.bus;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.proto.bus.v1.Space;
 
-/** A name in one of the spaces of the bus. */
+/**
+ * What listeners subscribe to on the bus, which carries messages between nodes: a name within a namespace, such as a
+ * channel or a key.
+ */
 public record Topic(Space space, Bytes name) {
 
     /** Has room for the longest key behind the prefix of a keyspace notification. */
@@ -25,12 +28,15 @@ public record Topic(Space space, Bytes name) {
         return new Topic(Space.MASTER_NAME, Bytes.utf8(name));
     }
 
-    /** Whether blocked clients wait for it. */
+    /** Whether the topic is a key, for which blocked clients wait. */
     boolean isKey() {
         return space == Space.ORDINARY_KEY || space == Space.STRICT_KEY;
     }
 
-    /** About what an entry for it takes in a table. A pattern counts more, since each message is matched with it. */
+    /**
+     * About how much memory the topic takes in a table of listeners. A pattern counts more, since each message is
+     * matched against every pattern.
+     */
     long weightBytes() {
         return 256L + (space == Space.PATTERN ? 64L : 1L) * name.length();
     }

@@ -4,11 +4,11 @@ import java.util.List;
 
 /**
  * Finishes commands that have only staged their changes: all replicas that ran them make the changes durable at the
- * same time, and the changes are then sent to the other replicas. The value is the least number of replicas that have
+ * same time, and the changes are then sent to the other replicas. The result is the least number of replicas that have
  * confirmed a change. After a failure, each change may or may not take effect. {@linkplain CommitMode#ATOMIC Atomic}
- * changes take effect together, and none does if the result is not applied.
+ * changes take effect together, and none does if the result is {@link Result.NotApplied}.
  *
- * @param holder of the latches, as in the {@link RunCommands} that staged the changes
+ * @param holder the number that identifies the program's latches, as in the {@link RunCommands} that staged the changes
  * @param instantMillis the wall time at which those commands took place
  */
 public record CommitCommands(

@@ -59,7 +59,10 @@ public record Failure(Reason reason, String message, Detail detail) {
         };
     }
 
-    /** After how long a retry makes sense; 0 when none does, or when more time is what it takes. */
+    /**
+     * After how long a retry makes sense; 0 if a retry would not help, or would need a longer deadline instead of a
+     * pause.
+     */
     public long retryMillis() {
         if (detail instanceof Denial denial) {
             return denial.retryMillis();
@@ -71,7 +74,8 @@ public record Failure(Reason reason, String message, Detail detail) {
     }
 
     /**
-     * The classes of failures, which logs and traces show and each protocol maps to its own. gRPC has the same names.
+     * The classes of failures, as logs and traces show them. Each protocol maps them to its own error codes. The names
+     * are those of gRPC.
      */
     public enum Code {
         INVALID_ARGUMENT,
@@ -102,7 +106,9 @@ public record Failure(Reason reason, String message, Detail detail) {
      */
     public record Progress(int required, List<NodeId> acknowledgedBy, Optional<Dot> dot) implements Detail {}
 
-    /** The values of a key whose condition has failed; empty if they could not be read, or find no room. */
+    /**
+     * The values of a key whose condition has failed; empty if they could not be read, or there is no room for them.
+     */
     public record Current(Optional<PlainValues> values) implements Detail {}
 
     /** The strict group holds as many receipts as it may. */
@@ -145,7 +151,7 @@ public record Failure(Reason reason, String message, Detail detail) {
         FOREIGN_GROUP,
         /** The key holds data of a type that this version does not know. */
         UNKNOWN_TYPE,
-        /** The key holds another kind than the collection that is asked for. */
+        /** The key holds another type of data than the request expects. */
         WRONG_KIND,
         /** No cluster has formed yet. */
         NO_CLUSTER,

@@ -36,7 +36,7 @@ public sealed interface Operation<R>
                 AdminOperation,
                 BackupOperation {
 
-    /** All that the operation reads, writes or administers. Its result tells nothing about anything else. */
+    /** All that the operation reads, writes or administers. Its result reveals no other data. */
     List<Access> access();
 
     /** Whether the operation waits or streams as long as its client likes, and so can outlive the client's roles. */
@@ -44,7 +44,10 @@ public sealed interface Operation<R>
         return false;
     }
 
-    /** Whether the operation only keeps or finishes what earlier ones have begun. A user's limits do not stop it. */
+    /**
+     * Whether the operation only continues or finishes what earlier operations have begun, as a renewal of latches or a
+     * commit does. A user's limits do not stop such an operation.
+     */
     default boolean isFollowUp() {
         return false;
     }
@@ -95,7 +98,7 @@ public sealed interface Operation<R>
             this(key, mutation, level, requestId, deadlineNanos, isSloppy, false);
         }
 
-        /** A write that only replicas take. */
+        /** A write without a sloppy quorum. */
         public Write(
                 Key key, Mutation<ContextToken> mutation, Consistency level, String requestId, long deadlineNanos) {
             this(key, mutation, level, requestId, deadlineNanos, false);
@@ -112,13 +115,14 @@ public sealed interface Operation<R>
             this(key, new Mutation.Replace<>(payload, context), level, requestId, deadlineNanos);
         }
 
-        /** This write, which other members may keep for replicas that cannot be reached, or may not. */
+        /** A copy of this write that allows or forbids a sloppy quorum. */
         public Write sloppy(boolean sloppy) {
             return new Write(key, mutation, level, requestId, deadlineNanos, sloppy, isRetry);
         }
 
         /**
-         * This write, which the client has marked as a retry, or has not. A marked write asks for its earlier attempts.
+         * A copy of this write, with or without the client's mark as a retry. The coordinator of a marked write looks
+         * for its earlier attempts.
          */
         public Write retry(boolean marked) {
             return new Write(key, mutation, level, requestId, deadlineNanos, isSloppy, marked);
@@ -151,7 +155,8 @@ public sealed interface Operation<R>
     /**
      * A read of the plain values of one key.
      *
-     * @param session the context of an earlier answer: the answer of this read reflects all that it covers
+     * @param session the context of an earlier answer: the answer of this read reflects all writes that this context
+     *     covers
      * @param monotonic whether the read first makes sure that a majority of the replicas has its answer, so that later
      *     reads at QUORUM show it or something newer
      * @param portion how much of the values the answer may have
@@ -169,7 +174,7 @@ public sealed interface Operation<R>
             this(key, level, session, monotonic, Portion.WHOLE, deadlineNanos);
         }
 
-        /** A read that promises what its level does. */
+        /** A read with no guarantee beyond that of its level. */
         public Read(Key key, Consistency level, long deadlineNanos) {
             this(key, level, Optional.empty(), false, deadlineNanos);
         }
@@ -187,7 +192,7 @@ public sealed interface Operation<R>
      */
     record ReadContent(Read read, Optional<String> page) implements Operation<KeyContent> {
 
-        /** A read of all at once. */
+        /** A read of the whole content in one answer. */
         public ReadContent(Read read) {
             this(read, Optional.empty());
         }
@@ -220,7 +225,8 @@ public sealed interface Operation<R>
             boolean isOfKeys)
             implements Operation<ScanPage>, Coordinated {
         /**
-         * A scan whose caller reads the values. A scan that {@link #isOfKeys} may omit values that cost further reads.
+         * A scan whose caller reads the values. In contrast, a scan with {@link #isOfKeys} set may omit values that
+         * cost further reads.
          */
         public Scan(
                 Bytes prefix,
@@ -263,7 +269,10 @@ public sealed interface Operation<R>
             return (int) portion.bytes();
         }
 
-        /** All keys of the scan have its prefix, and the prefix that its bounds enclose. */
+        /**
+         * The scan needs to read only keys with its prefix. If all keys between its bounds share a longer prefix,
+         * access to that one is enough.
+         */
         @Override
         public List<Access> access() {
             Bytes enclosed = enclosedPrefix(range.start().array(), range.end().array());
@@ -273,7 +282,8 @@ public sealed interface Operation<R>
         }
 
         /**
-         * What all keys from start to before end begin with. From a/ to a0 that is a/, since a0 is the first key after.
+         * The prefix of all keys from {@code start} up to, but not including, {@code end}. From {@code a/} to
+         * {@code a0} it is {@code a/}, since {@code a0} is the first key behind all keys with that prefix.
          */
         private static Bytes enclosedPrefix(byte[] start, byte[] end) {
             int common = Arrays.mismatch(start, end);

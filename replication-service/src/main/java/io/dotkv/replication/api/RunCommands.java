@@ -19,15 +19,14 @@ import org.jspecify.annotations.Nullable;
  * <p>The answer has the results of the first commands, at least one. The rest have not begun: that happens after a
  * failure, when the replies are large, and when a tenth of the time has passed. An error reply is no failure.
  *
- * @param id of the first command; the others have the ids {@linkplain CommandId#plus after it}
+ * @param id the id of the first command; the others have the ids {@linkplain CommandId#plus after it}
  * @param holder 0, or a random number that names a transaction. Each key that a transaction touches is latched: the
- *     commands of others wait until the transaction {@linkplain LatchRequest releases} the key, or has not
- *     touched it for {@value #LATCH_MILLIS} ms. Latches are in the memory of the preferred replica, so a fault ends
- *     them
+ *     commands of others wait until the transaction {@linkplain LatchRequest releases} the key, or has not touched it
+ *     for {@value #LATCH_MILLIS} ms. Latches are in the memory of the preferred replica, so a fault ends them
  * @param instantMillis the wall time at which the commands take place, so that no key expires between the commands of a
  *     transaction; 0 for the present time of each replica
  * @param staged null if the results wait until the changes have reached the level. Otherwise a result may come as soon
- *     as its command has run. The change is then added here, and counts only after {@link CommitCommands}
+ *     as its command has run. The change is then added to {@code staged}, and counts only after {@link CommitCommands}
  * @param mayBeRetry whether the client chose the id, and may have sent it before
  * @param isRetry whether the client has said that it has sent the id before
  */
@@ -61,7 +60,7 @@ public record RunCommands(
         this(requests, level, id, holder, instantMillis, staged, mayBeRetry, false, deadlineNanos);
     }
 
-    /** Commands that take place when they run. */
+    /** Commands that run at each replica's present time, and whose changes are not staged for a later commit. */
     public RunCommands(
             List<? extends KeyRequest> requests,
             Consistency level,
@@ -72,13 +71,13 @@ public record RunCommands(
         this(requests, level, id, holder, 0, null, mayBeRetry, deadlineNanos);
     }
 
-    /** Other requests on the terms of this operation. */
+    /** A copy of this operation with other requests, another id and another holder. */
     public RunCommands with(List<? extends KeyRequest> others, CommandId firstId, long otherHolder) {
         return new RunCommands(
                 others, level, firstId, otherHolder, instantMillis, staged, mayBeRetry, isRetry, deadlineNanos);
     }
 
-    /** This operation, which the client has marked as a retry, or has not. */
+    /** A copy of this operation, with or without the client's mark as a retry. */
     public RunCommands retry(boolean marked) {
         return new RunCommands(requests, level, id, holder, instantMillis, staged, mayBeRetry, marked, deadlineNanos);
     }

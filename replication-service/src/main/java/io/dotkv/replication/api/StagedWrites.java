@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The changes of one transaction that replicas have made in memory, and that wait for {@link CommitCommands}.
  *
- * <p>Where commands have a home, they can be {@linkplain CommitMode#ATOMIC atomic}: one replica makes all changes, and
- * they take effect together or not at all. That replica undoes them if their holder releases its keys without a commit,
- * or is gone.
+ * <p>Where commands have a home, the changes can be {@linkplain CommitMode#ATOMIC atomic}: one replica makes all
+ * changes, and they take effect together or not at all. That replica undoes them if their program releases its latches
+ * without a commit, or is gone.
  *
  * <p>Any thread.
  */
@@ -76,7 +76,7 @@ public final class StagedWrites {
         return isAtomic() || (mode == CommitMode.SCRIPT ? command.isRepeatableInScript() : command.isRepeatable());
     }
 
-    /** @param isAtOnlyShard whether the cluster is one node, and that has one shard */
+    /** @param isAtOnlyShard whether the cluster is one node, and that node has one shard */
     public synchronized void add(Write write, boolean isAtOnlyShard) {
         isOrdered &= isAtOnlyShard;
         writes.add(write);
@@ -95,8 +95,8 @@ public final class StagedWrites {
     }
 
     /**
-     * Whether no later change can survive a fault without these writes, because they are atomic or one shard stores all
-     * of them in order.
+     * Whether a fault that loses these writes also loses all later changes. That holds if the writes are atomic, or one
+     * shard stores all of them in order.
      */
     public synchronized boolean isOrdered() {
         return isAtomic() || isOrdered;

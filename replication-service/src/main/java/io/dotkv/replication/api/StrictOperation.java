@@ -32,8 +32,8 @@ public sealed interface StrictOperation<R> extends Operation<R> {
      *
      * @param shown the keys whose present values the result has, unless changes were applied
      * @param requestId makes a retry the same transaction; empty for none
-     * @param asksStamps whether the numbers of the verdict are the stamps of the keys of the conditions. Only without
-     *     changes
+     * @param asksStamps whether the verdict returns the {@linkplain #stampsOf stamp} of each key in the conditions. It
+     *     is only for transactions without changes
      */
     record Transact(
             Transaction transaction, List<Bytes> shown, String requestId, boolean asksStamps, long deadlineNanos)
@@ -84,16 +84,16 @@ public sealed interface StrictOperation<R> extends Operation<R> {
      * What a transaction has done.
      *
      * @param status applied, condition failed, or out of bounds
-     * @param version of the keys that it has changed; 0 if it has changed none
+     * @param version the new version of the keys that the transaction has changed; 0 if it has changed none
      * @param numbers the sums of its increments, or the stamps that it has asked for
-     * @param current the keys to be shown, if it has changed none
+     * @param current the present values of the {@code shown} keys, if the transaction has changed no key
      */
     record Verdict(Receipt.Status status, long version, List<Long> numbers, List<Entry> current) {}
 
     /**
-     * Reads the keys with a prefix in so many groups.
+     * Reads a page of the keys with a prefix, from at most {@code groups} groups.
      *
-     * @param token of the page before; empty for the first
+     * @param token the token that the previous page has returned; empty for the first
      * @param after the name of the group after which a first page begins; empty for the start
      */
     record ScanGroups(Bytes prefix, String token, Bytes after, int groups, long deadlineNanos)
@@ -110,14 +110,14 @@ public sealed interface StrictOperation<R> extends Operation<R> {
     }
 
     /**
-     * Some of the keys; possibly none, although more follow.
+     * One page of keys. It can be empty although more keys follow.
      *
      * @param next the token of the next page; empty after the last
      */
     record Page(Map<Bytes, Group.Entry> entries, Optional<String> next) {}
 
     /**
-     * Takes so many consecutive numbers of a sequence, which nobody else gets.
+     * Takes {@code count} consecutive numbers of a sequence, which nobody else gets.
      *
      * @param cache how many numbers to reserve at once. With 0 the numbers are above all that were returned before
      * @param after cached numbers are only used if they are above this one
@@ -136,9 +136,9 @@ public sealed interface StrictOperation<R> extends Operation<R> {
     /**
      * Reads the encoded {@link FunctionCatalog}.
      *
-     * @param role with which the caller runs scripts
-     * @param isLocal whether, with regions, the newest proposal that the own region has is enough. It can be outdated,
-     *     or that of a change with an unknown outcome, which may never be chosen
+     * @param role the role with which the caller runs scripts
+     * @param isLocal whether, with regions, the newest proposal in this node's region is enough. That proposal can be
+     *     outdated, or can belong to a change with an unknown outcome and never be chosen
      */
     record ReadFunctions(Role role, boolean isLocal, long deadlineNanos) implements StrictOperation<Entry> {
 
@@ -153,7 +153,10 @@ public sealed interface StrictOperation<R> extends Operation<R> {
         }
     }
 
-    /** Replaces the catalog if it still has a version, which is 0 without libraries. Says whether it was replaced. */
+    /**
+     * Replaces the catalog if its version is still {@code version}, which is 0 while there are no libraries. The result
+     * says whether it was replaced.
+     */
     record WriteFunctions(FunctionCatalog catalog, long version, long deadlineNanos)
             implements StrictOperation<Boolean> {
         @Override

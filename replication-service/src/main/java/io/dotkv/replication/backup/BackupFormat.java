@@ -17,7 +17,10 @@ import io.dotkv.storage.api.strict.Proposal;
 import java.util.List;
 import java.util.Objects;
 
-/** The lowest format of backups that holds some rows. A program refuses a backup whose format it does not know. */
+/**
+ * The versions of the backup format, and the lowest version that can hold given rows. DotKV refuses a backup whose
+ * version it does not know.
+ */
 public final class BackupFormat {
     /** The lowest format, which every node takes. */
     public static final int COLLECTIONS = 2;

@@ -30,11 +30,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The part of a node in backups and restores. It keeps no state: the progress of restores is in strict keys. Any
- * thread.
+ * What a node does for backups and restores. It keeps no state: the progress of restores is in strict keys. Any thread.
  */
 public final class Backups {
-    /** The source can go on after its last backup. A restore allows for so many more changes of its register. */
+    /**
+     * The source cluster can keep running after its last backup, and issue higher fencing tokens. The bound on its
+     * tokens allows for this many further changes of its cluster register.
+     */
     private static final long SPARE_EPOCHS = 100_000;
 
     private final RequestPorts port;
@@ -58,7 +60,10 @@ public final class Backups {
         });
     }
 
-    /** Only a restore changes the offset. So a region that is alone can take it from its own replicas. */
+    /**
+     * Reads the offset that is added to versions to make fencing tokens. Only a restore changes the offset, so a
+     * region that is cut off can read it from its own replicas.
+     */
     private CompletionStage<Result<Long>> tokenOffset(long deadlineNanos) {
         Topology topology = port.topology().get();
         if (topology == null
@@ -88,10 +93,10 @@ public final class Backups {
     }
 
     /**
-     * Passes all rows of a partition to the taker, which answers when it is ready for more. The rows count only if the
-     * result is done.
+     * Passes all rows of a partition to {@code taker}, whose stage completes when it is ready for more. The rows are
+     * valid only if the result is {@link Result.Done}.
      *
-     * @param attempt selects the preferred replica
+     * @param attempt rotates the order of the replicas, so that a retry tries another one first
      */
     public CompletionStage<Result<BackupOperation.Snapshot>> snapshot(
             String clusterId, int partition, int attempt, Function<List<KeyedRow>, CompletionStage<?>> taker) {
@@ -134,7 +139,8 @@ public final class Backups {
     }
 
     /**
-     * Restores the next rows of a partition of the backup, at least one and ascending, and then records the last key.
+     * Restores the next rows of a partition of the backup, and then records the last key as the progress. There is at
+     * least one row, and the keys ascend.
      */
     public CompletionStage<Result<Restored>> restore(BackupOperation.RestoreRows next) {
         return Result.then(

@@ -48,7 +48,8 @@ import org.jspecify.annotations.Nullable;
  * one replica has the union, and pulls all rows from that replica. The clock of the snapshot is checked again, because
  * the replica can lose data in between.
  *
- * <p>With regions the reader needs a majority in each. Otherwise it reads its own region, and the snapshot says so.
+ * <p>With regions the reader needs a majority in each region. If it does not get them, it reads only its own region,
+ * and the snapshot says so.
  *
  * <p>One step at a time; answers come on any thread.
  */
@@ -90,7 +91,7 @@ public final class SnapshotReader {
         Collections.rotate(replicas, choice.attempt);
     }
 
-    /** @param attempt selects the preferred replica */
+    /** @param attempt rotates the order of the replicas, so that a retry tries another one first */
     static CompletionStage<Result<Snapshot>> read(
             RequestPorts port,
             Topology topology,
@@ -149,7 +150,8 @@ public final class SnapshotReader {
     }
 
     private CompletionStage<Result<Snapshot>> choose(List<Voter> voters, DotSet required, int polls) {
-        // A far voter is often ahead by the writes that are on their way, but its rows would all cross the link.
+        // Wait for a near voter. A far voter often has the newest writes sooner, but all its rows would have to cross
+        // the link between the regions.
         boolean waitsForNear = polls > 0 && voters.stream().anyMatch(voter -> !voter.replica.isFar());
         for (Voter voter : voters) {
             if (voter.clock.containsAll(required) && !(waitsForNear && voter.replica.isFar())) {
@@ -190,8 +192,9 @@ public final class SnapshotReader {
     }
 
     /**
-     * A cancel or a mark changes leaves under their old dots. So the dot of the cancel or mark goes into the context of
-     * the saved row, where it tells an incremental backup that the row has changed.
+     * The row that a backup saves for a delta. A cancel or a mark changes other leaves, which keep their old dots. So
+     * the dot of the cancel or mark goes into the context of the saved row, where it tells an incremental backup that
+     * the row has changed.
      */
     private static Row saved(Delta delta, DotSet base) {
         List<Leaf> leaves = SavedRows.isGroup(delta.key()) ? delta.leaves() : Cancels.applied(delta.leaves());

@@ -26,11 +26,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Carries out a {@link CommitCommands} of {@linkplain CommitMode#ATOMIC atomic} writes. Their replica commits them in
- * one batch, and each other replica gets them in one call. The first replica holds the changed rows back until it is
- * told that a second replica has them.
+ * Carries out a {@link CommitCommands} of {@linkplain CommitMode#ATOMIC atomic} writes. The replica that has staged the
+ * writes commits them in one batch, and each other replica gets them in one call. The committing replica holds the
+ * changed rows back until it is told that a second replica has them.
  *
- * <p>The commit is sent again only after a refusal. So if no call has committed the writes, none will.
+ * <p>The commit is sent again only after a refusal. So no earlier call can still commit the writes after a later call
+ * has reported them as not applied.
  */
 final class AtomicCommit extends RunningCoordination<Runnable> {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -76,8 +77,8 @@ final class AtomicCommit extends RunningCoordination<Runnable> {
     }
 
     /**
-     * Asks for the commit, unless too few replicas are reachable. The writes are then left to be undone, because after
-     * a commit their keys would take no writes until a second replica has them.
+     * Asks for the commit, unless too few replicas are reachable. In that case it is better to let the writes be
+     * undone: after a commit, their keys would accept no further writes until a second replica has the committed ones.
      */
     private void ask() {
         Topology topology = Objects.requireNonNull(port.topology().get());

@@ -34,9 +34,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets the deltas of a sequence of commands from their preferred replicas. The coordination has one call at a time,
- * with the next commands that go to the same replica. So the commands take effect in order, while the deltas of earlier
- * commands are still on their way to the other replicas.
+ * Has the preferred replicas run a sequence of commands, and has the resulting deltas sent to the other replicas. The
+ * coordination has one call at a time, with the next commands that go to the same replica. So the commands take effect
+ * in order, while the deltas of earlier commands are still on their way to the other replicas.
  *
  * <p>Each event returns the effects to carry out, in order. One thread at a time.
  */
@@ -45,10 +45,16 @@ final class CommandCoordination {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(64);
 
-    /** No further command is begun after so many bytes of replies, and a call takes none after so many bytes. */
+    /**
+     * No further command is begun once the replies have this many bytes. A call also takes no further command once its
+     * commands have this many bytes.
+     */
     static final long CALL_BYTES = 1 << 20;
 
-    /** No further command is begun after this part of the time, so that each command has nearly all of the time. */
+    /**
+     * Commands are begun only in the first tenth of the time until the deadline, so that each command has nearly all of
+     * that time.
+     */
     private static final int BEGINNING_PARTS = 10;
 
     private static final String NO_ANSWER = "no answer";
@@ -67,7 +73,10 @@ final class CommandCoordination {
      */
     private final List<Result<Executed>> results;
 
-    /** The keys of too long commands. Such a command runs again in steps, which later commands must not overtake. */
+    /**
+     * The keys of commands that a replica has refused as too long. Each of those commands will run again in steps, and
+     * later commands on its key must not overtake it.
+     */
     private final List<Key> keysOfLong = new ArrayList<>(0);
 
     private final long heldUntilNanos;
@@ -101,7 +110,7 @@ final class CommandCoordination {
         return what + " key " + KeyText.of(request.key());
     }
 
-    /** The operation has come in, or a pause is over. */
+    /** Goes on when the operation has arrived, or when a pause is over. */
     List<CommandEffect> proceed(CommandTargets newest, long nowNanos) {
         targets = newest;
         return step(new ArrayList<>(1), nowNanos);
@@ -122,7 +131,8 @@ final class CommandCoordination {
                             ? pause()
                             : execute(knowing, 1, false));
         }
-        // An attempt whose answer this node has lost never reached a quorum. An earlier attempt of the client may have.
+        // A quorum cannot have an attempt of this coordinator whose answer was lost. It can have an earlier attempt of
+        // a client that retries, so only then must enough replicas answer.
         if (earlier == NotFound.UNANSWERED && sequence.operation().isRetry()) {
             trouble = "too few replicas have answered whether they have an earlier attempt";
             return List.of(pause());
@@ -141,7 +151,7 @@ final class CommandCoordination {
         return step(new ArrayList<>(1), nowNanos);
     }
 
-    /** A call has ended. Changes that come after the answer are still sent to the other replicas. */
+    /** A call has ended. Its changes are sent to the other replicas even if the operation has been answered already. */
     List<CommandEffect> executed(CommandEffect.Execute call, Outcome<List<Execution>> outcome, long nowNanos) {
         List<CommandEffect> effects = new ArrayList<>(2);
         sent = 0;
@@ -170,14 +180,20 @@ final class CommandCoordination {
         return then == CommandRoute.Next.AFTER_PAUSE && !beginsNoMore ? List.of(pause()) : step(effects, nowNanos);
     }
 
-    /** The delta of a command has reached its level at so many replicas, or has failed to. */
+    /**
+     * The sending of a command's delta has ended. {@code copies} is the number of replicas that have confirmed it, or
+     * the failure.
+     */
     List<CommandEffect> spread(CommandEffect.Spread ended, Result<Integer> copies) {
         spreading--;
         results.set(ended.index(), copies.map(count -> executed(ended.execution(), count)));
         return answerIfComplete(new ArrayList<>(0));
     }
 
-    /** Deltas that were sent together have reached their level at so many replicas, or have failed to. */
+    /**
+     * The sending of several deltas in one call has ended. {@code copies} is the number of replicas that have confirmed
+     * them, or the failure.
+     */
     List<CommandEffect> spread(CommandEffect.SpreadAll ended, Result<Integer> copies) {
         List<CommandEffect> effects = new ArrayList<>(1);
         ended.changes().forEach(change -> effects.addAll(spread(change, copies)));
@@ -194,7 +210,7 @@ final class CommandCoordination {
         }
     }
 
-    /** The next command fails, and none follows. */
+    /** Fails the next command, and begins no further one. */
     private List<CommandEffect> stop(Function<String, Failure> failure) {
         if (!beginsNoMore) {
             fail(failure.apply(subjectOfNext()), 0);
@@ -216,7 +232,10 @@ final class CommandCoordination {
         return stop(failure);
     }
 
-    /** Whether the commands of the call that is under way at a silent replica could run at another one. */
+    /**
+     * Whether the commands of the call that is under way could run at another replica than the silent one, which has
+     * stopped answering heartbeats.
+     */
     boolean canDoWithout(NodeId silent) {
         int from = results.size();
         return !beginsNoMore
@@ -253,7 +272,10 @@ final class CommandCoordination {
                                 || nowNanos - beginsUntilNanos > 0));
     }
 
-    /** Returns null if there is nothing to wait for, and the next step follows at once. */
+    /**
+     * Begins the next command, and returns the effect to wait for. Null if there is nothing to wait for, so that the
+     * caller goes on at once.
+     */
     private @Nullable CommandEffect beginNext(long nowNanos) {
         KeyRequest command = commands.get(results.size());
         if (followsLong(command)) {
@@ -298,7 +320,10 @@ final class CommandCoordination {
         return !keysOfLong.isEmpty() && !(command instanceof LatchRequest) && keysOfLong.contains(command.key());
     }
 
-    /** A command that may have run in a call without an answer must not be run again under another id. */
+    /**
+     * Postpones the next command, so that the caller sends it again after the long command on its key. If it may have
+     * run in a call without an answer, it fails instead, because it must not run again under another id.
+     */
     private void postponeNext() {
         if (route.doubtful() > 0) {
             fail(
@@ -320,7 +345,10 @@ final class CommandCoordination {
         return fit != null ? fit : targets.preferred(partition, mayRun);
     }
 
-    /** Atomic writes cannot move on to another replica, but their program can run again there. */
+    /**
+     * Whether the program should begin again at another replica. Its atomic writes cannot move there, but the whole
+     * program can run again.
+     */
     private boolean isBetterBegunElsewhere(PartitionId partition) {
         StagedWrites staged = sequence.operation().staged();
         NodeId origin = staged == null ? null : staged.onlyOrigin();
@@ -335,7 +363,10 @@ final class CommandCoordination {
                 || (staged == null ? command.isRepeatable() : staged.mayRepeat(command));
     }
 
-    /** A transaction stays with the replica that has its staged changes of a key, so that it reads its own writes. */
+    /**
+     * The replica that must run a command because it has the transaction's staged changes; null if any replica may.
+     * This lets a transaction read its own writes.
+     */
     private @Nullable NodeId originOf(KeyRequest command) {
         StagedWrites staged = sequence.operation().staged();
         return staged == null ? null : staged.isAtomic() ? staged.onlyOrigin() : staged.originOf(command.key());
@@ -392,7 +423,10 @@ final class CommandCoordination {
                 && !needsCatchUp(partition, node, command);
     }
 
-    /** @param hasAsked whether the call is one retry, of which a quorum knows no earlier attempt */
+    /**
+     * @param hasAsked whether the call retries a single command, and a quorum has answered that it knows no earlier
+     *     attempt
+     */
     private CommandEffect execute(NodeId node, int count, boolean hasAsked) {
         sent = count;
         Mode mode = new Mode(retriesAt(node), sequence.durability())
@@ -474,7 +508,10 @@ final class CommandCoordination {
         return new Executed(execution.reply(), execution.effect(), copies, execution.delta());
     }
 
-    /** Fails the next command, and all commands that may have run with it. A write that may have run is unknown. */
+    /**
+     * Fails the next command, and all commands that may have run with it. A write that may have run gets an unknown
+     * outcome.
+     */
     private void fail(Failure failure, int applied) {
         int open = Math.max(applied, Math.max(sent, route.doubtful()));
         for (int left = Math.max(1, open); left > 0; left--) {

@@ -13,14 +13,14 @@ import java.util.List;
 /** An effect of a {@link CommandCoordination}. Commands are named by their index in its operation. */
 sealed interface CommandEffect {
 
-    /** Have a replica run so many consecutive requests. */
+    /** Have a replica run {@code count} consecutive requests, beginning at the index {@code from}. */
     record Execute(NodeId node, int from, int count, Requests.Execute.Mode mode)
             implements CommandEffect, RunningCoordination.Call {}
 
     /**
      * Read the key at a quorum, and send what is found to the replica.
      *
-     * @param requestId of a command whose earlier attempts are to be looked for; else empty
+     * @param requestId the id of a command whose earlier attempts are to be looked for; else empty
      */
     record CatchUp(NodeId node, Key key, String requestId) implements CommandEffect, RunningCoordination.Call {}
 
@@ -39,6 +39,6 @@ sealed interface CommandEffect {
     /** Keep a change that is not durable yet for the commit of its transaction. */
     record Stage(StagedWrites.Write write) implements CommandEffect {}
 
-    /** Answer with the results of the first commands. */
+    /** Answer with the results so far. The commands without a result have not begun. */
     record Answer(List<Result<Executed>> results) implements CommandEffect, RunningCoordination.Reply {}
 }

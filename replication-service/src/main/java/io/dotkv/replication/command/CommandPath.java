@@ -28,14 +28,14 @@ sealed interface CommandPath {
     /**
      * Several shards side by side, by a {@link SplitPipeline}.
      *
-     * @param shards where each of the first commands runs
+     * @param shards the shard of each command that takes part. Commands behind those are not begun
      */
     record Split(List<TopologyTargets.Shard> shards) implements CommandPath {}
 
-    /** Requests that wait for their latches, replica by replica in an order that all nodes share. */
+    /** Latch requests that may wait. They go to one replica after the other, in an order that all nodes share. */
     record LatchesInOrder() implements CommandPath {}
 
-    /** Requests on latches that never wait, at all their replicas side by side. */
+    /** Latch requests that never wait. They go to all their replicas at the same time. */
     record LatchesSideBySide() implements CommandPath {}
 
     /** How the changes that one call has made reach the other replicas. */
@@ -44,7 +44,7 @@ sealed interface CommandPath {
         AT_COMMIT,
         /** The changes are sent nowhere, because the cluster has one node. */
         NONE,
-        /** An {@link EarlySpread} sends the only change while the own replica makes it durable. */
+        /** An {@link EarlySpread} sends the only change while this node's replica makes it durable. */
         EARLY,
         /** Each replica gets all changes in one call, once they are durable. */
         PACKED,
@@ -52,7 +52,10 @@ sealed interface CommandPath {
         EACH
     }
 
-    /** @param maySkipAdmission whether the operation is of a program that is admitted, and has no stray latches */
+    /**
+     * @param maySkipAdmission whether the operation belongs to a program that has passed admission control, and has no
+     *     {@link StrayLatches}
+     */
     static CommandPath of(RunCommands operation, TopologyTargets targets, boolean maySkipAdmission) {
         List<? extends KeyRequest> requests = operation.requests();
         if (maySkipAdmission && isDirect(operation, targets)) {
@@ -67,14 +70,17 @@ sealed interface CommandPath {
         } else if (targets.hasHome() || targets.isSingleShard() || operation.mayBeRetry()) {
             return new Sequence(1);
         }
-        // The latches of a split cost a round trip, which two commands do not win back.
+        // A split must first acquire latches, which costs a round trip. That does not pay for two commands.
         List<TopologyTargets.Shard> shards = CommandSplit.placesOfFirst(requests, targets::shardOf);
         return shards.size() > 2 && !shards.stream().allMatch(shards.getFirst()::equals)
                 ? new Split(shards)
                 : new Sequence(1);
     }
 
-    /** Whether the requests stage atomic writes or keep latches, and the own storage can run them at once. */
+    /**
+     * Whether the requests stage atomic writes, or renew or release latches, and this node's storage can run them at
+     * once.
+     */
     private static boolean isDirect(RunCommands operation, TopologyTargets targets) {
         List<ReplicaClient> order = targets.topology().homeOrder(operation.level());
         if (order.isEmpty()
@@ -101,8 +107,8 @@ sealed interface CommandPath {
     }
 
     /**
-     * Chooses the delivery for one call. The changes of a pipeline are never sent early. They wait for the own disk, so
-     * that a crash leaves no later command without an earlier one.
+     * Chooses the delivery for one call. The changes of a pipeline are never sent early. They wait until their replica
+     * has made them durable, so that a crash leaves no later command without an earlier one.
      */
     static Delivery deliveryOf(CommandSequence sequence, CommandEffect.Execute call, CommandTargets targets) {
         RunCommands operation = sequence.operation();

@@ -26,8 +26,8 @@ import java.util.concurrent.CompletionStage;
 public final class CommandRequests {
 
     /**
-     * The key of the latch for {@link LatchRequest.Target#COMMON}. A client's key of this name would only share the
-     * latch.
+     * The key of the latch for {@link LatchRequest.Target#COMMON}. If a client uses a key of this name, the only effect
+     * is that the key shares this latch.
      */
     private static final Key COMMON = Key.of("\0common latch");
 
@@ -63,7 +63,7 @@ public final class CommandRequests {
         RunCommands operation = asked.with(requests, asked.id(), asked.holder());
         Topology topology = port.topology().get();
         if (topology == null) {
-            // The admission says that there is no cluster yet.
+            // The runner refuses the commands, with the error that there is no cluster yet.
             return runner.run(new CommandSequence(operation, 1));
         }
         TopologyTargets targets = new TopologyTargets(topology, operation.level(), lag);
@@ -80,7 +80,7 @@ public final class CommandRequests {
         };
     }
 
-    /** An entry for commands that pass another admission, such as evictions. */
+    /** A copy that uses other ports, for commands with their own admission control, such as evictions. */
     public CommandRequests through(RequestPorts other) {
         return new CommandRequests(other, lag);
     }
@@ -117,7 +117,10 @@ public final class CommandRequests {
                                         targets.partitionOf(write.command().key()), write.origin())));
     }
 
-    /** Replaces the key, for which the client's roles were checked, by the name of the latch, which a replica needs. */
+    /**
+     * Replaces the key of a request by the name of its latch. The key was needed to check the client's roles, but a
+     * replica needs the name of the latch.
+     */
     private static LatchRequest resolved(LatchRequest request) {
         Key key = switch (request.target()) {
             case KEY -> request.key();

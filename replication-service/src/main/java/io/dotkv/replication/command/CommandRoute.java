@@ -10,10 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the replica that runs the next command of an operation. All coordinators choose the same replica while they
- * agree on who is reachable, and so commands on one key run one after the other. Nothing else depends on that.
+ * agree on who is reachable, and so commands on one key run one after the other. Nothing but that order depends on
+ * their agreement.
  *
- * <p>The route passes a replica over only if the replica is gone, is silent or cannot serve, never because it is slow.
- * One thread at a time.
+ * <p>The route passes a replica over only if the replica is gone, does not answer heartbeats or cannot serve, never
+ * because it is slow. One thread at a time.
  */
 final class CommandRoute {
 
@@ -31,12 +32,17 @@ final class CommandRoute {
     private int doubtful;
     private @Nullable NodeId knowsExpiry;
 
-    /** Whether a replica is not passed over, and cannot apply the command a second time without remedy. */
+    /**
+     * Whether the next command may run at a replica. The replica must not have been passed over. If the command may
+     * already have run at another replica, it must also be safe to repeat.
+     */
     boolean mayRunAt(NodeId node, BooleanSupplier isRepeatable) {
         return !passed.contains(node) && (doubtful == 0 || node.equals(doubted) || isRepeatable.getAsBoolean());
     }
 
-    /** Whether a replica is to run commands although it may lack elements: no other has done better. */
+    /**
+     * Whether a replica is to run commands although it may lack elements, because all replicas were passed over once.
+     */
     boolean acceptsLag() {
         return acceptsLag;
     }
@@ -60,7 +66,7 @@ final class CommandRoute {
         knowsExpiry = node;
     }
 
-    /** So many commands have run. The next command may use every replica again. */
+    /** Notes that this number of commands have run. The next command may use every replica again. */
     void ran(int commands) {
         doubtful = Math.max(0, doubtful - commands);
         passed.clear();

@@ -10,7 +10,7 @@ import java.util.List;
  * Commands that run one after the other.
  *
  * @param required how many of the first commands are attempted even after a failure, or with large or slow replies.
- *     Later commands of the same pipeline may have run elsewhere
+ *     They are needed because later commands of the same pipeline may have run at other shards
  * @param confirmed if the commands confirm staged changes, the change for each; otherwise empty
  */
 record CommandSequence(RunCommands operation, int required, List<StagedWrites.Write> confirmed) {
@@ -39,8 +39,8 @@ record CommandSequence(RunCommands operation, int required, List<StagedWrites.Wr
     }
 
     /**
-     * Whether the sequence keeps or finishes what a program has begun. A refusal would cost the program its latches or
-     * its changes.
+     * Whether the sequence continues or finishes what a program has begun. A refusal would cost the program its latches
+     * or its changes.
      */
     boolean isFollowUp() {
         return !confirmed.isEmpty() || operation.isFollowUp();

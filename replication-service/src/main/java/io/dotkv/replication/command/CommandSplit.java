@@ -14,12 +14,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides a list into shares, one for each place (a shard or node) that serves some of its items, and puts the results
- * back into the order of the list. Immutable.
+ * Divides a list into sublists, here called <i>shares</i>: one for each shard or node (its <i>place</i>) that serves
+ * some of the items. It also puts the results back into the order of the list. Immutable.
  */
 final class CommandSplit {
 
-    /** The replies before a write cannot be dropped and fetched again, so their number bounds the memory of a split. */
+    /**
+     * The most replies with data that may come before a write in one split. Once the write has run, those commands
+     * cannot be run again, so their replies must all stay in memory.
+     */
     private static final int MAX_KEPT_REPLIES = 32;
 
     private final int size;
@@ -36,7 +39,8 @@ final class CommandSplit {
     }
 
     /**
-     * The places of as many of the first commands as may run side by side.
+     * The place of each command, from the start of the list up to the first command that cannot run side by side with
+     * those before it.
      *
      * @param placeOf gives null for a command that has to wait for something
      */
@@ -76,15 +80,16 @@ final class CommandSplit {
         return share;
     }
 
-    /** How many items of a share are among so many first items of the list. */
+    /** How many items of the share with this number have an index below {@code first} in the whole list. */
     int countAmongFirst(int number, int first) {
         int found = Collections.binarySearch(shares.get(number), first);
         return found < 0 ? -found - 1 : found;
     }
 
     /**
-     * The results of the first items. A required item that its share has not begun fails as the share did. Behind the
-     * required items, the results end at the first that is missing.
+     * Puts the results of the shares into the order of the list. Each of the first {@code required} items gets a
+     * result: if its share has not begun it, it fails as not applied. Behind those items, the list ends at the first
+     * item without a result.
      */
     <T> List<Result<T>> join(List<Result<List<Result<T>>>> ofShares, int required) {
         List<@Nullable Result<T>> placed = new ArrayList<>(Collections.nCopies(size, null));

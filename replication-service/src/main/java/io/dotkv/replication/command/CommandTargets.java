@@ -15,7 +15,7 @@ interface CommandTargets {
 
     /**
      * The first reachable replica that passes the test, in the order that all nodes share; null if there is none.
-     * Silent replicas come last.
+     * Replicas that have stopped answering heartbeats come last.
      */
     @Nullable
     NodeId preferred(PartitionId partition, Predicate<NodeId> test);
@@ -39,7 +39,7 @@ interface CommandTargets {
     /** Whether the commands need only see the writes of their own region. */
     boolean isLocal();
 
-    /** Whether a replica is not silent, and has not just failed to run a program to its end. */
+    /** Whether a replica answers heartbeats, and has not just failed to run a program to its end. */
     boolean takesPrograms(NodeId node);
 
     /** Whether all partitions have the same replicas, which can take the changes of several keys in one call. */

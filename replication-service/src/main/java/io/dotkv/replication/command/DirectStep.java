@@ -22,9 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A step of a program that runs in the process of its home. The program was admitted when it acquired its latches, and
- * a step that has nothing to wait for needs no coordination: it is one call to the own storage. After a refusal nothing
- * has run, and a {@link CommandCoordination} takes over.
+ * A step of a program that runs in the process of its home. The program passed admission control when it acquired its
+ * latches, and a step that has nothing to wait for needs no coordination: it is one call to this node's storage. After
+ * a refusal nothing has run, and a {@link CommandCoordination} takes over.
  */
 final class DirectStep extends Timers.Alarm {
     private final RunCommands operation;
@@ -72,7 +72,7 @@ final class DirectStep extends Timers.Alarm {
         }
     }
 
-    /** Returns false if the step has ended before. */
+    /** Marks the step as ended, and stops its timer. Returns false if the step had ended before. */
     private synchronized boolean end() {
         boolean isFirst = !hasEnded;
         hasEnded = true;

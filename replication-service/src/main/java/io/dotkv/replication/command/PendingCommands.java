@@ -38,7 +38,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The shell of one {@link CommandCoordination}. */
+/** Drives one {@link CommandCoordination}: passes events to it, and carries out the effects that it returns. */
 final class PendingCommands extends RunningCoordination<CommandEffect> {
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -50,7 +50,10 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     private final long sizeBytes;
     private final CompletableFuture<Result<List<Result<Executed>>>> result = new CompletableFuture<>();
 
-    /** Changes only after a pause, so a delta is sent under the topology of the call that made it. */
+    /**
+     * The replicas under the present topology. The field changes only after a pause, so a delta is sent under the
+     * topology of the call that made it.
+     */
     private volatile TopologyTargets targets;
 
     private volatile @Nullable EarlySpread early;
@@ -59,7 +62,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
 
     private final AtomicReference<@Nullable Awaited> awaited = new AtomicReference<>();
 
-    /** The call that is under way, and the event that ends it if its replica falls silent. */
+    /** The call that is under way, and the event that ends it if its replica stops answering heartbeats. */
     private record Awaited(ReplicaClient replica, long sentNanos, Supplier<List<CommandEffect>> onSilence) {}
 
     private PendingCommands(
@@ -233,14 +236,20 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                 });
     }
 
-    /** Required commands go on beyond the usual size of replies, as long as the node has room. */
+    /**
+     * Reserves memory for replies beyond the usual size, which the required commands of a sequence may exceed. Returns
+     * false if the node has no room.
+     */
     private synchronized boolean holdReplies() {
         long moreBytes = Math.max(0, coordination.replyBytes() - countedBytes);
         countedBytes += moreBytes;
         return moreBytes == 0 || hold(moreBytes);
     }
 
-    /** Two kinds of requests are answered with the number of shards, by which later pipelines are split. */
+    /**
+     * Notes how many shards a replica has, by which later pipelines are split. The replies to {@code TRY_ACQUIRE} and
+     * to a {@link ConfirmRequest} tell that number.
+     */
     private static void noteShards(ReplicaClient replica, KeyRequest first, Outcome<List<Execution>> outcome) {
         if ((LatchRequest.is(LatchRequest.Action.TRY_ACQUIRE, first) || first instanceof ConfirmRequest)
                 && outcome instanceof Outcome.Done<List<Execution>>(List<Execution> executions)

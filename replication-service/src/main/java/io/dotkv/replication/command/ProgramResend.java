@@ -19,11 +19,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Sends the programs again that the own storage has committed, and whose coordinators have not brought them to a second
- * replica: after a restart, a cut, or the end of a coordinator. Until then the storage holds their rows back.
+ * Sends the writes of atomic programs that this node's storage has committed, but that their coordinators have not
+ * brought to a second replica. That happens after a restart, a cut, or the end of a coordinator. The storage holds the
+ * changed rows back until a second replica has them.
  *
- * <p>A program is released without a second replica if there is none that could take all of it, or if a replica refuses
- * it for good. Pulls then spread it by partition.
+ * <p>The rows are released without a second replica if no replica could take all writes of the program, or if a replica
+ * refuses them for good. Pulls then spread the writes partition by partition.
  *
  * <p>One thread calls {@link #tick}. Answers come on any thread.
  */

@@ -21,15 +21,15 @@ import java.util.stream.Collectors;
 
 /**
  * Runs the commands of a pipeline at several shards side by side, so that other clients still see them take effect in
- * order. The pipeline first latches their keys. Then each shard runs its share and releases the keys. Whoever has seen
- * a later command therefore waits for the latch of an earlier one.
+ * order. The pipeline first latches their keys. Then each shard runs its part of the commands and releases their keys.
+ * Whoever has seen a later command therefore waits for the latch of an earlier one.
  *
  * <p>The pipeline never waits for a latch while it holds another, so it takes part in no deadlock. It runs only the
- * commands before the first key that was not free.
+ * commands that come before the first key whose latch was not free.
  */
 final class SplitPipeline {
 
-    /** Latches that have taken longer than this could end before the commands arrive. */
+    /** If acquiring the latches has taken longer than this, they could expire before the commands arrive. */
     private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(RunCommands.LATCH_MILLIS) / 2;
 
     private final RunCommands operation;
@@ -38,7 +38,9 @@ final class SplitPipeline {
     private final Clock clock;
     private final long holder;
 
-    /** @param shards where each of the first commands runs */
+    /**
+     * @param shards the shard of each command that may run side by side; these are the first commands of the pipeline
+     */
     SplitPipeline(RunCommands operation, List<TopologyTargets.Shard> shards, SequenceRunner runner, Clock clock) {
         this.operation = operation;
         this.shards = shards;
@@ -47,7 +49,9 @@ final class SplitPipeline {
         this.holder = ownsLatches() ? operation.id().high() | 1 : operation.holder();
     }
 
-    /** False within a transaction, because the transaction keeps the latches until it ends. */
+    /**
+     * Whether the pipeline releases the latches itself. A transaction around it keeps them until the transaction ends.
+     */
     private boolean ownsLatches() {
         return operation.holder() == 0;
     }
@@ -105,7 +109,7 @@ final class SplitPipeline {
         return count;
     }
 
-    /** A latch that its release does not reach ends with its lease. */
+    /** Releases latches without waiting for the answer. If a release is lost, the latch ends with its lease. */
     private void release(Predicate<Key> isMeant) {
         if (ownsLatches()) {
             var _ = onLatches(Action.RELEASE, isMeant);

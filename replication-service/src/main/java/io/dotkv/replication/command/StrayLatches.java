@@ -14,15 +14,16 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * The latches that this node's programs may have at another replica than the first replica of the key. That happens
- * while the first replica is away, or lacks elements of the key. A release goes to the first replica that takes it, and
- * would leave such a latch in the way of the next program until its lease ends.
+ * The latches that this node's programs may hold at a replica other than the key's first replica in the order of
+ * preference. Such stray latches arise while the first replica is away, or lacks elements of the key. A release goes
+ * only to the first replica that accepts the call. Without this record, a stray latch would block the next program
+ * until its lease ends.
  *
  * <p>Any thread.
  */
 final class StrayLatches {
 
-    /** The oldest latches are forgotten, and end with their leases. */
+    /** Beyond this number, the oldest latches are forgotten, and end with their leases. */
     private static final int MAX_LATCHES = 1_024;
 
     private record Held(long holder, Key key) {}
@@ -34,7 +35,10 @@ final class StrayLatches {
         return !places.isEmpty() && places.sequencedKeySet().stream().anyMatch(held -> held.holder == holder);
     }
 
-    /** Notes a call of a holder to a node. Returns the releases among its commands that other nodes need too. */
+    /**
+     * Notes that a holder has sent commands to a node. Returns the releases among the commands that must also go to
+     * other nodes, by node.
+     */
     synchronized SortedMap<NodeId, List<KeyRequest>> sent(
             long holder, List<? extends KeyRequest> commands, NodeId node, Function<Key, NodeId> firstOf) {
         SortedMap<NodeId, List<KeyRequest>> releases = new TreeMap<>();

@@ -14,7 +14,7 @@ import io.dotkv.replication.route.Topology;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The replicas of commands under one topology. Any thread. */
+/** Chooses the replicas at which commands run, under one topology. Any thread. */
 record TopologyTargets(Topology topology, Consistency level, LagCheck lag) implements CommandTargets {
 
     /** A shard of a storage. The commands for one shard go in one call, and share one sync. */
@@ -98,7 +98,10 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
         return isSingleNode() && topology.all().getFirst().shards() == 1;
     }
 
-    /** Where a command runs; null if it has to wait for replicas, or for its key to be updated. */
+    /**
+     * The shard at which a command runs. Null if too few replicas are reachable, or if the preferred replica may lag,
+     * so that the key has to be copied to it first.
+     */
     @Nullable
     Shard shardOf(KeyRequest command) {
         PartitionId partition = partitionOf(command.key());

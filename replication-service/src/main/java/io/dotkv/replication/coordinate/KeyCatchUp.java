@@ -15,9 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Prepares a write that is a retry, or whose replica may lag. It {@linkplain QuorumCopy copies the key from a quorum}
- * to the replica. The write then replaces what the client has written before, though the replica was away. The catch-up
- * also asks the replicas that have answered for an {@link EarlierAttempt} of the write.
+ * Prepares a write that is a retry, or whose replica may lag. The catch-up
+ * {@linkplain QuorumCopy copies the key from a quorum} to the replica. The write then replaces what the client has
+ * written before, even if the replica was away at that time. The catch-up also asks the replicas that have answered for
+ * an {@link EarlierAttempt} of the write.
  *
  * <p>Answers come on any thread.
  */
@@ -74,8 +75,10 @@ public final class KeyCatchUp {
     }
 
     /**
-     * @param preferred the node that is named if several have an attempt. It is asked also if it is not in the quorum,
-     *     because only the replica that has run a command has its reply
+     * Asks the replicas of a quorum for an earlier attempt.
+     *
+     * @param preferred the node to name if several nodes have an attempt. This node is asked even if it is not in the
+     *     quorum, because only the replica that has run a command has the command's reply
      */
     private CompletionStage<EarlierAttempt> ask(List<NodeId> quorum, NodeId preferred) {
         if (requestId.isEmpty()) {
@@ -94,7 +97,10 @@ public final class KeyCatchUp {
         return all;
     }
 
-    /** The read may have begun again under a newer layout, with nodes that this topology lacks. */
+    /**
+     * Asks one node, which is looked up in the newest topology. The quorum read may have begun again under a newer
+     * layout, with nodes that the topology of this catch-up lacks.
+     */
     private CompletionStage<EarlierAttempt> ask(NodeId node) {
         CompletableFuture<EarlierAttempt> answer = new CompletableFuture<>();
         Topology newest = Objects.requireNonNullElse(port.topology().get(), topology);

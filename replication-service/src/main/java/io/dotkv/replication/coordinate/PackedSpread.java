@@ -17,12 +17,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the writes of a program or a pipeline to their level, once they are durable at the replica that made them.
- * Each replica of the home gets all writes in one call, and stores them in one batch.
+ * Sends the writes of a program or a pipeline to as many replicas as their level needs, once the writes are durable at
+ * the replica that made them. If there is a home, the same nodes hold all partitions. Each of these <i>replicas of the
+ * home</i> gets all writes packed in one call, and stores them in one batch.
  *
  * <p>A partition can have further replicas: in other regions, or because it moves. Such replicas get the writes one by
- * one, after the replicas of the home have confirmed. So do all replicas if there is no home, or one call would be too
- * large.
+ * one, after the replicas of the home have confirmed. If there is no home, or one call would be too large, all replicas
+ * get the writes one by one.
  *
  * @param subject names the writes in messages
  * @param owner the admitted request, which watches the deadline
@@ -36,8 +37,8 @@ public record PackedSpread(
     private static final long MAX_PACKED_BYTES = 2 * StagedWrites.MAX_ATOMIC_BYTES;
 
     /**
-     * The level that the one call to each replica of the home must reach. A quorum of the own zone is not counted here,
-     * but later for each single write.
+     * The level that the one call to each replica of the home must reach. Without regions, {@code LOCAL_QUORUM} means a
+     * quorum of the own zone, which is counted later, for each single write.
      */
     static Consistency levelAtHome(Topology topology, Consistency level) {
         return isOfZone(topology, level) ? Consistency.ONE : level.in(topology.hasRegions());

@@ -22,8 +22,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shell of one {@link DeltaSpread}, which begins the next round if one is needed. It is part of an admitted
- * request, and that request watches the deadline.
+ * Carries out the calls that one {@link DeltaSpread} decides on, to send a delta to the replicas. That is one round,
+ * and this class begins the next round if one is needed. The spread is part of an admitted request, which watches the
+ * deadline.
  */
 public final class PendingSpread extends RunningCoordination<SpreadEffect> {
 
@@ -36,7 +37,7 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
     /** Is told the result, and the spread that ran the last round. */
     private final BiConsumer<Result<Copies>, PendingSpread> onEnd;
 
-    /** Replicas take the delta until then, even if the client has less time. */
+    /** The deadline of the calls to replicas. It can be later than the deadline of the client. */
     private final long untilNanos;
 
     /** Completes when the round has ended; null if all replicas are in this region. */
@@ -79,7 +80,10 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         this(request, targetsOf(request, topology), owner, onEnd);
     }
 
-    /** A spread of packed writes, under a topology with a home. It gives up when there is no home any more. */
+    /**
+     * Creates a spread that sends several writes in one call, under a topology with a home. The spread gives up when
+     * there is no home any more.
+     */
     static PendingSpread ofPacked(
             SpreadRequest request,
             Topology topology,
@@ -104,7 +108,10 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         return spread.progress();
     }
 
-    /** Begins for one of the writes that a packed round has brought to the replicas of the home. */
+    /**
+     * Begins to send one write to its remaining replicas, after the given round has sent it, packed with other writes,
+     * to the nodes in the {@link Topology#homeOrder}.
+     */
     void startAfter(PendingSpread packed) {
         DeltaSpread.Progress progress = packed.progress();
         decide(() -> spread.resume(progress, packed.targets.candidates().nodes()));
@@ -115,7 +122,10 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         decide(() -> spread.start(origin, reachable));
     }
 
-    /** Begins while the origin makes the delta durable. {@link #originAnswered} is due once. */
+    /**
+     * Begins the spread while the origin is still making the delta durable. The caller must call
+     * {@link #originAnswered} once.
+     */
     public void startStaged(NodeId origin) {
         opened();
         start(indexOf(origin), targets.candidates().reachable());
@@ -149,7 +159,7 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         return spread.waitsForFar();
     }
 
-    /** Ends with what is known by now. */
+    /** Ends this round and all later rounds with the confirmations that have arrived so far. */
     void giveUp() {
         for (PendingSpread round = this; round != null; round = round.next) {
             round.isGivenUp = true;

@@ -25,8 +25,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks the other storages how full they are, and how large the caches are in the partitions in which they choose
- * victims. Called on the scheduler; answers come on any thread.
+ * Asks the other storages how full they are, and how large the caches are in the partitions in which those storages
+ * choose keys to evict. A cache is a database with a memory limit. Called on the scheduler; answers come on any thread.
  */
 final class CacheSurvey {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -46,17 +46,17 @@ final class CacheSurvey {
         this.askedNanos = nowNanos;
     }
 
-    /** The own storage has had work. Any thread. */
+    /** Notes that the own storage has measured or evicted, so that the next survey comes sooner. Any thread. */
     void busy() {
         wasBusy = true;
     }
 
-    /** There are no limits any more, so the sizes will not be kept up to date. */
+    /** Drops the last answers. No database has a limit any more, so the sizes would become outdated. */
     void forget() {
         answers = Collections.emptySortedMap();
     }
 
-    /** Asks again if that is due, and makes the request for the own storage from the last answers. */
+    /** Begins a new survey if one is due, and makes the request for the own storage from the last answers. */
     Requests.ChooseVictims request(Topology topology, List<CacheRule> rules, long nowNanos) {
         SortedMap<PartitionId, ReplicaClient> choosers = CacheRules.choosers(topology);
         SortedSet<PartitionId> own =
@@ -70,7 +70,10 @@ final class CacheSurvey {
                 rules, own, fullness, topology.partitioning().partitions(), sizesBeside(own, known));
     }
 
-    /** If each node minded only its own room, the fullest would evict all of its keys, and the others nothing. */
+    /**
+     * Asks the storages that choose keys to evict, and all that hold the own partitions. If each node looked only at
+     * its own fullness, the fullest node would evict all of its keys, and the other nodes none.
+     */
     private void ask(Topology topology, Set<PartitionId> own, Map<PartitionId, ReplicaClient> choosers) {
         List<ReplicaClient> holders = own.stream()
                 .flatMap(partition -> topology.ranked(partition, Consistency.DEFAULT).stream())
@@ -93,7 +96,10 @@ final class CacheSurvey {
                 });
     }
 
-    /** A storage that has not answered in time still has its keys. */
+    /**
+     * Merges fresh answers with the earlier ones. A storage that has not answered in time still has its keys, so its
+     * earlier answer stays.
+     */
     private SortedMap<NodeId, StorageFullness> newest(Set<ReplicaClient> asked, Map<NodeId, StorageFullness> fresh) {
         SortedMap<NodeId, StorageFullness> newest = new TreeMap<>(answers);
         newest.putAll(fresh);
@@ -105,7 +111,10 @@ final class CacheSurvey {
         return newest;
     }
 
-    /** One size for each storage and database. While a partition changes hands, two storages can report it. */
+    /**
+     * The sizes of the caches outside the own partitions, one for each storage and database. Each partition counts
+     * once, although two storages can report it while the choice of its victims passes from one to the other.
+     */
     private static List<CacheSize> sizesBeside(Set<PartitionId> own, Map<NodeId, StorageFullness> known) {
         Set<PartitionId> counted = new TreeSet<>(own);
         List<CacheSize> sizes = new ArrayList<>();

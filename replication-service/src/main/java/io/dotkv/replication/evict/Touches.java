@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells the preferred replicas of reads that were no commands, and so may have passed them by. Reads are dropped while
- * a batch is full. Any thread.
+ * Sends {@code TOUCH} for keys that were read without a command, so that eviction knows of their use. Such a read may
+ * not have asked the preferred replica, which tracks the uses. While a batch is full, further keys are dropped. Any
+ * thread.
  */
 final class Touches {
     private static final Verb TOUCH = Verbs.named("touch");

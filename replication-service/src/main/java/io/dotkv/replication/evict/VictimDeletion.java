@@ -21,11 +21,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Deletes the victims that the own storage has chosen.
+ * Deletes the victims: the keys that the own storage has chosen for eviction.
  *
  * <p>A delete removes only what its replica has seen. An older value that the replica has missed would outlive the
- * eviction, and be read again. So a victim is first read at a quorum, and is spared unless that shows the same version.
- * The read also repairs the replica, and a later round can take the key. One page at a time.
+ * eviction, and be read again. So a victim is first read at a quorum, and is spared unless the read shows the version
+ * that was chosen. The read also repairs the replica, so a later round can evict the key. One page of victims is
+ * deleted at a time.
  */
 final class VictimDeletion {
     private static final long READ_NANOS = TimeUnit.SECONDS.toNanos(2);

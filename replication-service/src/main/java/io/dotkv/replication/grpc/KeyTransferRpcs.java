@@ -55,7 +55,10 @@ record KeyTransferRpcs(RequestIds requestIds) {
         return new Decoded<>(check.passed(run), all -> all.flatMap(KeyTransferRpcs::replaced), true, id);
     }
 
-    /** @param standIn for the keys of an invalid request, so that its role is checked as for a valid request */
+    /**
+     * @param standIn is decoded in place of the keys of an invalid request, so that the caller's role is checked as for
+     *     a valid request
+     */
     private static <Q> List<Command> commands(
             List<Q> keys, Q standIn, RequestCheck check, Function<Q, Command> decode) {
         if (keys.isEmpty() || keys.size() > RunCommands.MAX_COMMANDS) {
@@ -103,7 +106,10 @@ record KeyTransferRpcs(RequestIds requestIds) {
         return Bytes.utf8(kind.name());
     }
 
-    /** If one outcome is unknown, so is that of the call, so that the client repeats the call under its id. */
+    /**
+     * If the outcome for one key is unknown, the outcome of the whole call is unknown, so that the client repeats the
+     * call with the same request id.
+     */
     private static Result<ReplaceKeysResponse> replaced(List<Result<Executed>> results) {
         ReplaceKeysResponse.Builder response = ReplaceKeysResponse.newBuilder();
         for (Result<Executed> result : results) {

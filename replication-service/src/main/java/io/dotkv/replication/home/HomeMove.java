@@ -17,8 +17,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * One attempt of this node to become the home. It drains the storage of the present home, waits until the own storage
- * has all events of that storage, and then proposes the next layout. So the new home misses no command of the old home.
+ * One attempt of this node to become the home. The node drains the storage of the present home, waits until its own
+ * storage has all events of the drained one, and then proposes the next layout. So the new home misses no command of
+ * the old home.
  *
  * <p>Commands wait meanwhile. If a step fails or takes too long, the drain ends with its lease.
  */
@@ -43,10 +44,11 @@ final class HomeMove {
     }
 
     /**
-     * Takes the home over from the replica that runs the commands now. The answer is whether that was agreed.
+     * Takes the home over from the replica that runs the commands now. The answer is whether the cluster has agreed to
+     * the move.
      *
-     * @param isStillRight is asked when the register has shown a majority. That can be at the end of a cut, when the
-     *     reason for the move is gone
+     * @param isStillRight whether the move is still wanted. It is asked once a majority of the cluster register has
+     *     answered. That can be as late as the end of a cut, when the reason for the move is gone
      */
     CompletionStage<Boolean> takeFrom(ReplicaClient present, BooleanSupplier isStillRight) {
         return ifSo(
@@ -54,7 +56,10 @@ final class HomeMove {
                 () -> present.isOwn() ? propose() : handOver(present));
     }
 
-    /** False with regions: the register then spans them, and commands would wait for another region during a drain. */
+    /**
+     * Whether the cluster register can agree without another region. With regions, its acceptors are in several of
+     * them, and commands would wait for another region during a drain.
+     */
     boolean isLocal() {
         return !topology.hasRegions();
     }

@@ -18,16 +18,17 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The links of one replication layer to the other regions. It has no timer and sends nothing until regions are on.
+ * The links of one replication layer to the other regions. Until the cluster has regions, this class has no timer and
+ * sends nothing.
  *
- * <p>{@link #viewed} is for the scheduler of the layer, and the rest for any thread.
+ * <p>{@link #viewed} must be called on the scheduler of the layer. Any thread may call the other methods.
  */
 public final class RegionLinks implements LinkReceiver {
 
     private static final int TICKS_PER_BEAT = 4;
     private static final long TICK_NANOS = Heartbeats.INTERVAL_NANOS / TICKS_PER_BEAT;
 
-    /** A node that stops waits so long for the confirmations of its last deltas. */
+    /** How long a node that stops waits for the confirmations of its last deltas. */
     private static final long DRAIN_NANOS = 500_000_000;
 
     private static final long DRAIN_LOOK_NANOS = 20_000_000;
@@ -46,7 +47,7 @@ public final class RegionLinks implements LinkReceiver {
         this.onLacking = onLacking;
     }
 
-    /** The cluster has changed. Called before any request gets the topology. */
+    /** Takes a new view of the cluster. Called before any request gets the new topology. */
     public void viewed(ClusterView view, Topology topology) {
         Parts current = parts;
         if (current != null) {
@@ -117,7 +118,7 @@ public final class RegionLinks implements LinkReceiver {
     }
 
     /**
-     * Sends the delta of a write whose topology has regions. It never blocks, and never refuses.
+     * Sends the delta of a write whose topology has regions. This method never blocks, and never refuses.
      *
      * @param targets the far replicas that are to get the delta, a bit for each
      */
@@ -125,7 +126,9 @@ public final class RegionLinks implements LinkReceiver {
         Objects.requireNonNull(parts).sender.send(write, targets);
     }
 
-    /** A replica may lack a write of a region other than its own, and is to fetch it soon. */
+    /**
+     * Notes that a replica may lack a write from another region than its own, so that the replica is told to pull soon.
+     */
     public void unconfirmed(ReplicaClient replica) {
         Parts current = parts;
         if (current != null && replica.isReachable()) {
@@ -133,16 +136,16 @@ public final class RegionLinks implements LinkReceiver {
         }
     }
 
-    /** The lag from each region to each other that is to have replicas; none while regions are off. */
+    /** The lag from each region to each other region that is to have replicas; empty in a cluster without regions. */
     public List<RegionLag> lags() {
         Parts current = parts;
         return current == null ? List.of() : current.lags.lags();
     }
 
     /**
-     * A bound for the lag of the writes that the replicas of this node's local requests get from other regions; empty
-     * if none is known. A region that has no replicas counts only while it is heard, because its loss would lose
-     * nothing.
+     * An upper bound for the lag with which writes of other regions reach the replicas that serve this node's local
+     * requests; empty if no bound is known. A region without replicas counts only while its heartbeats arrive, because
+     * no data is lost with such a region.
      */
     public OptionalLong incomingLagNanos() {
         Parts current = parts;

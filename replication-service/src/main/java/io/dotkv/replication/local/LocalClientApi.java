@@ -30,8 +30,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The innermost client API. It hands each operation to the part of the layer that admits and coordinates it. It checks
- * no roles, and takes no batches: wrappers do that. Any thread.
+ * The innermost client API. It hands each operation to the part of the replication layer that admits and coordinates
+ * that operation. Wrappers around this class check roles and take batches apart. Any thread.
  */
 public final class LocalClientApi implements ClientApi {
 

@@ -68,12 +68,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The local replication layer. It coordinates requests over the storages of the cluster. It also assigns the own
- * storage and lets it pull from its peers what it misses.
+ * The local replication layer. It coordinates requests over the storages of the cluster. It also gives the own storage
+ * its assignment, and has that storage pull missing writes from its peers.
  *
- * <p>Requests run on the threads that bring them and their answers in; there is no thread of its own. What concerns the
- * cluster (views, assignments, pulls) runs on the scheduler, one thing at a time. Watches have a scheduler of their
- * own.
+ * <p>The layer has no threads for requests: a request runs on the threads that deliver it and the answers of the
+ * storages. Work on views, assignments and pulls runs on the scheduler, one task at a time. Watches have a scheduler of
+ * their own.
  */
 public final class LocalReplication implements Replication, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplication.class);
@@ -101,11 +101,11 @@ public final class LocalReplication implements Replication, AutoCloseable {
     /**
      * A layer that begins to work at once.
      *
-     * @param cluster who is there
+     * @param cluster tells which members the cluster has
      * @param own the storage of the member that the cluster layer speaks for, in this process or another; empty when
      *     this layer only coordinates
      * @param directory the storages of the other members
-     * @param prompt the way to their replication layers
+     * @param prompt asks the replication layers of other members to pull
      */
     @SuppressWarnings("this-escape")
     public LocalReplication(
@@ -144,7 +144,10 @@ public final class LocalReplication implements Replication, AutoCloseable {
         ports.scheduler().scheduleTick(this::look, LOOK_NANOS);
     }
 
-    /** A storage shows its format when its stream opens, and falls silent, without a change of the view. */
+    /**
+     * Checks periodically for changes that bring no new view: a storage tells its format when its stream opens, and a
+     * storage can fall silent.
+     */
     private void look() {
         if (requests.admission().isClosed()) {
             return;
@@ -219,7 +222,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return new Backups(requests, strict);
     }
 
-    /** What this node evicts. */
+    /** The evictions of this node. */
     public Evictions evictions() {
         return evictor;
     }
@@ -267,12 +270,14 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return new ContentRead(read, requests, this::row).whole();
     }
 
-    /** Reads a page of everything under a key; the first for an empty token. */
+    /** Reads a page of everything under a key. An empty token asks for the first page. */
     public CompletionStage<Result<KeyContent>> contentPage(Operation.Read read, String token) {
         return new ContentRead(read, requests, this::row).page(token);
     }
 
-    /** Reads a row with its expired leaves, because a deadline is such a leaf. */
+    /**
+     * Reads a row with its expired leaves, because the expiry of a large collection is stored as a leaf that expires.
+     */
     private CompletionStage<Result<JoinedRow>> row(Operation.Read read) {
         evictor.used(read.key());
         return unusedRow(read);
@@ -286,7 +291,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return commands.run(operation);
     }
 
-    /** Brings the staged changes of commands to their level. */
+    /** Makes the staged changes of commands durable at as many replicas as their level needs. */
     public CompletionStage<Result<Integer>> commit(CommitCommands operation) {
         return commands.commit(operation);
     }
@@ -348,9 +353,9 @@ public final class LocalReplication implements Replication, AutoCloseable {
     }
 
     /**
-     * Whether the layer has to wait for members that are too old. Meanwhile it neither assigns its storage nor calls
-     * another storage, because those members would misread its rows. Once the layer works, the cluster layer stops any
-     * such node that comes, so the layer never waits again.
+     * Whether the layer has to wait for members that are too old. Meanwhile the layer neither assigns its storage nor
+     * calls another storage, because the old members would misread its rows. Once the layer works, the cluster layer
+     * stops any node that arrives and is too old, so the layer never waits again.
      */
     private boolean waitsForUpgrade(ClusterView view) {
         List<NodeId> tooOld = topology == null ? view.tooOld() : List.of();
@@ -382,7 +387,10 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return admin.streams();
     }
 
-    /** Whether there is a cluster, and a storage that can be asked. The own storage needs a replica that votes. */
+    /**
+     * Whether a cluster has formed, and a storage is reachable. The own storage counts only if it has a replica that
+     * votes.
+     */
     private boolean isReady() {
         Topology current = topology;
         return current != null

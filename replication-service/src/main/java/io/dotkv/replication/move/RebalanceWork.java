@@ -41,8 +41,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves partitions when members have joined, leave or have changed: the shell of {@link RebalanceDecision}. The live
- * member with the smallest number does the work. The progress is agreed on, so that any other member can go on.
+ * Moves partitions when members have joined, are leaving or have changed. {@link RebalanceDecision} decides the steps,
+ * and this class makes the calls. The live member with the smallest number does the work. The progress is in the agreed
+ * state, so that any other member can continue.
  *
  * <p>On the scheduler of the layer only.
  */
@@ -52,13 +53,16 @@ public final class RebalanceWork {
     private static final long PATIENCE_NANOS = 2_000_000_000;
     private static final long AWAY_MILLIS = 30_000;
 
-    /** Moves that make no step are logged so often. */
+    /** The interval of the log messages about moves that make no progress. */
     private static final long REPORT_NANOS = 60_000_000_000L;
 
     /** If partitions did not fit on a disk, their moves are tried again after this time. */
     private static final long FULL_NANOS = 60_000_000_000L;
 
-    /** Each step sends the whole layout to all members: the larger the layout, the more moves share one step. */
+    /**
+     * The pause between two steps is one {@code PAUSE_NANOS} for each this many partitions. Each step sends the whole
+     * layout to all members, so with a larger layout more moves should share one step.
+     */
     private static final int PARTITIONS_PER_PAUSE = 4_096;
 
     private final Cluster cluster;
@@ -79,7 +83,7 @@ public final class RebalanceWork {
     /** The dead members, each with the time since when this node has seen it dead. */
     private final Map<NodeId, Long> deadSinceNanos = new TreeMap<>();
 
-    /** A layout that fitted the members, so that nothing had to move. */
+    /** A state and a set of live members for which no move was planned, so that the plan need not be computed again. */
     private record Fitting(ClusterState state, BitSet living) {}
 
     public RebalanceWork(Cluster cluster, ReplicationPorts surroundings) {
@@ -150,8 +154,8 @@ public final class RebalanceWork {
     }
 
     /**
-     * A member that has been dead for so long that others are to take its place. A member without which a partition has
-     * no live majority is waited for.
+     * A member that has been dead for so long that other members are to take its place. A member is not replaced if a
+     * partition would have no live majority without it.
      */
     private Optional<RegisteredMember> lost(ClusterState state, BitSet living) {
         long limitNanos = surroundings.settings().moves().replaceAfterNanos();
@@ -163,7 +167,10 @@ public final class RebalanceWork {
                 .findFirst();
     }
 
-    /** Whether no majority of a region's members is alive. That also protects a region that has no replicas yet. */
+    /**
+     * Whether a region lacks a live majority of its members, and so may only be cut off. Members are counted instead of
+     * replicas, to protect also a region that has no replicas yet.
+     */
     private static boolean mayBeCutOff(ClusterState state, String region, BitSet living) {
         int[] members = state.numbers().stream()
                 .filter(number -> state.regions().named(number).equals(region))
@@ -176,12 +183,12 @@ public final class RebalanceWork {
                 "Node {} has been dead for more than {} s. It is removed, and its partitions get new replicas.",
                 member.node(),
                 TimeUnit.NANOSECONDS.toSeconds(surroundings.settings().moves().replaceAfterNanos()));
-        // If the change is refused, it is tried again after another such wait.
+        // If the removal is refused, it is tried again after the same waiting time.
         deadSinceNanos.put(member.node(), nowNanos());
         propose(state, new MemberChange.Remove(member.node(), member.instance()));
     }
 
-    /** Begins to move what does not fit the members. */
+    /** Plans a layout that fits the present members, and begins the moves that it needs. */
     private void begin(ClusterView current, Topology known) {
         ClusterState state = known.agreement().state();
         BitSet living = current.living();

@@ -26,10 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Retires actors in the background: the shell of {@link RetirementDecision}. The work asks all replicas for their
- * clocks, and proposes the step that follows from them. While no step follows, it asks less and less often. Before the
- * first and the last step it asks the fallbacks, which may keep writes that no replica has: as hints, or in partitions
- * that they have yet to hand over. A storage deletes such a partition if actors are retired without it.
+ * Retires actors in the background. {@link RetirementDecision} decides the steps, and this class makes the calls. It
+ * asks all replicas for their clocks, and proposes the step that follows from the clocks. While no step follows, it
+ * asks less and less often.
+ *
+ * <p>Before the first and the last step it also asks the fallbacks, which may keep writes that no replica has: as
+ * hints, or in partitions that they have yet to hand over. A storage deletes a partition that it has not handed over if
+ * actors are retired without the events in that partition.
  *
  * <p>On the scheduler of the layer only.
  */
@@ -122,10 +125,11 @@ public final class RetirementWork {
     }
 
     /**
-     * Proposes a step if no fallback keeps a write, or can still get a write of the target's actors. The clocks come
-     * first: a storage that does not know yet that it has lost a partition does not count it among what it keeps.
+     * Proposes a step if no fallback keeps a write, and none can still get a write of the target's actors. The
+     * fallbacks are first asked for their clocks, which show the partitions that they hold. A storage that does not
+     * know yet that it has lost a partition would not count the partition among the writes that it keeps.
      *
-     * @param step makes the step from the version of the state whose fallbacks were asked
+     * @param step makes the step from the version of the agreed state whose fallbacks were asked
      */
     private void afterFallbacks(RetirementDecision.Target target, LongFunction<RetirementChange> step) {
         Topology current = Objects.requireNonNull(topology);
@@ -144,7 +148,7 @@ public final class RetirementWork {
                 fence);
     }
 
-    /** Goes on if each fallback gives a good answer, and ends the round otherwise. */
+    /** Runs {@code next} if the answer of each fallback passes {@code isGood}, and ends the round otherwise. */
     private <T> void askFallbacks(Topology current, StorageCall<T> call, BiPredicate<NodeId, T> isGood, Runnable next) {
         long roundNanos = askedNanos;
         GatheredAnswers.ask(current.keepers(), surroundings.scheduler(), GatheredAnswers.calling(call), answers -> {

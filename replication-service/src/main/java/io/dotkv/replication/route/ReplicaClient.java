@@ -34,16 +34,22 @@ import java.util.function.Consumer;
 public final class ReplicaClient {
     private static final long HUNG_LATELY_NANOS = 5_000_000_000L;
 
-    /** A replica in another zone is preferred when the replicas in the own zone have so many more open calls. */
+    /**
+     * The added distance of a replica in another zone. It is preferred only when the replicas in the own zone have this
+     * many more unanswered calls.
+     */
     private static final int ZONE_DISTANCE = 1_000;
 
-    /** A replica in another region comes after all replicas of the own region. */
+    /** The added distance of a replica in another region, which thus comes after all replicas of the own region. */
     private static final int REGION_DISTANCE = 1 << 28;
 
-    /** A silent replica comes after the others of its region. */
+    /** The added distance of a replica that has stopped answering, which thus comes after the others of its region. */
     private static final int SILENT_DISTANCE = REGION_DISTANCE / 2;
 
-    /** A message of its own costs both nodes system calls and a wake-up, which count as so many unanswered calls. */
+    /**
+     * The added distance of a storage to which no message is about to go. A separate message costs both nodes system
+     * calls and a wake-up, which count as this many unanswered calls.
+     */
     private static final int MESSAGE_DISTANCE = 32;
 
     private final NodeId node;
@@ -87,7 +93,7 @@ public final class ReplicaClient {
         return own;
     }
 
-    /** What the cluster layer believes of the member. */
+    /** Sets whether the cluster layer believes that the member is up. */
     void believe(boolean up) {
         believedUp = up;
     }
@@ -122,7 +128,11 @@ public final class ReplicaClient {
                 + (near ? 0 : far ? REGION_DISTANCE : ZONE_DISTANCE);
     }
 
-    /** Whether the storage can keep hints under this registration as a fallback, which is 0 if it has none. */
+    /**
+     * Whether the storage can keep hints as a fallback.
+     *
+     * @param registration the version of the agreed state since which the member is a fallback; 0 if it is none
+     */
     boolean keepsHints(long registration) {
         return registration > closedRegistration && isReachable();
     }
@@ -150,7 +160,7 @@ public final class ReplicaClient {
         return storage.isReachable() && !isSilent();
     }
 
-    /** Notes that the storage has left the request for a page of a scan unanswered for long. */
+    /** Notes that the storage has left the request for a page of a scan unanswered for a long time. */
     public void hung(long nowNanos) {
         hungNanos.set(nowNanos);
     }
@@ -161,7 +171,10 @@ public final class ReplicaClient {
         return hung != Long.MIN_VALUE && nowNanos - hung < HUNG_LATELY_NANOS;
     }
 
-    /** Notes the state of the storage, and returns whether it has changed since the last look. One thread. */
+    /**
+     * Notes whether the storage is believed to be up and whether it is connected. Returns whether this state has
+     * changed since the last look. One thread.
+     */
     public boolean look(long nowNanos) {
         int state = state();
         boolean changed = state != lookedState;
@@ -178,8 +191,9 @@ public final class ReplicaClient {
     }
 
     /**
-     * Notes that the member has pulled from the own storage so many nanoseconds ago. Since then it reaches the own
-     * storage, and sends it new writes. Returns whether that is news, so that its earlier writes are to be pulled.
+     * Notes that the member has pulled from the own storage {@code agoNanos} ago. The pull shows that the member
+     * reaches the own storage, and so sends new writes to it. Returns true for the first such pull since the member's
+     * state has changed. The own storage should then pull the member's earlier writes.
      */
     public boolean heard(long agoNanos, long nowNanos) {
         boolean news = !heard && nowNanos - agoNanos - changedNanos > 0;
@@ -192,17 +206,21 @@ public final class ReplicaClient {
         return heard;
     }
 
-    /** Sets the layout under which the own storage has pulled all that it missed of this storage; 0 for none. */
+    /**
+     * Sets the version of the layout under which the own storage has pulled all that it had missed from this storage; 0
+     * for none.
+     */
     public void pulledUnder(long layout) {
         pulledUnder = layout;
     }
 
     /**
-     * Whether the member may have or take writes that do not reach the own storage by themselves. That is so just after
-     * a change of its state. It is also so while the member is believed to be up, if one of the two storages does not
-     * reach the other, or the own storage has not pulled from the member since both do.
+     * Whether the member may have or take writes that reach the own storage only by a pull. That is so just after a
+     * change of the member's state. While the member is believed to be up, it is also so if one of the two storages
+     * does not reach the other, or if the own storage has not pulled from the member since they reach each other.
      *
-     * @param placement the version of the partition's placement: others may have coordinated its writes before
+     * @param placement the version of the partition's placement. An earlier pull does not count, because other nodes
+     *     may have coordinated the partition's writes before that version
      */
     boolean mayBeAhead(long placement) {
         return state() != lookedState || (believedUp && !(heard && pulledUnder >= placement && isConnected()));
@@ -292,14 +310,19 @@ public final class ReplicaClient {
         return appliesEnded.get();
     }
 
-    /** Whether the node may be prompted to pull now: once in so many nanoseconds. True counts as a prompt. */
+    /**
+     * Whether the node may be asked to pull now, which is allowed once in {@code everyNanos}. An answer of true begins
+     * the next interval.
+     */
     public boolean mayPrompt(long nowNanos, long everyNanos) {
         long before = promptedNanos.get();
         return (before == Long.MIN_VALUE || nowNanos - before >= everyNanos)
                 && promptedNanos.compareAndSet(before, nowNanos);
     }
 
-    /** Begins a mutation; {@link #mutated} is due when the listener is told that it has ended. */
+    /**
+     * Begins a mutation. The caller must call {@link #mutated} when the listener is told that the mutation has ended.
+     */
     public void mutate(Requests.Mutate request, MutationListener listener) {
         // Admission bounds requests already, so this call is only counted.
         calls.incrementAndGet();
@@ -310,7 +333,10 @@ public final class ReplicaClient {
         calls.decrementAndGet();
     }
 
-    /** Passes on the outcome of a storage's stage. Only a defect fails the stage, and the outcome is then unknown. */
+    /**
+     * Passes on the outcome of a call to a storage. Only a defect makes the future fail, and the outcome is then
+     * unknown.
+     */
     public static <T> void onEnd(CompletionStage<Outcome<T>> stage, Consumer<Outcome<T>> taker) {
         var _ = stage.whenComplete(
                 (outcome, error) -> taker.accept(error == null ? outcome : Outcome.unknown("failed: " + error)));

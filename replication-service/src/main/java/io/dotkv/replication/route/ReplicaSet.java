@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The replicas of one partition under one topology. Immutable but for what {@link ReplicaClient} counts. */
 final class ReplicaSet {
-    /** The replicas that answer reads come first. In both groups, the own replica is the first. */
+    /** The replicas that answer reads come first, then the others. The own replica is the first of its group. */
     private final ReplicaClient[] replicas;
 
-    /** The members that hold the partition no more, and may not have handed it over. */
+    /** The members that hold the partition no more, and may not have handed it over yet. */
     private final ReplicaClient[] former;
 
     private final int readers;
@@ -49,7 +49,7 @@ final class ReplicaSet {
         Comparator<ReplicaClient> ownFirst = Comparator.comparing(replica -> !replica.isOwn());
         Arrays.sort(replicas, 0, readers, ownFirst);
         Arrays.sort(replicas, readers, replicas.length, ownFirst);
-        // The first replica in the order of commands changes from partition to partition.
+        // The order of the replicas is rotated, so that the preferred replica changes from partition to partition.
         int turn = partition.number();
         this.ranked = rank(topology, placement.readers(), turn);
         Regions regions = topology.agreement().state().regions();
@@ -73,7 +73,10 @@ final class ReplicaSet {
         return replicas;
     }
 
-    /** The replicas that can run commands, of all regions or of the own. */
+    /**
+     * The replicas that can run commands: those of the own region if {@code isLocal}, and otherwise those of all
+     * regions.
+     */
     List<ReplicaClient> ranked(boolean isLocal) {
         return isLocal && local != null ? local.ranked : ranked;
     }
@@ -111,7 +114,10 @@ final class ReplicaSet {
                 && level.required(readers) == readers;
     }
 
-    /** Whether as many replicas can be reached as a level needs; also when there can never be that many. */
+    /**
+     * Whether as many replicas can be reached as a level needs. Also true if the partition has fewer replicas than
+     * that.
+     */
     boolean hasEnough(Consistency level, boolean isWrite) {
         if (isWrite && needsFormer(level) && !Arrays.stream(former).allMatch(ReplicaClient::isReachable)) {
             return false;

@@ -39,23 +39,26 @@ import org.jspecify.annotations.Nullable;
  * Converts contexts and scan positions to text for clients and back. It refuses text that this cluster did not create.
  *
  * <pre>
- * token    URL-safe base64 without padding of: byte kind, 8 bytes of the cluster's id, body, 16 bytes of HMAC-SHA256 of all before
+ * token    URL-safe base64 without padding of: byte kind, 8 bytes of the cluster's id, body,
+ *          16 bytes of HMAC-SHA256 of all bytes before
  * context  kind 0x11, body: varint partition, dot set
- *          kind 0x14 if that would be long, body: varint partition, {@link BootRanges}
+ *          kind 0x14 if the dot set is long, body: varint partition, {@link BootRanges}
  *          kinds 0x15 and 0x16, the only ones written: as above, with varint the newest time that the client has
- *          read behind the partition. If the key has a data type, the dot set of the values that the client was shown follows
+ *          read, after the partition. If the key has a data type, the dot set of the values that the client was
+ *          shown follows
  * page     kind 0x12, body: 8 bytes hash of the scan's prefix, bounds and direction, bytes the last key seen
  * feed     kind 0x13, body: 8 bytes hash of the filter, bytes the positions; of a member of a group, its generation
  * </pre>
  *
  * <p>A context that a client could make up might name writes that are still to come, and the store would drop such
- * writes as overwritten. Therefore contexts are authenticated with the cluster's key, and bound to their partition,
- * whose dots they name. They are not bound to their key: a context covers what a replica had of the whole partition.
+ * writes as overwritten. Therefore contexts are authenticated with the cluster's secret, and bound to their partition,
+ * whose dots they name. A context is not bound to the key that was read: a context covers what a replica had of the
+ * whole partition.
  *
  * <p>Immutable; any thread. The message authentication code is kept per thread, so that its key schedule is made once.
  */
 public final class TokenCodec {
-    /** The longest token that is looked at: room for the events of some 2,000 boots. */
+    /** The longest token that is accepted. It has room for the events of some 2,000 boots. */
     static final int MAX_CHARACTERS = 16 * 1024;
 
     private static final int CONTEXT = 0x11;
@@ -65,7 +68,10 @@ public final class TokenCodec {
     private static final int TIMED_CONTEXT = 0x15;
     private static final int TIMED_RANGED_CONTEXT = 0x16;
 
-    /** Up to this length a context lists its dots. The limit leaves room for a key in a line of HTTP. */
+    /**
+     * Up to this length a context lists its dots; a longer one uses {@link BootRanges}. The limit leaves room for a key
+     * in the same line of an HTTP request.
+     */
     private static final int MAX_LISTED_CHARACTERS = 12 * 1024;
 
     private static final int MAX_FEED_CHARACTERS = 8 << 20;
@@ -83,7 +89,7 @@ public final class TokenCodec {
         macs = ThreadLocal.withInitial(() -> newMac(key));
     }
 
-    /** A token that is not taken, with the reason. */
+    /** Says that a token is refused, and why. */
     public static final class RefusedException extends Exception {
         private final Reason reason;
 
@@ -97,7 +103,7 @@ public final class TokenCodec {
         }
     }
 
-    /** The context of a key with these leaves, of which the client is shown those that the context covers. */
+    /** The token for the context of a key with these leaves. The client is shown the leaves that the context covers. */
     public ContextToken context(PartitionId partition, DotSet context, List<Leaf> leaves) {
         DotSet shown = PlainLeaves.haveTypeBeside(leaves) ? Row.dotsOf(leaves).intersect(context) : null;
         return context(partition, context, Leaf.newestTime(leaves), shown);
@@ -142,13 +148,14 @@ public final class TokenCodec {
     /**
      * A mutation as replicas take it, with the dots of its context.
      *
-     * @param readTime the time that its context tells, if it has a context with a time
-     * @param shown the values that the client was shown, if its context was read beside a data type
+     * @param readTime the newest time that the client had read, if the mutation's context has that time
+     * @param shown the dots of the values that the client was shown, if the key also had a data type when it was read
      */
     public record Decoded(Mutation<DotSet> mutation, Optional<HybridTime> readTime, Optional<DotSet> shown) {
         /**
-         * The mutation for a replica that knows these dots of the key. A context that was read beside a data type also
-         * covers replaced leaves of that type, and the replica can tell them from plain values only if it knows them.
+         * The mutation for a replica that knows these dots of the key. If the key had a data type when it was read, the
+         * context also covers replaced leaves of that type. The replica can tell such leaves from plain values only if
+         * it knows their dots, so the context is limited to the known dots and the values that were shown.
          */
         public Mutation<DotSet> within(DotSet known) {
             if (shown.isEmpty() || !(mutation instanceof Mutation.Replace<DotSet> replace)) {
@@ -240,7 +247,7 @@ public final class TokenCodec {
     /**
      * What the token of a watch holds.
      *
-     * @param generation empty unless it was given to a member of a consumer group
+     * @param generation empty unless the token was given to a member of a consumer group
      */
     public record FeedToken(SortedMap<PartitionId, FeedPosition> positions, Bytes generation) {}
 
@@ -253,7 +260,7 @@ public final class TokenCodec {
         return finish(writer);
     }
 
-    /** The positions at which a watch with this filter continues. It also takes a {@link ShortToken}. */
+    /** The positions at which a watch with this filter continues. The token may also be a {@link ShortToken}. */
     public FeedToken feed(String token, long filter) throws RefusedException {
         ByteReader reader = open(ShortToken.expand(token), FEED, "token");
         try {

@@ -28,8 +28,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The formed cluster as requests use it: the layout, the format and the clients of all storages. A new topology is made
- * when any of these changes. A request keeps the topology with which it began.
+ * The formed cluster as requests use it: the layout, the lowest format version among the members, and the clients of
+ * all storages. A new topology is made when any of these changes. A request keeps the topology with which it began.
  *
  * <p>Immutable but for what {@link ReplicaClient} counts; any thread.
  */
@@ -53,7 +53,7 @@ public final class Topology {
     /**
      * A member that keeps writes for replicas on other members.
      *
-     * @param registration the version of the agreed state since which the member does that
+     * @param registration the version of the agreed state since which the member is a fallback
      */
     public record Fallback(ReplicaClient keeper, long registration) {}
 
@@ -106,7 +106,7 @@ public final class Topology {
         return hasRegions && level.isLocalWithRegions();
     }
 
-    /** Whether a request at this level waits for a majority of the replicas, or with regions of those in its region. */
+    /** Whether a request at this level waits for a quorum, or for a local quorum in a cluster with regions. */
     public boolean needsQuorum(Consistency level) {
         int replicas = layout().replicas();
         Consistency asked = level.in(hasRegions);
@@ -115,7 +115,9 @@ public final class Topology {
                 : asked.required(replicas) >= Consistency.QUORUM.required(replicas);
     }
 
-    /** The level that a read is done at. A monotonic read has to ask a majority, of its region if it is local. */
+    /**
+     * The level at which a read is done. A monotonic read has to ask a quorum, or a local quorum if the read is local.
+     */
     public Consistency levelOf(Operation.Read read, PartitionId partition) {
         Consistency level = read.level().in(hasRegions);
         if (level == Consistency.EACH_QUORUM || (read.monotonic() && isLocal(level))) {
@@ -146,8 +148,8 @@ public final class Topology {
     }
 
     /**
-     * The replicas of all partitions, with the home first. It is empty if commands at this level have no home, because
-     * the partitions have different replicas or the level is not local.
+     * The storages that hold all partitions, with the home first. The list is empty if commands at this level have no
+     * home, because the partitions have different replicas or the level is not local.
      */
     public List<ReplicaClient> homeOrder(Consistency level) {
         return hasRegions && !isLocal(level) ? List.of() : homeOrder;
@@ -167,7 +169,10 @@ public final class Topology {
         return setOf(partition).all().length == 1;
     }
 
-    /** Whether all members have a feature, also the members that are down. The answer of one topology never changes. */
+    /**
+     * Whether all members support a feature, including the members that are down. The answer of one topology never
+     * changes.
+     */
     public boolean supports(Feature feature) {
         return feature.isIn(format);
     }
@@ -201,12 +206,12 @@ public final class Topology {
         return tokens;
     }
 
-    /** The storages of all nodes that the agreement names: the own storage first, and other regions last. */
+    /** The storages of all nodes in the agreed state: the own storage first, and those of other regions last. */
     public List<ReplicaClient> all() {
         return all;
     }
 
-    /** The storage of a node that the agreement names. */
+    /** The storage of a node that is in the agreed state. */
     public ReplicaClient replica(NodeId node) {
         return find(node).orElseThrow();
     }
@@ -217,26 +222,27 @@ public final class Topology {
     }
 
     /**
-     * The replicas of a partition in order of preference: the own one, then those that can be reached, first in the own
-     * region and zone, and there those with the fewest calls unanswered, or to which a message is about to go. While
-     * the partition moves, those that answer no reads come last.
+     * The replicas of a partition in order of preference. The own replica is first. The reachable replicas follow,
+     * first those in the own zone and region. Among equally near replicas, one is preferred if it has fewer unanswered
+     * calls, or if a message is about to go to it. While the partition moves, the replicas that answer no reads come
+     * last.
      */
     public ReplicaClient[] preferred(PartitionId partition) {
         return setOf(partition).preferred();
     }
 
     /**
-     * The {@linkplain #preferred replicas}, followed by the former ones that may not have handed the partition over,
-     * if the level needs all replicas. A former replica that has missed the move still answers reads at {@code ONE}.
-     * So it must take such a write, or say that it holds the partition no more.
+     * The {@linkplain #preferred replicas} of a partition. If the level needs all replicas, the former replicas that
+     * may not have handed the partition over follow. A former replica that has missed the move still answers reads at
+     * {@code ONE}. So it must take a write at such a level, or say that it holds the partition no more.
      */
     public ReplicaClient[] targetsOfWrite(PartitionId partition, Consistency level) {
         return setOf(partition).targetsOfWrite(level.in(hasRegions));
     }
 
     /**
-     * Whether as many replicas can be reached as an operation needs, of every partition when it is a scan; also when
-     * there can never be that many.
+     * Whether as many replicas can be reached as an operation needs; for a scan, in every partition. Also true if a
+     * partition has fewer replicas than the level needs.
      */
     public boolean hasEnough(Operation.Coordinated operation) {
         return switch (operation) {
@@ -255,7 +261,10 @@ public final class Topology {
         };
     }
 
-    /** Whether as many replicas can be reached as a read or write of one partition needs, or there never can be. */
+    /**
+     * Whether as many replicas can be reached as a read or write of one partition needs. Also true if the partition has
+     * fewer replicas than that.
+     */
     public boolean hasEnough(PartitionId partition, Consistency level, boolean isWrite) {
         return setOf(partition).hasEnough(level.in(hasRegions), isWrite);
     }
@@ -267,7 +276,7 @@ public final class Topology {
 
     /**
      * Whether a request that finds too few replicas had better wait a moment for more. A request that needs other
-     * regions does not while a whole region is gone, since such a cut seldom ends within that moment.
+     * regions does not wait while a whole region is gone, since a cut seldom ends within that moment.
      */
     public boolean awaitsReplicas(Consistency level) {
         return !hasRegions
@@ -282,7 +291,7 @@ public final class Topology {
 
     /**
      * Whether the own region is to have replicas and does not yet answer the reads of every partition, while another
-     * region does. Without such a region, clients have nowhere better to go.
+     * region does. If no region answers all reads, clients have nowhere better to go.
      */
     public boolean isRegionFilling() {
         RegionReplicas counts = agreement.state().regions().replicas();
@@ -311,14 +320,15 @@ public final class Topology {
 
     /**
      * A fallback for each of these replicas that cannot be reached, by the replica's index. A fallback keeps writes for
-     * only one replica, since it counts in that replica's place. Both are in the own region.
+     * only one replica, since it counts in that replica's place. The fallback and the replica are both in the own
+     * region.
      */
     public Map<Integer, Fallback> fallbacks(PartitionId partition, ReplicaClient[] replicas) {
         if (fallbacks.isEmpty()) {
             return Map.of();
         }
         Map<Integer, Fallback> chosen = new TreeMap<>();
-        // Different partitions begin with different members.
+        // The search begins at another fallback for each partition.
         int next = 0;
         for (int index = 0; index < replicas.length; index++) {
             boolean isAway = !replicas[index].isReachable()
@@ -341,7 +351,9 @@ public final class Topology {
         return fallbacks.stream().map(Fallback::keeper).toList();
     }
 
-    /** Members that could keep writes for the unreachable replicas of a partition, and are not registered for that. */
+    /**
+     * Members that could keep writes for the unreachable replicas of a partition, but are not registered as fallbacks.
+     */
     public List<RegisteredMember> missingFallbacks(PartitionId partition) {
         ReplicaClient[] set = setOf(partition).all();
         long missing = Arrays.stream(set)
@@ -409,8 +421,9 @@ public final class Topology {
     }
 
     /**
-     * From how many voters a replica has to pull to have all that was acknowledged: any N − W + 1 replicas have a
-     * holder of each write that reached W of N. If there are fewer other replicas, it pulls from all.
+     * From how many voters a replica has to pull to have all acknowledged writes. If a write has reached W of N
+     * replicas, any N − W + 1 replicas include one that has it. If there are fewer other replicas, the replica pulls
+     * from all.
      */
     public static int donors(int replicas, int others) {
         return Math.min(others, replicas - Consistency.QUORUM.required(replicas) + 1);

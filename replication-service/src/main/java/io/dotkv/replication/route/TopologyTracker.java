@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a {@link Topology} from each view of the cluster. Replicas live on from view to view as long as their storage
- * is the same, and so keep their counts of unanswered calls.
+ * Creates a {@link Topology} from each view of the cluster. A {@link ReplicaClient} is reused from view to view as long
+ * as its storage is the same, and so keeps its count of unanswered calls.
  *
  * <p>One thread at a time.
  */
@@ -72,8 +72,8 @@ public final class TopologyTracker {
     }
 
     /**
-     * A member whose record has not arrived yet cannot be called, and does not count. So a node that joins does not
-     * switch features off for a moment.
+     * The lowest format version among the members. A member whose record has not arrived by gossip cannot be called,
+     * and does not count. So a node that joins does not switch features off for a moment.
      */
     private int lowestFormat(ClusterView view) {
         int lowest = Feature.CURRENT_FORMAT;
@@ -86,7 +86,10 @@ public final class TopologyTracker {
         return lowest;
     }
 
-    /** The storage of a split node can be older than its cluster layer, which announces the format. */
+    /**
+     * If the layers of a node run in separate processes, its storage can be of an older release than its cluster layer,
+     * which announces the format.
+     */
     private static int formatOf(Member member, Storage storage) {
         int shown = storage.format();
         return shown == Feature.UNKNOWN_FORMAT ? member.format() : Math.min(shown, member.format());

@@ -14,11 +14,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Makes calls to a storage, each in a span of its own if the request is sampled. */
+/** Makes calls to a storage, each in a tracing span of its own if the request is sampled. */
 public final class TracedCalls {
     private TracedCalls() {}
 
-    /** The stage completes after the span has ended. Cancelling it cancels the call. */
+    /** The returned future completes after the tracing span has ended. Cancelling the future cancels the call. */
     public static <T> CompletionStage<Outcome<T>> call(
             String name, NodeId peer, Supplier<CompletionStage<Outcome<T>>> call) {
         Span parent = Span.current();

@@ -17,16 +17,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the rows of busy groups small. It copies chosen receipts to a {@linkplain ReceiptPages page}, and lets the
- * group forget them when the page is chosen. The coordinator of every 128th version does that for the versions since
- * the last such version, so nodes need not agree on who does. After a failure, the receipts stay where they are.
+ * Keeps the rows of busy groups of strict keys small. It copies chosen receipts to a separate row, a
+ * {@linkplain ReceiptPages page}, and lets the group forget them when the page is chosen. The coordinator of every
+ * 128th version of a group archives the receipts of the last 128 versions, so nodes need not agree on who archives.
+ * After a failure, the receipts stay where they are.
  *
  * <p>Any thread.
  */
 final class ReceiptArchiver {
     private static final int PAGE_VERSIONS = 128;
 
-    /** At each multiple of this version, the page also takes the receipts that earlier pages have left. */
+    /**
+     * At each version that is a multiple of this number, the page also takes the receipts that earlier pages have
+     * missed.
+     */
     private static final int CATCH_UP_VERSIONS = 8 * PAGE_VERSIONS;
 
     /** Fewer receipts are not worth two writes. */
@@ -41,7 +45,7 @@ final class ReceiptArchiver {
         this.keys = keys;
     }
 
-    /** A write of a group has ended. */
+    /** Archives receipts if that is due after a write of a group has ended. */
     void written(Key row, Result<Chosen> result) {
         if (result instanceof Result.Done<Chosen>(Chosen chosen)) {
             long version = chosen.group().version();
@@ -51,13 +55,13 @@ final class ReceiptArchiver {
         } else if (result instanceof Result.Failed<Chosen> failed
                 && failed.failure().detail() instanceof Failure.TooManyIds
                 && full.add(row)) {
-            // A full group gets no further versions.
+            // A group that is full of receipts gets no further versions, so it cannot wait for the next 128th version.
             var _ = Result.then(keys.read(row, deadlineNanos()), read -> archive(row, read.group(), 0))
                     .whenComplete((done, failure) -> full.remove(row));
         }
     }
 
-    /** Moves the receipts behind a version out of a chosen group. Returns whether they were moved. */
+    /** Moves the receipts that are newer than a version out of a chosen group. Returns whether they were moved. */
     private CompletionStage<Result<Boolean>> archive(Key row, Group chosen, long afterVersion) {
         Transaction.Forget forget = new Transaction.Forget(afterVersion, chosen.version());
         List<Receipt> receipts =

@@ -41,12 +41,18 @@ public final class StrictKeys {
         return call(new StrictCall(row, Transaction.READ, TransactionId.NONE, false, deadlineNanos));
     }
 
-    /** Reads a group at the proposer. No proposal from before this call is chosen later without a new event. */
+    /**
+     * Reads a group at the proposer. The read sees or outdates every earlier proposal, so none of them can be chosen
+     * later without a new event.
+     */
     public CompletionStage<Result<Chosen>> settle(Key row, long deadlineNanos) {
         return call(new StrictCall(row, Transaction.READ, TransactionId.NONE, true, deadlineNanos));
     }
 
-    /** Checks conditions at the proposer, which tells the stamps of their keys. */
+    /**
+     * Checks conditions at the proposer, which also returns a stamp for the key of each condition. A stamp is a number
+     * that differs after each change of the key.
+     */
     public CompletionStage<Result<Chosen>> stamp(Key row, Transaction read, long deadlineNanos) {
         return call(new StrictCall(row, read, TransactionId.NONE, true, deadlineNanos));
     }
@@ -59,7 +65,7 @@ public final class StrictKeys {
     /** Applies a transaction once for all calls with this id, unless the id is {@link TransactionId#NONE}. */
     public CompletionStage<Result<Chosen>> write(
             Key row, Transaction transaction, TransactionId id, long deadlineNanos) {
-        // No attempt may outlive the receipt.
+        // The deadline is capped, so that no attempt arrives after the receipt of an earlier attempt has expired.
         long nowNanos = port.clock().monotonicNanos();
         long leftNanos =
                 Math.min(deadlineNanos - nowNanos, TimeUnit.MILLISECONDS.toNanos(TransactionId.KEEP_MILLIS) / 3);
@@ -71,7 +77,7 @@ public final class StrictKeys {
         return result;
     }
 
-    /** Moves receipts, perhaps more than once. */
+    /** Moves receipts to a page, or out of their group. The move has no id, and may be applied more than once. */
     CompletionStage<Result<Chosen>> repeat(Key row, Transaction.ReceiptMove move, long deadlineNanos) {
         return call(new StrictCall(row, Transaction.of(move), TransactionId.NONE, false, deadlineNanos));
     }

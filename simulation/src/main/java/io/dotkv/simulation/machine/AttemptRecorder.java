@@ -29,7 +29,10 @@ final class AttemptRecorder {
     private final SimulatedNode node;
     private final Attempts attempts;
     private final BooleanSupplier disk;
-    /** For each answer to a pull, the write ids whose events arrive only at the end of that answer. */
+    /**
+     * For each answer to a pull, the writes whose ids have arrived, but whose events arrive only at the end of the
+     * answer.
+     */
     private final Map<Long, List<IdentifiedWrite>> held = new TreeMap<>();
 
     AttemptRecorder(SimulatedNode node, Attempts attempts) {

@@ -27,8 +27,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage of another node, over a {@link ReconnectingLine}. What is known of a call without
- * an answer is what the gRPC client knows: refused when nothing was sent, unknown when something was.
+ * The storage of another node, over a {@link ReconnectingLine}. A call without an answer ends as with the gRPC client:
+ * it is refused if nothing was sent, and its outcome is unknown otherwise.
  *
  * <p>Deadlines are sent as the time that is left, since every machine has a clock of its own.
  */
@@ -73,7 +73,7 @@ final class SimulatedStorage implements Storage {
                         it,
                         there -> new HomeCall.Commit(
                                 it.placement(), it.holder(), it.program(), it.writes(), it.holdsBack(), there)));
-            // The storage answers the other calls to a home without a look at their deadline.
+            // The storage answers the other calls to a home without checking their deadline.
             case HomeCall<R> it -> unlessLate(it.getClass().getSimpleName(), it, _ -> it);
             case Requests.Scan it ->
                 send(
@@ -151,7 +151,7 @@ final class SimulatedStorage implements Storage {
     }
 
     /**
-     * As on a real stream, a call of commands or to a home that arrives late is refused.
+     * As on a real stream, a call that runs commands or goes to a home is refused if it arrives late.
      *
      * @param withDeadline gives the call with its deadline on the clock of the storage
      */
@@ -172,7 +172,7 @@ final class SimulatedStorage implements Storage {
         return answer;
     }
 
-    /** As on a real stream, the time in transit counts. */
+    /** As on a real stream, the time in transit is subtracted from the time that the call has. */
     private CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall call) {
         long sentNanos = client.clock().monotonicNanos();
         return send(
@@ -228,7 +228,7 @@ final class SimulatedStorage implements Storage {
         });
     }
 
-    /** Carries the news of a mutation back to the client. */
+    /** Carries the stamped write and the outcome of a mutation back to the client. */
     private record Answering(ReconnectingLine.Call<Confirmation> call, String what, MutationListener listener)
             implements MutationListener {
         @Override

@@ -16,9 +16,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Increments of a string, and of fields and scores that come into use one after the other. In the end each number has
- * all acknowledged increments, and beyond them at most the increments with an unknown outcome. Only an {@link Excuse}
- * of one attempt allows more.
+ * Increments of a string, and of fields and scores that come into use one after the other. In the end each number must
+ * contain all acknowledged increments, and beyond them at most the increments with an unknown outcome. Each further
+ * increment needs an {@link Excuse}, which explains why an attempt has counted twice.
  */
 final class Increments implements CommandHistory {
 

@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What became of a pipeline. Only its last request may change anything.
+ * The outcome of a pipeline. Only the last request of the pipeline may change anything.
  *
- * @param words the numbers, strings and nils of all replies; of a failure, its text
+ * @param words the numbers, strings and nils of all replies; if any reply is an error, the texts of the errors
  */
 public record PipelineAnswer(Ending ending, List<String> words) {
 

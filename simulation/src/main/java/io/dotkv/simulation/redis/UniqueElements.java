@@ -83,7 +83,7 @@ final class UniqueElements implements CommandHistory {
         names.forEach(kept::remove);
         String verb = kind == Kind.SET ? "SREM " : kind == Kind.HASH ? "HDEL " : "ZREM ";
         return new Pipeline(0, List.of(verb + key + " " + String.join(" ", names)), answer -> {
-            // A replica removes only what it has.
+            // A replica removes only the elements that it has, so they are surely gone only if the reply counts all.
             if (answer.isDone() && answer.words().equals(List.of(Integer.toString(names.size())))) {
                 absent.addAll(names);
             } else if (answer.ending() == PipelineAnswer.Ending.NOT_APPLIED) {

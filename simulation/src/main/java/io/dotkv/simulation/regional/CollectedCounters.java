@@ -19,14 +19,14 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Counters, fields and scores that are incremented through any node, and that one resident collects and resets. In the
- * end, each increment is either collected or still there, once. The increments of a counter are the powers of four, so
- * that a sum tells how often it has each.
+ * Counters, fields and scores that are incremented through any node. One client collects them: it reads and deletes a
+ * counter with one command. In the end, each increment must be either collected or still in its counter, exactly once.
+ * The increments of a counter are the powers of four, so that a sum tells how often it contains each increment.
  */
 public final class CollectedCounters implements RegionalProgram {
     private static final int COUNTERS = 40;
 
-    /** A score holds so many powers of four exactly. */
+    /** A score, which is a double, holds the sum of this many powers of four exactly. */
     private static final int INCREMENTS = 24;
 
     private final Attempts attempts;
@@ -103,7 +103,7 @@ public final class CollectedCounters implements RegionalProgram {
                 0, List.of(counter.adding(index)), answer -> counter.increments.set(index, answer.ending()));
     }
 
-    /** Two collectors would get the same increments, so further residents only count. */
+    /** Two collectors would get the same increments, so only the first client collects, and the others increment. */
     @Override
     public Function<RandomSource, Pipeline> newResident() {
         boolean collects = !hasCollector;

@@ -57,7 +57,7 @@ final class RedisSessions {
         this.ports = ports;
     }
 
-    /** All other nodes refuse what they get from now on. */
+    /** From now on, all nodes but these refuse the pipelines that they get. */
     void useOnly(Set<NodeId> nodes) {
         isUsed = nodes::contains;
     }

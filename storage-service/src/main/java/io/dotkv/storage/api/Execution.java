@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param delta the change, to be sent to the other replicas once it is durable at this one; null if there is none
  * @param requestId to be sent with the change
- * @param fence as that of a {@link Confirmation}
+ * @param fence see {@link Confirmation#fence}
  * @param undoBytes about how much memory the replica holds to undo the change
  */
 public record Execution(

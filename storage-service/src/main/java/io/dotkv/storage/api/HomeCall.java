@@ -3,7 +3,7 @@ package io.dotkv.storage.api;
 import java.util.List;
 
 /**
- * A call to the storage of a home that runs no command. It ends an atomic program, or helps to move the home.
+ * A call to the storage of a home. Such a call runs no command: it ends an atomic program, or helps to move the home.
  *
  * @param <R> what the storage answers
  */
@@ -14,7 +14,8 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
     /**
      * Commits the {@linkplain Requests.Execute.Durability#UNDOABLE undoable} writes of a holder, all in one batch.
      *
-     * @param writes how many the coordinator has seen. If the storage has other writes, it undoes them
+     * @param writes how many writes the coordinator has seen. If the storage has a different number, it undoes the
+     *     program
      * @param holdsBack whether the storage passes on no part of the program until it is {@link Replicated}
      */
     record Commit(long placement, long holder, ProgramId program, int writes, boolean holdsBack, long deadlineNanos)
@@ -22,14 +23,17 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
 
     /** The answer to a {@link Commit}. */
     sealed interface Verdict {
-        /** @param fence as that of a {@link Confirmation} */
+        /** @param fence see {@link Confirmation#fence} */
         record Committed(long fence) implements Verdict {}
 
         /** The writes were undone, and never take effect. */
         record Undone() implements Verdict {}
     }
 
-    /** Tells the storage that has committed a program that another replica has all of it. The answer is true. */
+    /**
+     * Tells the storage that has committed a program that another replica has all writes of the program. The answer is
+     * always true.
+     */
     record Replicated(long placement, ProgramId program, long deadlineNanos) implements HomeCall<Boolean> {}
 
     /** Asks for the writes of some committed programs that wait for a second replica. */

@@ -12,18 +12,20 @@ import java.util.Optional;
  * The clock of one replica, which a peer compares with its own.
  *
  * @param partition the partition
- * @param clock every event the replica has applied, all of it durable. A replica without a vote omits the scattered
- *     events that its resume point covers
- * @param replica names the replica in its present life: the random id of one disk copy of one partition, a slash, and
- *     the random id of the start of its process
+ * @param clock every event that the replica has applied durably. A replica that does not vote omits the events beyond
+ *     its base that {@code resume} covers
+ * @param replica names the replica until its process ends: the random id of one disk copy of one partition, a slash,
+ *     and the random id of the start of the process
  * @param voting whether the replica takes part in quorums
- * @param promises what it has promised about retired actors, durably
+ * @param promises what the replica has durably promised about retired actors
  * @param unnamed the events whose write ids the replica does not know. Peers send these events once more
- * @param placement the placement number that it knows durably: it refuses requests made under an older one
+ * @param placement the version of the layout that the replica knows durably. It refuses requests that were made under
+ *     an older version
  * @param resume where an interrupted full answer can continue
- * @param fence of a replica without a vote: the epoch of its boot. A donor first refuses all ballots from before
- * @param votesLocally whether it takes part in the quorums of its own region. A replica that has lost data does so
- *     again before it takes part in all
+ * @param fence for a replica that does not vote, the version of the agreed state in which it got its boot. Before a
+ *     donor answers, it stops accepting ballots from before that version
+ * @param votesLocally whether the replica takes part in the quorums of its own region. A replica that has lost data
+ *     returns to these local quorums first, and to all quorums later
  */
 public record PartitionClock(
         PartitionId partition,
@@ -42,7 +44,7 @@ public record PartitionClock(
         votesLocally |= voting;
     }
 
-    /** The clock of a replica that has the same vote in its region as in the cluster. */
+    /** The clock of a replica that votes either in all quorums or in none. */
     public PartitionClock(
             PartitionId partition,
             DotSet clock,
@@ -56,7 +58,7 @@ public record PartitionClock(
         this(partition, clock, replica, voting, promises, unnamed, placement, resume, fence, voting);
     }
 
-    /** The clock of a replica without an interrupted answer. */
+    /** The clock of a replica without an interrupted full answer. */
     public PartitionClock(
             PartitionId partition,
             DotSet clock,
@@ -79,9 +81,10 @@ public record PartitionClock(
     }
 
     /**
-     * A replica's promise to take no dot of a node's earlier actors beyond the ends of one attempt to retire them.
+     * A replica's promise during one attempt to retire the earlier actors of a node. The attempt fixes the last dot of
+     * each of these actors, and the replica accepts no later dot.
      *
-     * @param first the actor of the first boot that stays
+     * @param first the actor of the node's first boot that is not retired
      */
     public record Promise(Actor first, long attempt) {
         public static Promise of(Retirement retirement) {
@@ -93,7 +96,7 @@ public record PartitionClock(
      * How far a replica has applied a full answer.
      *
      * @param after the last key that was applied
-     * @param covered the events whose effects it has on all keys up to that one
+     * @param covered the events that the replica has applied to all keys up to {@code after}
      */
     public record ResumePoint(Bytes after, DotSet covered) {}
 }

@@ -25,34 +25,35 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of the storage layer. Each request of the data path carries its placement number, which is the version
- * of the layout that it was made under, and a deadline in monotonic nanoseconds of this process.
+ * The requests of the storage layer. Each request that reads or writes keys carries a {@code placement}, which is the
+ * version of the layout that the request was made under, and a deadline in monotonic nanoseconds of this process.
  */
 public final class Requests {
     private Requests() {}
 
     /**
      * Assigns the storage to a node of a cluster, with the partitions that it holds. Idempotent; called before anything
-     * else and after every change of the layout. An assignment with a boot number makes that boot durable; before the
-     * first one the storage serves reads and applies, and coordinates no writes.
+     * else and after every change of the layout. An assignment with a boot number makes that boot durable. Until the
+     * storage has a boot, it serves reads and applies deltas, but coordinates no writes.
      */
     public record Assume(Assignment assignment) implements StorageCall<AssignmentAck> {}
 
     /**
-     * Reads the row of a key as this replica exports it; a row without leaves when nothing is there.
+     * Reads the row of a key with its filled context. The row has no leaves if the key is absent.
      *
-     * @param held a row of the key that the caller has. It does not change the answer, but its payloads need not be
-     *     sent
-     * @param isLocal whether the replica's {@linkplain PartitionClock#votesLocally local vote} is enough
+     * @param held a row of the key that the caller already has. The answer is the same with it, but the payloads that
+     *     it contains need not be sent
+     * @param isLocal whether a replica may answer that
+     *     {@linkplain PartitionClock#votesLocally votes only in its own region}
      */
     public record Read(long placement, Key key, long deadlineNanos, Row held, boolean isLocal)
             implements StorageCall.Timed<Row> {
-        /** A read that needs the full vote. */
+        /** A read that needs a replica which votes in all quorums, not only in those of its region. */
         public Read(long placement, Key key, long deadlineNanos, Row held) {
             this(placement, key, deadlineNanos, held, false);
         }
 
-        /** A read by a caller that holds nothing. */
+        /** A read by a caller that has no row of the key. */
         public Read(long placement, Key key, long deadlineNanos) {
             this(placement, key, deadlineNanos, Row.EMPTY);
         }
@@ -62,9 +63,9 @@ public final class Requests {
      * Changes a key.
      *
      * @param requestId names the mutation: the same id within 20 minutes gives the same dots again
-     * @param isLocal as for a {@link Read}
-     * @param mayLackExpiry whether the replica refuses with {@link Refusal.Cause#MAY_LACK_EXPIRY} instead of deleting
-     *     a large collection that has expired
+     * @param isLocal whether a replica may run the change if it votes only in its own region
+     * @param mayLackExpiry whether the replica may have missed a later expiry of the key. It then refuses with
+     *     {@link Refusal.Cause#MAY_LACK_EXPIRY} instead of deleting a large collection that seems to have expired
      */
     public record Mutate(
             long placement,
@@ -75,7 +76,7 @@ public final class Requests {
             boolean isLocal,
             Ranking ranking,
             boolean mayLackExpiry) {
-        /** A change that needs the full vote. */
+        /** A change that needs a replica which votes in all quorums, not only in those of its region. */
         public Mutate(long placement, Key key, Mutation<DotSet> mutation, String requestId, long deadlineNanos) {
             this(placement, key, mutation, requestId, deadlineNanos, false, Ranking.BY_REPLACED, false);
         }
@@ -91,7 +92,7 @@ public final class Requests {
             this(placement, key, new Mutation.Replace<>(payload, context), requestId, deadlineNanos);
         }
 
-        /** The new plain value; empty for all that is no put. */
+        /** The new plain value; empty unless the mutation is a put. */
         public Optional<Bytes> payload() {
             return mutation.payload();
         }
@@ -102,7 +103,9 @@ public final class Requests {
         }
     }
 
-    /** Asks whether the replica has an attempt of a write, which it would repeat for a retry. */
+    /**
+     * Asks whether the replica has an earlier attempt of a write. For a retry, the replica would repeat that attempt.
+     */
     public record FindWrite(long placement, Key key, String requestId, long deadlineNanos)
             implements StorageCall.Timed<Boolean> {}
 
@@ -115,22 +118,22 @@ public final class Requests {
             implements StorageCall.Timed<Confirmation> {}
 
     /**
-     * Applies the writes of a program or a pipeline, all in one batch or none. The fence is the highest of their
-     * partitions.
+     * Applies the writes of a program or a pipeline, all in one batch or none. The answer has the highest fence among
+     * the partitions of the writes.
      */
     public record ApplyAll(long placement, PackedWrites writes, long deadlineNanos)
             implements StorageCall.Timed<Confirmation> {}
 
     /**
-     * Reads a page of rows in byte order of the key. It skips reserved keys, unless the prefix is reserved.
+     * Reads a page of rows in byte order of the key. The scan skips reserved keys, unless the prefix is reserved.
      *
-     * @param placement 0 for a look at this storage alone, which votes for nothing
-     * @param after keys after this one only; empty to begin with the first
-     * @param prefix keys that begin with this only
-     * @param limit at most so many rows
-     * @param partitions of these partitions; of all held ones when empty
+     * @param placement 0 to inspect this storage alone; the answer then counts for no quorum
+     * @param after the page has only keys after this one; empty to begin with the first key
+     * @param prefix the page has only keys that begin with this prefix
+     * @param limit the most rows in the page
+     * @param partitions the partitions to read; empty for all that the storage holds
      * @param range the bounds, and the direction in which keys follow {@code after}
-     * @param isLocal as for a {@link Read}
+     * @param isLocal whether a replica may answer that votes only in its own region
      */
     public record Scan(
             long placement,
@@ -142,7 +145,7 @@ public final class Requests {
             ScanRange range,
             boolean isLocal)
             implements StorageCall.Timed<RowPage> {
-        /** A scan that needs the full vote. */
+        /** A scan that needs replicas which vote in all quorums, not only in those of their region. */
         public Scan(
                 long placement,
                 Bytes after,
@@ -162,12 +165,13 @@ public final class Requests {
     }
 
     /**
-     * Asks for what is missing.
+     * Asks a peer for the events that the asking node lacks.
      *
-     * @param node the number of the node that asks
-     * @param clocks its clocks, of the partitions to compare
-     * @param wallMillis its wall time, or 0. Values are removed when they have expired for a majority
-     * @param far present if the node that asks is in another region
+     * @param node the number of the asking node
+     * @param clocks the clocks of the asking node, one for each partition to compare
+     * @param wallMillis the wall time of the asking node, or 0. Peers need it because they remove a value only when it
+     *     has expired for a majority
+     * @param far present if the asking node is in another region
      */
     public record Pull(long placement, int node, List<PartitionClock> clocks, long wallMillis, Optional<FarPull> far) {
         /** No node has this number, so the pull is not recorded as the progress of a peer. */
@@ -183,7 +187,7 @@ public final class Requests {
             this(placement, node, clocks, 0);
         }
 
-        /** Asks for all rows of a partition from one snapshot. It changes nothing at the replica. */
+        /** Asks for all rows of a partition from one snapshot. The pull changes nothing at the replica. */
         public static Pull ofBackup(long placement, PartitionId partition) {
             return new Pull(
                     placement,
@@ -201,26 +205,32 @@ public final class Requests {
     }
 
     /**
-     * What a pull from another region asks besides. Its messages are compressed, and its full answers leave out the
-     * payloads that the asker has.
+     * The further terms of a pull from another region. The messages of such a pull are compressed, and its full answers
+     * leave out the payloads that the asking node has.
      *
-     * @param brief the partitions that the asker gets from its own region if it lacks more than the latest events. It
-     *     is then {@linkplain PullMessage.Unavailable#deferred deferred}; its clock counts as reported all the same
+     * @param brief the partitions for which the asking node wants only the latest events. If it lacks more, the peer
+     *     answers {@linkplain PullMessage.Unavailable#deferred deferred}, and the node gets the partition from its own
+     *     region. The peer records the node's clock in either case
      */
     public record FarPull(Set<PartitionId> brief) {}
 
-    /** Asks for the changes behind these positions, of as many partitions as fit into an answer and vote here. */
+    /**
+     * Asks for the changes after these positions of a feed. The answer covers as many partitions as fit into it, and
+     * only those whose replica here votes.
+     */
     public record Changes(FeedFilter filter, SortedMap<PartitionId, FeedPosition> positions)
             implements StorageCall<List<FeedPage>> {}
 
     /**
-     * Asks for digests of consecutive ranges of a partition's keys, from one snapshot. A range ends after so many rows,
-     * and at each of the ends; the last may end earlier, when the answer has become large.
+     * Asks for digests of consecutive ranges of a partition's keys, from one snapshot. A range ends after
+     * {@code rowsPerRange} rows, and at each key in {@code ends}. The last range may end earlier, when the answer has
+     * become large.
      *
-     * @param common only leaves with these dots count: what the replicas to be compared all cover
-     * @param after keys after this one only; empty to begin with the first
-     * @param ends where ranges end, ascending, the last one also the answer; empty for the end of the partition, which
-     *     may be the last. With none, the answer goes as far as it may become large
+     * @param common the dots that all compared replicas have. Only leaves with these dots count
+     * @param after the first range begins after this key; empty to begin with the first key
+     * @param ends the keys at which ranges must end, in ascending order. The answer stops at the last of these keys,
+     *     which may be empty to mean the end of the partition. With an empty list, the answer goes as far as its size
+     *     allows
      * @param rowsPerRange at least 1; 1 for a digest of each row
      * @param liveAtMillis leaves that have expired at this wall time do not count
      */
@@ -234,7 +244,7 @@ public final class Requests {
             long liveAtMillis,
             long deadlineNanos)
             implements StorageCall.Timed<Digests> {
-        /** At most so many ends. */
+        /** The most keys in {@code ends}. */
         public static final int MOST_ENDS = 4_000;
 
         public Digest {
@@ -245,8 +255,8 @@ public final class Requests {
     /**
      * Keeps a write for a replica on another node, which cannot be reached. The answer is how many writes are kept.
      *
-     * @param registration since which version of the agreed state the storage's node keeps writes for others, as far as
-     *     the caller knows
+     * @param registration the version of the agreed state since which the storage's node is a fallback, as far as the
+     *     caller knows
      * @param node the number of the node that the write is for
      * @param requestId the id of the mutation that made the delta
      */
@@ -254,11 +264,12 @@ public final class Requests {
             implements StorageCall.Timed<Long> {}
 
     /**
-     * Asks for writes that are kept for a node.
+     * Asks for the next hints that the storage keeps for a node.
      *
-     * @param closed nothing is kept any more under this registration or an earlier one
-     * @param node the number of the node that they are for
-     * @param delivered ids of hints for that node, which are deleted
+     * @param closed the storage takes no more hints under this {@linkplain KeepHint#registration registration} or an
+     *     earlier one
+     * @param node the number of the node that the hints are for
+     * @param delivered the ids of hints that the node has got, and that the storage now deletes
      */
     public record NextHints(long closed, int node, List<Long> delivered) implements StorageCall<HintPage> {
         public NextHints {
@@ -267,34 +278,39 @@ public final class Requests {
     }
 
     /**
-     * If the storage keeps no hints, it takes no hint with an event of these actors any more. The answer is how many
-     * hints are kept, plus the number of partitions that the storage has yet to hand over.
+     * Prepares the retirement of actors. If the storage keeps no hints at all, it refuses from now on every hint with
+     * an event of these actors. The answer is how many hints are kept, plus the number of partitions that the storage
+     * has yet to hand over.
      *
-     * @param first the actors are the earlier boots of its node
+     * @param first the first actor of a node that is not retired. The call concerns all earlier boots of that node
      */
     public record FenceHints(Actor first) implements StorageCall<Long> {}
 
-    /** Lets the replicas free expired values that no other region can know. The answer is true. */
+    /**
+     * Tells the storage of a time in which its region was cut off. Its replicas can then free expired values that no
+     * other region can know. The answer is always true.
+     */
     public record NoteIsolation(Isolation isolation) implements StorageCall<Boolean> {}
 
     /**
      * Replaces the row of a key if it is damaged.
      *
-     * @param row the join of what other replicas export of the key
-     * @param acceptsLoss whether to replace it although it may hold an event that none of them has
+     * @param row the join of the rows that other replicas have for the key
+     * @param acceptsLoss whether to replace the damaged row even if it may hold an event that no other replica has
      */
     public record Mend(long placement, Key key, Row row, boolean acceptsLoss, long deadlineNanos)
             implements StorageCall.Timed<RowRepair> {}
 
     /**
-     * Runs commands and requests on latches in order, each atomically. The answer has the executions of the first
-     * requests, at least one, and comes when all that they have seen and done is durable. The others have not begun.
+     * Runs commands and requests on latches in order, each atomically. The storage may stop early: the answer has the
+     * executions of one or more requests from the start of the list, and the remaining requests have not begun. The
+     * answer comes when all that the executed requests have seen and done is durable.
      *
-     * @param id of the first request
-     * @param holder the transaction that acquires the latches of the keys; 0 for none
+     * @param id the id of the first request; the following requests have the next ids
+     * @param holder the program that acquires the latches of the keys; 0 for none
      * @param instantMillis the wall time at which the commands take place; 0 for the replica's present time
-     * @param onStaged for a single command at a storage {@linkplain Storage#isInProcess in this process}: is told of
-     *     its change before the answer, if other replicas may have that change before it is durable here
+     * @param onStaged is told of the change before the answer, if the change may be sent to other replicas before it is
+     *     durable here. Only for a single command at a storage {@linkplain Storage#isInProcess in this process}
      */
     public record Execute(
             long placement,
@@ -307,7 +323,7 @@ public final class Requests {
             @Nullable Consumer<Execution> onStaged)
             implements StorageCall.Timed<List<Execution>> {
 
-        /** Commands whose changes are told only by the answer. */
+        /** A call without {@code onStaged}, so that only the answer tells the changes. */
         public Execute(
                 long placement,
                 List<? extends KeyRequest> requests,
@@ -319,27 +335,31 @@ public final class Requests {
             this(placement, requests, id, holder, instantMillis, mode, deadlineNanos, null);
         }
 
-        /** A latch ends so long after its holder has last touched it. */
+        /** A latch ends this long after its holder has last used or renewed it. */
         public static final long LATCH_MILLIS = 2_000;
 
         /**
-         * A call that has been under way for longer is refused. So its sender can give it up at a silent replica, and
-         * the commands do not run there after later ones have run elsewhere.
+         * A call that has been in transit for longer than this is refused. So the sender can give up a call at a
+         * replica that has stopped answering, and the commands do not run there after later commands have run
+         * elsewhere.
          */
         public static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-        /** No further command is begun after so many arguments and changed element rows, so that others get a turn. */
+        /**
+         * No further command of a call begins once the arguments and the changed element rows add up to this number, so
+         * that other calls get a turn.
+         */
         public static final int STEPS = 2_000;
 
-        /** Which retries the replica has to reckon with. Each case includes those before it. */
+        /** Which retries the replica has to expect. Each constant includes the cases of the constants before it. */
         public enum Retries {
             /** Nobody retries: the client cannot, and the coordinator fails together with the replica. */
             NONE,
             /** Another replica may get a retry, so the changes are stored with their ids. */
             ELSEWHERE,
-            /** This replica may get one too, so it keeps the replies for a while. */
+            /** This replica may get a retry too, so it keeps the replies for a while. */
             ANYWHERE,
-            /** The commands may have run before. */
+            /** This call may be a retry, so the commands may have run before. */
             THIS_ONE
         }
 
@@ -349,13 +369,19 @@ public final class Requests {
             AT_ONCE,
             /** At some time after the answer. A {@link ConfirmRequest} waits for that. */
             DEFERRED,
-            /** With a {@link HomeCall.Commit}, without which they are undone. They are stored without write ids. */
+            /**
+             * With a {@link HomeCall.Commit}. Without a commit, the changes are undone. They are stored without write
+             * ids.
+             */
             UNDOABLE
         }
 
         /** What the coordinator knows or allows for one call. */
         public enum Option {
-            /** The replica runs the commands even if it may lack elements of their keys. No replica did better. */
+            /**
+             * The replica runs the commands even if it may lack elements of their keys, because no other replica could
+             * run them.
+             */
             ACCEPTS_LAG,
             /** The commands need only see the writes of the replica's own region. */
             LOCAL,
@@ -423,13 +449,16 @@ public final class Requests {
     /** A step of the protocol for strict keys. */
     public record Paxos(PaxosCall call) implements StorageCall<PaxosReply> {}
 
-    /** Takes some rows of strict keys in which something expires, or which can go. A row that stays is listed again. */
+    /**
+     * Asks for the row keys of some groups of strict keys that need work: something in the group expires, or its row
+     * can be removed. The storage takes the groups from its queues, and lists a group again later if it is still due.
+     */
     public record DueGroups() implements StorageCall<List<Key>> {}
 
     /** Asks for the durable clocks of these partitions, or of all held ones when none are named. */
     public record Clocks(Set<PartitionId> partitions) implements StorageCall<List<PartitionClock>> {}
 
-    /** Takes one message of a pull from another replica. The answer is the number of new events. */
+    /** Applies one message of the answer to a pull. The storage answers with the number of new events. */
     public record Absorb(PullMessage message) implements StorageCall<Integer> {}
 
     /** Asks for the keys whose rows are known to be damaged and wait to be replaced, a thousand at most. */
@@ -439,12 +468,13 @@ public final class Requests {
     public record Fullness() implements StorageCall<StorageFullness> {}
 
     /**
-     * Replaces the limits of all databases, and asks for the next keys to evict.
+     * Replaces the memory limits of all databases, and asks for the next keys to evict.
      *
-     * @param partitions those in which this storage chooses
-     * @param fullness the highest {@link Fullness} among the storages that hold them
-     * @param sharing how many partitions, with those, use their shares of each limit in common; 0 for those alone
-     * @param others what the other partitions among them hold: one size for each storage and database
+     * @param partitions the partitions in which this storage chooses keys
+     * @param fullness the highest {@link Fullness} among the storages that hold these partitions
+     * @param sharing how many partitions pool their parts of each limit, including those in {@code partitions}. With 0,
+     *     only those in {@code partitions} do
+     * @param others how much the other partitions of that pool hold: one size for each storage and database
      */
     public record ChooseVictims(
             List<CacheRule> limits,
@@ -457,6 +487,6 @@ public final class Requests {
     /** Asks how much space the storage uses and has. */
     public record Usage() implements StorageCall<StorageUse> {}
 
-    /** Asks what the storage is and holds. */
+    /** Asks for a description of the storage and its replicas. */
     public record Describe() implements StorageCall<StorageDescription> {}
 }

@@ -24,8 +24,8 @@ public sealed interface StorageCall<R>
                 Requests.ChooseVictims,
                 Requests.Describe {
     /**
-     * The answer to this call, for a case of a switch over a {@code StorageCall<T>}. There {@code T} is {@code R},
-     * which Java does not infer; the compiler still checks that the answer fits the case.
+     * Casts the answer to this call, for a case of a switch over a {@code StorageCall<T>}. In that case {@code T} is
+     * {@code R}, but Java does not infer this. The compiler still checks that the answer has the type of this call.
      */
     @SuppressWarnings("unchecked")
     default <T> CompletionStage<Outcome<T>> answeredBy(CompletionStage<Outcome<R>> answer) {

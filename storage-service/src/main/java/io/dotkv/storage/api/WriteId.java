@@ -51,21 +51,21 @@ public record WriteId(long firstHalf, long secondHalf) {
     }
 
     /**
-     * The request id for an element row or a control row of a write. Only attempts that write the same paths share it.
-     * Empty for an empty id.
+     * The request id for an element row or a control row that a write changes. Two attempts get the same id only if
+     * they write the same paths. Empty for an empty request id.
      */
     public static String ofShape(String requestId, Delta delta) {
         return ofShape(requestId, delta, delta.events());
     }
 
     /**
-     * The write id of what a write does to an element row or a control row. An addition first removes the deleted
-     * leaves that its replica still has. That removal is left out of the hash, so that all attempts have the same write
-     * id.
+     * The write id for the change that a write makes in an element row or a control row. An addition first removes the
+     * deleted leaves that its replica still has. That removal is left out of the hash, so that all attempts have the
+     * same write id.
      */
     public static @Nullable WriteId ofPart(String requestId, Delta part) {
         AttemptFacts facts = part.attempt();
-        // The records of what a write takes away follow its steps, and depend on the replica.
+        // The events after the write's own steps are removal marks and cancels, which differ from replica to replica.
         List<Dot> steps = facts == null
                 ? part.events()
                 : part.events().subList(0, Math.min(facts.steps(), part.events().size()));

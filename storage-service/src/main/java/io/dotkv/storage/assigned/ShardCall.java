@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A task of a shard with an answer. */
+/** A task that runs at a shard, and gives its caller an answer. */
 public final class ShardCall<T> implements Task {
     private final StorageState state;
     private final @Nullable Replica replica;
@@ -58,12 +58,15 @@ public final class ShardCall<T> implements Task {
         return new ShardCall<>(found.state(), found.replica(), sizeBytes, body, onDamage);
     }
 
-    /** Looks at replicas between two batches. */
+    /** A call that only reads replicas. It runs between two batches. */
     public static <T> ShardCall<T> reading(StorageState state, Body<T> body) {
         return new ShardCall<>(state, null, 0, body, key -> {});
     }
 
-    /** Lets the change do without a sync if it is repeatable: other replicas still have it if it is lost. */
+    /**
+     * Lets the change do without a sync if it is repeatable, which means that other replicas still have the change if
+     * this replica loses it.
+     */
     public ShardCall<T> withoutSync(boolean isRepeatable) {
         needsSync = !isRepeatable;
         return this;
@@ -90,7 +93,10 @@ public final class ShardCall<T> implements Task {
         return mayOvertake;
     }
 
-    /** Makes this call one that is queued again at its shard for as long as a holder of its key is in the way. */
+    /**
+     * Makes this call wait while a holder of its key is in the way. After each wait, the call is queued again at its
+     * shard.
+     */
     ShardCall<T> after(Supplier<@Nullable Blocker> blocker, Shard shard, long deadlineNanos) {
         wait = new Wait(blocker, shard, deadlineNanos);
         return this;
@@ -106,7 +112,10 @@ public final class ShardCall<T> implements Task {
         return blocker != null;
     }
 
-    /** Announces the key to readers of the shard, because other replicas may acknowledge the write first. */
+    /**
+     * Tells readers of the shard that a write of the key is queued, because other replicas may acknowledge the write
+     * before this replica has it.
+     */
     ShardCall<T> announcing(Key key) {
         announcedKey = key;
         return this;
@@ -138,7 +147,7 @@ public final class ShardCall<T> implements Task {
         return answer;
     }
 
-    /** Marks this call as long if it changes many element rows. */
+    /** Marks this call as one that takes long if it changes many element rows. */
     ShardCall<T> ofElements(int count) {
         isLong = count >= MANY_ELEMENTS;
         return this;

@@ -24,8 +24,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of one database in the partitions whose commands this storage runs. A round walks them to measure and rank
- * them, and if they are too many, again to pick the lowest. One thread at a time makes the steps.
+ * The keys of one database in the partitions whose commands this storage runs. A round walks over these keys to measure
+ * and rank them. If they exceed their part of the limit, the round walks over them again to pick the keys with the
+ * lowest ranks for eviction. One thread at a time makes the steps of a round.
  */
 final class CacheShare {
     private static final int PAGE_KEYS = 1_024;
@@ -40,7 +41,7 @@ final class CacheShare {
     private final CacheBudget budget;
     private @Nullable Round round;
 
-    /** By partition, at the last measurement and less what was evicted since. */
+    /** The size of each partition at the last measurement, less what was evicted since. */
     private final SortedMap<PartitionId, CacheSize> sizes = new TreeMap<>();
 
     CacheShare(CacheRule limit, Requests.ChooseVictims request, Partitioning partitioning, View view, UseTable uses) {
@@ -52,7 +53,7 @@ final class CacheShare {
         this.budget = new CacheBudget(roomIn(request));
     }
 
-    /** Takes the sizes at the other storages. */
+    /** Updates the budget with the sizes at the other storages. */
     void follow(Requests.ChooseVictims request) {
         budget.follow(roomIn(request));
     }
@@ -74,7 +75,7 @@ final class CacheShare {
         return new TreeMap<>(sizes);
     }
 
-    /** A key that it has picked is gone. Any thread. */
+    /** Notes that a picked key has been evicted. Any thread. */
     synchronized void evicted(PartitionId partition, long bytes) {
         budget.freed(bytes);
         sizes.computeIfPresent(partition, (_, size) -> size.plus(sizeOf(0, -Math.min(bytes, size.evictableBytes()))));
@@ -84,7 +85,7 @@ final class CacheShare {
         sizes.putAll(newest);
     }
 
-    /** To be added to the size of a partition. */
+    /** A difference, to be added to the size of a partition. */
     private CacheSize sizeOf(long pinnedBytes, long evictableBytes) {
         return new CacheSize(limit, 0, pinnedBytes, evictableBytes);
     }
@@ -101,7 +102,10 @@ final class CacheShare {
         return budget;
     }
 
-    /** Whether no eviction can make room. A limit below the size of any key needs no measurement for that. */
+    /**
+     * Whether no eviction can make room. If nothing may be evicted and the limit is below the size of any key, this is
+     * known without a measurement.
+     */
     boolean isExhausted() {
         return budget.isExhausted()
                 || (ranking() == CacheRule.Ranking.NONE
@@ -113,7 +117,7 @@ final class CacheShare {
         return partitions.size() == partitioning.partitions() || partitions.contains(partitioning.partitionOf(key));
     }
 
-    /** Whether a round is under way. It begins one that is due. */
+    /** Begins a round if one is due, and returns whether a round is under way. */
     boolean hasWork(int fullness, long nowNanos) {
         if (round == null && budget.begins(ranking() == CacheRule.Ranking.NONE ? 0 : fullness, nowNanos)) {
             round = new Round(nowNanos);
@@ -126,7 +130,10 @@ final class CacheShare {
         return Objects.requireNonNull(round).step(clock, gaps);
     }
 
-    /** A key with a type that Redis lacks was not written as an entry of a cache. */
+    /**
+     * Whether a key may be evicted. A key with a type that Redis lacks may not, because it was not written as an entry
+     * of a cache.
+     */
     private boolean isEvictable(CachedKey found) {
         for (Leaf leaf : found.leaves()) {
             if ((ElementLeaves.kindOf(leaf) == null && LargeCollections.headOf(leaf) == null)
@@ -152,7 +159,10 @@ final class CacheShare {
             partitions.forEach(partition -> seen.put(partition, new CacheSize(limit, 1, 0, 0)));
         }
 
-        /** Of keys with equal ranks the first are picked, so each round begins at another partition. */
+        /**
+         * Among keys with equal ranks, the first ones in the walk are picked. So each round begins at another
+         * partition.
+         */
         private CacheWalk newWalk() {
             List<PartitionId> order = new ArrayList<>(partitions);
             Collections.rotate(order, UseTable.scramble(seed));

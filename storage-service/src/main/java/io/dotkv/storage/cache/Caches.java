@@ -36,11 +36,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The databases with a limit at one storage. It is told of commands and writes, and chooses victims when the
- * replication layer asks. Without a limit it does nothing, and holds no memory. Any thread.
+ * The caches of one storage: the databases that have a memory limit. This class is told of commands and writes, and
+ * chooses keys to evict, the victims, when the replication layer asks. Without a limit it does nothing, and holds no
+ * memory. Any thread.
  */
 public final class Caches {
-    /** The limits hold no writer back when nobody has asked for victims for so long. */
+    /** When nobody has asked for victims for this long, the limits no longer delay or refuse writes. */
     private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final View view;
@@ -56,7 +57,10 @@ public final class Caches {
     /** Whether a client has asked for an idle time. From then on, uses are noted in all databases. */
     private volatile boolean notesAll;
 
-    /** Whether {@code RESTORE} has ever set a use, which a later write has to end. */
+    /**
+     * Whether {@code RESTORE} has ever set the idle time or frequency of a key. A later write has to end that idle
+     * time.
+     */
     private volatile boolean hasSetUses;
 
     private int turn;
@@ -70,7 +74,10 @@ public final class Caches {
         this.uses = Suppliers.memoize(() -> new UseTable(tableBytes, clock.wallMillis()));
     }
 
-    /** Takes the limits, and makes one step for one of the databases that have work. Waits for the disk. */
+    /**
+     * Replaces the limits, and makes one step of measuring or picking for one of the databases that have work. May
+     * block on the disk.
+     */
     public synchronized Victims choose(Requests.ChooseVictims request, Partitioning partitioning, FarGaps gaps) {
         askedNanos = clock.monotonicNanos();
         victims = Map.of();
@@ -118,7 +125,7 @@ public final class Caches {
         return all;
     }
 
-    /** Whether the last choice has this key. No other key may be evicted. */
+    /** Whether the last step has picked this key. No other key may be evicted. */
     public boolean isVictim(Key key) {
         return victims.containsKey(key);
     }
@@ -148,7 +155,8 @@ public final class Caches {
      * The reply to a command that has found no room.
      *
      * @param hasRoom whether the engine had room, so that it was the limit which stopped the command
-     * @throws NotServedException if the command is to wait for an eviction, or if none can help a full engine
+     * @throws NotServedException if the command is to wait for an eviction, or if the engine is full and no eviction
+     *     can help
      */
     public Reply refuse(Key key, NotServedException full, boolean hasRoom) {
         CacheShare share = isAbandoned() ? null : shareOf(key);
@@ -163,7 +171,10 @@ public final class Caches {
         throw full;
     }
 
-    /** A command has run. A {@code GET} that misses gets no slot, nor does a write whose row tells as much. */
+    /**
+     * Notes the use of a key by a command that has run. A {@code GET} that misses takes no slot in the
+     * {@link UseTable}. Neither does a plain write, unless uses are counted, because the row has the time of the write.
+     */
     public void ran(Command command, CommandId id, Execution execution) {
         Key key = command.key();
         CacheShare share = shareOf(key);
@@ -208,7 +219,7 @@ public final class Caches {
         }
     }
 
-    /** A change is applied here. */
+    /** Counts the bytes of a delta that is applied here. */
     public void wrote(Delta delta) {
         if ((hasSetUses || !shares.isEmpty()) && !delta.leaves().isEmpty()) {
             long bytes = Leaf.sizeBytes(delta.leaves()) + (delta.leaves().size() - 1L) * ObjectVerbs.OVERHEAD_BYTES;
@@ -219,7 +230,7 @@ public final class Caches {
         }
     }
 
-    /** So many bytes are written to a key here. */
+    /** Counts bytes that are written to a key here. */
     public void wrote(Key key, long bytes) {
         if (hasSetUses) {
             uses.get().written(key);
@@ -230,7 +241,9 @@ public final class Caches {
         }
     }
 
-    /** Whether {@link #useOf} has the reply of a command whose key exists. */
+    /**
+     * Whether a command asks for the idle time or frequency of a key. If the key exists, {@link #useOf} has the reply.
+     */
     public static boolean asksForUse(Command command) {
         return command.verb().equals(ObjectVerbs.IDLE_TIME) || command.verb().equals(ObjectVerbs.FREQUENCY);
     }

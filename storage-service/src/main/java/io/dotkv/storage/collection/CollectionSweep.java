@@ -33,16 +33,16 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The work behind deletes and expiries of large collections. All its changes are events, so that a replica which is
- * away or new learns them as it learns any other.
+ * The background work that completes deletes and expiries of large collections. All its changes are events, so that a
+ * replica which is away or new gets them like any other write.
  *
  * <ol>
- *   <li>A deadline that differs from the expiry of the key is corrected.
+ *   <li>The deadline, a leaf in the control row, is corrected if it differs from the expiry of the key.
  *   <li>A deadline that has passed becomes a clear mark.
- *   <li>The leaves that a mark covers are deleted. A swept mark then records the clock.
- *   <li>When all replicas have that clock, the marks go.
- *   <li>A head without elements goes, and elements without a head get one.
- *   <li>The head of a string whose header is gone becomes a clear mark.
+ *   <li>The leaves that a clear mark covers are deleted. A swept mark, also in the control row, then records the clock.
+ *   <li>When all replicas have that clock, the clear marks and swept marks are removed.
+ *   <li>A head without elements is removed, and elements without a head get one.
+ *   <li>If a string in pages has lost the header that describes them, its head becomes a clear mark.
  * </ol>
  *
  * <p>The node that wrote a leaf acts on that leaf. The other nodes begin a minute later, in case the writer is gone.
@@ -53,7 +53,7 @@ import java.util.function.Predicate;
  */
 public final class CollectionSweep {
 
-    /** The time of the mark of a collection that has just become due. */
+    /** The time under which the {@link ExpiryIndex} lists a collection that has just become due. */
     public static final long AT_ONCE = ExpiryIndex.RESTATE + 1;
 
     private static final long AGAIN_MILLIS = 2_000;
@@ -63,13 +63,16 @@ public final class CollectionSweep {
 
     private static final long SLOW_STEP_MILLIS = 1_000;
 
-    /** A step has no more events than the log retains, unless those are fewer than this. */
+    /** A step makes no more events than the log retains, but it may always handle this many rows. */
     private static final int FEW_ROWS = 100;
 
-    /** The engine still passes rows that are gone. A step passes about so many times its limit, or twice that. */
+    /**
+     * A cursor of the engine still has to skip deleted rows. So a step covers a range of about this many times its
+     * limit of rows, or at most twice that.
+     */
     private static final int PASSED_PER_ROW = 4;
 
-    /** A larger row counts as several, because a batch holds its rows in memory. */
+    /** A row counts once more for each this many bytes, because a batch holds its rows in memory. */
     private static final int ROW_BYTES = 4 << 10;
 
     private final CollectionPorts ports;
@@ -80,8 +83,10 @@ public final class CollectionSweep {
     private long steppedMillis;
 
     /**
+     * The inputs of one step.
+     *
      * @param nowMillis the own wall time
-     * @param passedMillis a time that has passed for a majority
+     * @param passedMillis a wall time that has passed for a majority of the replicas
      * @param limit how many rows to look at
      */
     public record Turn(Actor own, long nowMillis, long passedMillis, int limit, Consumer<Key> onDamage) {}
@@ -96,7 +101,10 @@ public final class CollectionSweep {
         this.ports = ports;
     }
 
-    /** Stages the next step for the control row that a mark names. */
+    /**
+     * Stages the next step for a collection whose control row the {@link ExpiryIndex} lists as due at
+     * {@code markMillis}.
+     */
     public Progress step(ElementRows collection, long markMillis, Turn turn) throws DamagedRowException {
         ports.indexes().trim();
         ElementIndex index = ports.indexes().of(collection);
@@ -126,7 +134,10 @@ public final class CollectionSweep {
         return new Progress(0, areMarksDone ? 0 : turn.nowMillis + pauseMillis(control));
     }
 
-    /** Returns whether the deadline may count. After concurrent commands it can differ from the key's expiry. */
+    /**
+     * Corrects the deadline if concurrent commands have made it differ from the key's expiry. Returns whether the sweep
+     * may act on the deadline as it was.
+     */
     private boolean mendDeadline(ElementIndex index, Row control, boolean isFirstLook, Turn turn)
             throws DamagedRowException {
         List<Leaf> heads = LargeCollections.decidingHeads(
@@ -143,8 +154,9 @@ public final class CollectionSweep {
     }
 
     /**
-     * Deletes the elements of the heads that are about to leave the row of a key, unless a deadline will. The elements
-     * would get a new head otherwise. The pages of a string must get a new head, since its header may live on.
+     * Deletes the elements of the heads that are about to leave the row of a key, unless their deadline has passed and
+     * will delete them. Otherwise the sweep would give the elements a new head. The pages of a string are left alone
+     * and do get a new head, since the string's header may live on.
      */
     public void clearEnded(Key key, Row row, List<Leaf> ended, Turn turn) throws DamagedRowException {
         if (!LargeCollections.hasHead(row)) {
@@ -172,7 +184,10 @@ public final class CollectionSweep {
         }
     }
 
-    /** Removes the inline values that have lost to leaves which are about to leave the row of their element. */
+    /**
+     * Removes the values in the row of a key that are hidden by leaves which are about to leave the row of the same
+     * element. Otherwise these older values would show again.
+     */
     public void removeLosers(Key key, Row going, Turn turn) throws DamagedRowException {
         ElementRows collection = ElementRows.of(key);
         if (collection == null
@@ -188,8 +203,9 @@ public final class CollectionSweep {
     }
 
     /**
-     * A clear mark leaves no cancels, since it reads no element. The sweep writes them, but a later version of a share
-     * can come first. This stages the cancels of the shares that were so replaced.
+     * Stages the cancels for shares that a clear mark has deleted, and that a later version of the share has replaced
+     * since. The write of a clear mark reads no element, so it makes no cancels. The sweep usually makes them when it
+     * deletes a share, but a later version of the share can arrive before the sweep.
      */
     public void cancelClearedShares(Actor own) {
         for (var each = ports.indexes().takeContinued();
@@ -208,7 +224,10 @@ public final class CollectionSweep {
         }
     }
 
-    /** Another region can be away for days, so marks that wait for it are looked at ever more rarely. */
+    /**
+     * The pause before the next look at a control row. Another region can be away for days, so the pause grows while
+     * swept marks wait for that region.
+     */
     private long pauseMillis(Row control) {
         long waitedMillis = LargeCollections.sweptMarks(control).isEmpty()
                 ? 0
@@ -269,7 +288,7 @@ public final class CollectionSweep {
         return (int) (last == null ? spent : Math.max(spent, turn.limit));
     }
 
-    /** The event carries the whole row, as that of {@link RowWriter#rewrite} does. */
+    /** Removes deleted leaves from an element row. The event carries the whole row, as in {@link RowWriter#rewrite}. */
     private void remove(Key key, Row row, List<Leaf> deleted, Turn turn) {
         RowWriter rows = ports.rows();
         Dot dot = rows.next(turn.own);
@@ -279,7 +298,7 @@ public final class CollectionSweep {
         rows.join(ports.withResets(delta, row, turn.nowMillis), row);
     }
 
-    /** Returns whether the control row has no marks. */
+    /** Writes a swept mark, or removes all marks, when that is due. Returns whether the control row had no marks. */
     private boolean finishMarks(ElementIndex index, Row control, Turn turn) {
         List<Leaf> marks = LargeCollections.clearMarks(control);
         List<Leaf> swept = LargeCollections.sweptMarks(control);
@@ -302,7 +321,10 @@ public final class CollectionSweep {
         return false;
     }
 
-    /** Returns whether the key has a head exactly if it has element rows. Deltas of a pull come in any order. */
+    /**
+     * Adds or removes the head of a key if needed. Returns whether the key already had a head exactly if it has element
+     * rows. The deltas of a pull come in any order, so a mismatch is not mended at the first look.
+     */
     private boolean mendHead(ElementIndex index, Row control, boolean isFirstLook, Turn turn)
             throws DamagedRowException {
         Key key = index.keys().owner();
@@ -316,7 +338,7 @@ public final class CollectionSweep {
         } else if (heads.isEmpty() == (index.size() == 0) || LargeCollections.isPastDeadline(control, turn.nowMillis)) {
             return true;
         } else if (lacksHeader && !index.hasWholeWrites(clock)) {
-            // The header may be on its way, and a head without it would have the pages deleted.
+            // The string's header may still arrive. A head without a header would make the sweep delete the pages.
             return false;
         } else if (heads.isEmpty() && !isFirstLook && clock.equals(clock.base())) {
             write(key, row, turn, edit -> edit.head(kind, clock, LargeCollections.deadlineMillis(control)));
@@ -326,7 +348,7 @@ public final class CollectionSweep {
         return false;
     }
 
-    /** Deletes the pages of a string that was replaced. Those of a later string can be here already, and stay. */
+    /** Deletes the pages of a string that was replaced. Pages of a later string can be here already, and they stay. */
     private void clearPages(ElementIndex index, Row control, Row row, Turn turn) {
         List<Leaf> heads = LargeCollections.heads(row, Kind.STRING);
         DotSet seen = LargeCollections.seenBy(heads);

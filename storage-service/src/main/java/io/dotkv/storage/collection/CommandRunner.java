@@ -49,10 +49,13 @@ public final class CommandRunner {
 
     private static final Logger LOG = LoggerFactory.getLogger(CommandRunner.class);
 
-    /** A row with so many leaves is quickly read. */
+    /** A row with up to this many leaves is quickly read. */
     public static final int SMALL_LEAVES = 2 * EditPlanner.INLINE_LEAVES;
 
-    /** So many element rows are counted again for a command, before it is refused. */
+    /**
+     * If the index of a collection must be rebuilt, a command counts up to this many element rows itself. If more
+     * remain, the command is refused.
+     */
     private static final int COUNTED_AT_ONCE = 4_096;
 
     private final CollectionPorts ports;
@@ -87,7 +90,10 @@ public final class CommandRunner {
         this.sweep = new CollectionSweep(ports);
     }
 
-    /** Sets who is told of each element row that is read or staged. The listener must not use this replica. */
+    /**
+     * Sets the listener that is told of each element row that is read or staged. The listener must not use this
+     * replica.
+     */
     public void onStep(Runnable listener) {
         ports.indexes().onStep(listener);
     }
@@ -97,12 +103,12 @@ public final class CommandRunner {
         return replyOf(command, new Slot(StoredKey.ofSmall(row, nowMillis), new Edit(), nowMillis, id, maxValueBytes));
     }
 
-    /** Whether the next batch changes what a command on this key has seen, or an index. */
+    /** Whether the next batch writes a change that a command on this key may have seen: of the key, or of any index. */
     public boolean awaitsBatch(Key key) {
         return isStaged(key) || ports.indexes().isChanged();
     }
 
-    /** The row of a key, with what is staged. */
+    /** The row of a key, including staged changes. */
     public Row row(Key key) {
         return ports.row(key);
     }
@@ -112,7 +118,10 @@ public final class CommandRunner {
         return ports.rows().staging().keys().contains(key);
     }
 
-    /** The next command belongs to a program. Cancels that earlier changes need are staged first, outside of it. */
+    /**
+     * Makes the next command part of a program that can be undone. The cancels that earlier changes need are staged
+     * first, so that they are not undone with the program.
+     */
     public void beginUndoable(RollbackLog.Writer program, Actor own) {
         sweep.cancelClearedShares(own);
         ports.rows().staging().rollbackLog().beginWrite(program);
@@ -125,7 +134,7 @@ public final class CommandRunner {
      */
     public Execution run(Command command, Attempt attempt) {
         HotRows hot = ports.rows().hotRows();
-        // Scripts come back to their rows: the next script of a job queue reads what this one has written.
+        // Rows that scripts read are cached: the next script of a job queue reads what this one has written.
         hot.keepEveryRead(attempt.mode.isDeferred());
         try {
             return stage(command, attempt);
@@ -168,7 +177,10 @@ public final class CommandRunner {
         }
     }
 
-    /** Other replicas free an expired value after the grace period, and a renewal of it would then be lost. */
+    /**
+     * Whether an edit renews a value that has expired some time ago by the wall clock, though not at the instant of its
+     * program. Other replicas free an expired value after the grace period, and the renewal would then be lost.
+     */
     private static boolean renewsTooLate(Edit edit, StoredKey state, Attempt attempt) {
         long safeMillis = attempt.wallMillis - ExpiryIndex.GRACE_MILLIS / 2;
         if (attempt.nowMillis >= safeMillis || edit.clears()) {
@@ -182,7 +194,10 @@ public final class CommandRunner {
         return LongStream.concat(ofKey, ofFields).anyMatch(millis -> millis != 0 && millis < safeMillis);
     }
 
-    /** A verb stages nothing. So a bug in a verb fails only the command, and does not stop the shard. */
+    /**
+     * Runs the verb of a command. A verb stages nothing, so a bug in it fails only the command, and does not stop the
+     * shard.
+     */
     private static Reply replyOf(Command command, Slot slot) {
         try {
             return command.run(slot);
@@ -226,7 +241,10 @@ public final class CommandRunner {
         return row;
     }
 
-    /** Events of other regions are always on their way, so a local command does not wait for such events. */
+    /**
+     * Whether the replica lacks some of these events. Events of other regions are always on their way, so a local
+     * command does not wait for them.
+     */
     private boolean lacksEvents(DotSet wanted, boolean isLocal) {
         DotSet clock = ports.rows().clock();
         if (clock.containsAll(wanted)) {
@@ -261,7 +279,10 @@ public final class CommandRunner {
                 "the elements of the key are being counted again");
     }
 
-    /** The first attempt of another node is looked up too: its retry at another replica may have overtaken it. */
+    /**
+     * Refuses a command if another attempt of it was applied here. Even a first attempt is checked if another node has
+     * sent it, because its retry at another replica may have overtaken it.
+     */
     private void requireUnknown(String requestId, Key key, Attempt attempt) {
         WriteId name = attempt.mode.mayBeRetry() || attempt.mode.keepsReplies() ? WriteId.of(requestId, key) : null;
         if (name != null && ports.rows().writes().known(name, ports.rows().clock()) != null) {
@@ -279,7 +300,10 @@ public final class CommandRunner {
         private final StoredKey state;
         private final Edit edit;
         private final Attempt attempt;
-        /** Trims and consumers of a stream write small records. They go on in a full storage, which they help empty. */
+        /**
+         * Whether the command trims or consumes a stream. Such commands write only small records, and may run in a full
+         * storage, because they help to empty it.
+         */
         private final boolean drainsStream;
 
         private String requestId;
@@ -329,7 +353,7 @@ public final class CommandRunner {
             return ports.indexes().of(new ElementRows(key, kind)).hasOnlyExpired(attempt.nowMillis);
         }
 
-        /** The short path of a string that replaces a plain row. Null for any other edit. */
+        /** Stages a string that replaces a row with only a plain value, by a short path. Null for any other edit. */
         private @Nullable Delta plainPut() {
             Bytes value = edit.string();
             if (value == null
@@ -385,7 +409,10 @@ public final class CommandRunner {
             return write.stageInline(delta, requestId);
         }
 
-        /** A folder of format 5 has such a write under another write id, and may have the first attempt of a retry. */
+        /**
+         * A data folder of format 5 stores a write of elements under another write id. The first attempt of a retry may
+         * be stored there, so that id is checked too.
+         */
         private void requireNoAttemptOfFormat5(Delta delta) {
             if (attempt.mode.mayBeRetry()) {
                 requireUnknown(WriteId.ofShape(requestId, delta), key, attempt);

@@ -29,16 +29,16 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Decides which rows the edit of a command goes to. A collection stays in the row of its key while that is small.
- * Otherwise each element that is written gets a row of its own, and loses its inline leaves. Only a write moves an
- * element, since a copy with a new dot would survive a concurrent removal.
+ * Decides which rows the edit of a command goes to. A collection stays <i>inline</i>, in the row of its key, while that
+ * row is small. Otherwise each element that is written gets a row of its own, and loses its inline leaves. Only a write
+ * moves an element, since a copy with a new dot would survive a concurrent removal.
  */
 final class EditPlanner {
 
     static final int INLINE_LEAVES = 64;
     private static final RowSize INLINE_LIMIT = new RowSize(INLINE_LEAVES, 16 << 10);
 
-    /** A write is one batch and one message. */
+    /** The most bytes of one write, which must fit into one batch and one message. */
     private static final long WRITE_BYTES = 32 << 20;
 
     private final StoredKey state;
@@ -47,7 +47,7 @@ final class EditPlanner {
     private final CollectionPorts.Peers peers;
     private final long expiresMillis;
 
-    /** The role of a leaf that does not set the expiry. */
+    /** The expiry role of a new leaf that does not set the expiry of its key. */
     private final ExpiryRole keeping;
 
     EditPlanner(StoredKey state, Edit edit, KeyWrite write, CollectionPorts.Peers peers) {
@@ -59,7 +59,10 @@ final class EditPlanner {
         this.keeping = hasValueBeyondExpiry() ? ExpiryRole.OWN : ExpiryRole.KEEPS;
     }
 
-    /** Whether a value that no command has written makes {@code TTL} show another expiry than a command has set. */
+    /**
+     * Whether the key has a value that was not written by a command, and whose own expiry makes {@code TTL} differ from
+     * the expiry that a command has set.
+     */
     private boolean hasValueBeyondExpiry() {
         Leaf setter = edit.clears() || edit.expiry().isPresent()
                 ? null
@@ -74,12 +77,12 @@ final class EditPlanner {
                                 && !leaf.isExpiredAt(state.nowMillis()));
     }
 
-    /** The role of a leaf that sets the expiry. */
+    /** The expiry role of a new leaf that sets the expiry of its key. */
     private ExpiryRole setting() {
         return keeping.isOwn() ? keeping : ExpiryRole.SETS;
     }
 
-    /** Refuses an edit that no row can take. */
+    /** Refuses an edit with a name that is too long, or with more changes than one write can take. */
     static void check(Key key, Edit edit) {
         long bytes = 0;
         for (Map.Entry<Bytes, Edit.Change> change : edit.elements().sequencedEntrySet()) {
@@ -94,7 +97,7 @@ final class EditPlanner {
                 count <= Allowance.MAX_WRITTEN && (bytes <= WRITE_BYTES || count == 1), Allowance.CHANGE_TOO_LARGE);
     }
 
-    /** Refuses a whole string whose pages no write can take. */
+    /** Refuses a string whose pages, each with a copy of the key, are too large for one write. */
     static void checkPages(Key key, int length) {
         if ((long) length + (long) key.bytes().length() * (length / PagedString.PAGE_BYTES) > WRITE_BYTES) {
             throw new CommandException("ERR a string, with the key counted for each KiB, has at most "
@@ -174,7 +177,8 @@ final class EditPlanner {
             Bytes name = each.getKey();
             Edit.Change change = each.getValue();
             if (change instanceof Edit.Remove) {
-                // Both places: another replica may have missed the write that moved the element.
+                // The element is removed both from its own row and from the row of the key, because another replica may
+                // have missed the write that moved the element.
                 if (wasLarge) {
                     write.element(kind, name).remove(_ -> true);
                     removesLarge = true;
@@ -199,7 +203,7 @@ final class EditPlanner {
         return member != null && member.name().length() > Element.MAX_SORTED_NAME_BYTES;
     }
 
-    /** Writes one element, and returns where. */
+    /** Writes one element, and returns in which rows. */
     private ElementPlace planWrite(Kind kind, Edit.Change change, boolean spills, boolean isInline) {
         Element element = Objects.requireNonNull(change.after());
         boolean adds = change instanceof Edit.Add || change instanceof Edit.AddDecimal;
@@ -225,8 +229,9 @@ final class EditPlanner {
     }
 
     /**
-     * In the row of the key, the expiry of a leaf is that of the key, so a field with its own cannot be there. Records
-     * of a stream would stay there for ever, and be written again with each head.
+     * Whether the elements need rows of their own at any size. In the row of the key, a leaf has the expiry of the key,
+     * so a field with its own expiry cannot be there. The records of a stream would stay there for ever, and be written
+     * again with each head.
      */
     private boolean needsRows(Kind kind) {
         return kind == Kind.STREAM
@@ -251,7 +256,10 @@ final class EditPlanner {
         return names;
     }
 
-    /** Removals need no room, whatever the row holds. */
+    /**
+     * The size of the key's row if all changes were inline. An edit that only removes counts as needing no room,
+     * whatever the row holds.
+     */
     private RowSize sizeIfInline(List<Leaf> leaves, Set<Bytes> inline) {
         int written = 0;
         int added = 0;
@@ -266,7 +274,10 @@ final class EditPlanner {
         return written == 0 ? RowSize.NONE : new RowSize(leaves.size() + added + records(), bytes);
     }
 
-    /** The records of removed elements stay for a while, and must not pile up in the row of the key. */
+    /**
+     * Counts the removal marks and cancels that removed elements have left. They stay for a while, and must not pile up
+     * in the row of the key.
+     */
     private int records() {
         int count = 0;
         for (Leaf leaf : state.row().leaves()) {

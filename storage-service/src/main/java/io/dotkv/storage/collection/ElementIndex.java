@@ -26,13 +26,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The size and the order of the element rows of one collection. Each replica derives the index from its rows,
- * and changes it in the same batch as the rows, so the index needs no merging and is exact after any concurrency.
+ * The size and the order of the element rows of one collection. Each replica derives the index from its rows, and
+ * changes it in the same batch as the rows, so the index needs no merging and is exact after any concurrency.
  *
- * <p>A clear mark that covers all elements empties the index at once. After a mark that spares some elements, or after
- * a damaged row, the rows are counted again, a portion at a time.
+ * <p>A clear mark that covers all elements empties the index at once. After a clear mark that spares some elements, or
+ * after a damaged row, the rows are counted again, a portion at a time.
  *
- * <p>After a clear mark the index also lists the digests of the elements, so that a walk can skip the deleted rows.
+ * <p>After a clear mark the index also lists the digests (the hashes of the names) of the elements, so that a walk can
+ * skip the deleted rows.
  */
 final class ElementIndex {
 
@@ -50,7 +51,7 @@ final class ElementIndex {
     /** The records of consumer groups; null unless the collection is a stream. */
     private final @Nullable GroupRecords groups;
 
-    /** Inline leaves whose elements are known to have no row as well. */
+    /** The dots of leaves in the row of the key whose elements are known to have no element row. */
     private DotSet onlyInline = DotSet.EMPTY;
 
     private @Nullable Row controlRow;
@@ -77,7 +78,10 @@ final class ElementIndex {
         return control;
     }
 
-    /** Keeps the control row for later commands, unless the row has a residual, which batches strip without notice. */
+    /**
+     * Reads the control row, and caches it for later commands. A row with a residual is not cached, because a batch can
+     * strip the row without telling this index.
+     */
     Row controlRow(CollectionPorts ports) {
         Row row = controlRow != null ? controlRow : ports.row(control);
         controlRow = row.context().isEmpty() ? row : null;
@@ -120,7 +124,7 @@ final class ElementIndex {
         return isCounted() && size() > 0 && isEmptyAt(millis);
     }
 
-    /** How many records of a stream are entries. */
+    /** How many records of a stream are its entries, as opposed to other records such as those of consumer groups. */
     long entries() {
         return header.entries;
     }
@@ -139,14 +143,17 @@ final class ElementIndex {
         return hasDigests() && header.mostDeleted > header.size;
     }
 
-    /** No command walks a list by digests. */
+    /**
+     * Whether the index lists digests, as it does after a clear mark. A list needs none, because no command walks a
+     * list by digests.
+     */
     private boolean hasDigests() {
         return keys.kind().hasNames() && !header.cleared.isEmpty();
     }
 
     /**
      * Whether a clock without gaps has all events of each write that made an element. A write changes the row of its
-     * key last, so the next event of its actor must be there.
+     * key last, so the clock must have the event that follows each actor's last element.
      */
     boolean hasWholeWrites(DotSet clock) {
         return header.highest.actors().stream()
@@ -165,7 +172,7 @@ final class ElementIndex {
         onlyInline = dots;
     }
 
-    /** The digest behind which the sweep may still find deleted leaves; null if no row has any. */
+    /** The digest after which the sweep may still find deleted leaves; null if no row has any. */
     @Nullable
     Bytes sweptUpTo() {
         return header.sweptUpTo;
@@ -180,7 +187,7 @@ final class ElementIndex {
         return ShownLeaves.of(row.leaves(), header.cleared);
     }
 
-    /** The leaves of an element row that a clear mark covers, and the values that have lost to them. */
+    /** The leaves of an element row that a clear mark covers, and the values that these leaves hide. */
     List<Leaf> deleted(Row row) {
         if (!hasDeleted(row)) {
             return List.of();
@@ -204,8 +211,8 @@ final class ElementIndex {
     }
 
     /**
-     * Where a walk from a digest on has passed about so many deleted rows, whether they are still there or not; null
-     * for the end. Digests are spread evenly.
+     * The digest at which a walk that begins at {@code from} has passed about {@code deletedRows} deleted rows, whether
+     * the sweep has freed them or not; null for the end. The estimate relies on digests being spread evenly.
      */
     @Nullable
     Bytes digestAfter(Bytes from, long deletedRows) {
@@ -232,7 +239,11 @@ final class ElementIndex {
         onlyInline = DotSet.EMPTY;
     }
 
-    /** @param clock of the replica, which contains the dots of all leaves */
+    /**
+     * Applies clear marks that cover the dots in {@code marks}.
+     *
+     * @param clock the clock of the replica, which contains the dots of all leaves
+     */
     void clear(DotSet marks, DotSet clock) {
         if (header.cleared.containsAll(marks)) {
             return;
@@ -281,9 +292,10 @@ final class ElementIndex {
         header.highest = DotSet.EMPTY;
     }
 
-    /** Counts up to so many further rows, and returns how many. A damaged row is counted when it is mended. */
+    /** Counts up to {@code limit} further rows, and returns how many. A damaged row is counted when it is mended. */
     int count(RowWriter writer, int limit, Consumer<Key> onDamage) {
-        // A change of a cached row that the engine has lost would take away an element that was not counted.
+        // The engine may have lost a row that is still cached. A change of that row would subtract an element that was
+        // never counted, so the cache is cleared.
         writer.hotRows().clear();
         int counted = 0;
         try (Overlay.Walk walk = walkRows(Range.above(Objects.requireNonNull(header.countedUpTo)))) {
@@ -302,7 +314,7 @@ final class ElementIndex {
         return counted;
     }
 
-    /** Moves an element in the order. Null stands for no place. */
+    /** Moves an element from one position in the order to another. Null means that the element is not in the order. */
     private void move(Bytes digest, @Nullable Bytes from, @Nullable Bytes to) {
         if (from != null && !Objects.equals(from, to)) {
             order.remove(from);
@@ -312,7 +324,10 @@ final class ElementIndex {
         }
     }
 
-    /** Counts a row, for 1, or takes it out of the counts, for -1. Returns its place in the order, if it has one. */
+    /**
+     * Adds a row to the counts if {@code sign} is 1, or subtracts it if {@code sign} is -1. Returns the row's position
+     * in the order, if it has one.
+     */
     private @Nullable Bytes tally(Bytes digest, Row row, int sign) {
         List<Leaf> leaves = undeleted(row);
         header.rows += row.leaves().isEmpty() ? 0 : sign;
@@ -345,7 +360,7 @@ final class ElementIndex {
         return place;
     }
 
-    /** Where the order lists the element with these leaves; null if it does not. */
+    /** The position in the order of the element with these leaves; null if the order does not list the element. */
     private @Nullable Bytes orderOf(Bytes digest, List<Leaf> leaves) {
         if (keys.kind().isOrdered()) {
             return ElementLeaves.element(keys.kind(), leaves).order();
@@ -399,7 +414,7 @@ final class ElementIndex {
         return order.walk(engine, range, isReverse);
     }
 
-    /** How many elements of rows are below an order; all for null. */
+    /** How many elements with rows come before a position in the order; all of them for null. */
     long rankOf(@Nullable Bytes bound) {
         return bound == null ? header.size : order.rankOf(engine, bound);
     }

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One write of a key, which may change the rows of its large collections. All rows are read while the write is put
  * together, so that {@link #stage} cannot fail halfway. Control rows are staged first, then element rows, then the row
- * of the key, so that the clock in a head has all that the write has done.
+ * of the key, so that the clock which a head records has all earlier events of the write.
  */
 final class KeyWrite {
 
@@ -60,7 +60,9 @@ final class KeyWrite {
         final Part control;
         boolean isCleared;
 
-        /** The dots of the element leaves that the write deletes, if it may spare others. */
+        /**
+         * The dots of the element leaves that the write deletes; null unless it deletes only a part of the collection.
+         */
         @Nullable
         DotSet moved;
 
@@ -71,7 +73,7 @@ final class KeyWrite {
             this.control = control;
         }
 
-        /** The pages of a string have no deadline: they end with its header. */
+        /** When the element rows expire; 0 for never. The pages of a string end with the string's header instead. */
         long deadlineMillis() {
             return index.keys().kind() == Kind.STRING ? 0 : expiresMillis;
         }
@@ -85,7 +87,7 @@ final class KeyWrite {
     private Function<Key, @Nullable Row> known = _ -> null;
     private boolean replacesAll;
 
-    /** The leaves of an earlier life of the key, which the write also removes. */
+    /** The leaves that the key had before it last expired or was empty, which the write also removes. */
     private DotSet ended = DotSet.EMPTY;
 
     KeyWrite(CollectionPorts ports, Writer writer, Key key, Row row) {
@@ -104,9 +106,9 @@ final class KeyWrite {
     }
 
     /**
-     * Spares reads of element rows. None is read if the collection has no rows, not even one with only a context.
+     * Avoids reads of element rows. No row is read if the collection has no rows, not even one with only a context.
      *
-     * @param alreadyRead gives a row that was read since anything was staged, or null
+     * @param alreadyRead gives a row that was read after the last staged change, or null
      */
     void spareReads(Kind kind, Function<Key, @Nullable Row> alreadyRead) {
         boolean isNew = LargeCollections.heads(main.before, kind).isEmpty()
@@ -131,7 +133,10 @@ final class KeyWrite {
         }
     }
 
-    /** Deletes the leaves that the copy of a move has read. Those that stay keep their expiry. */
+    /**
+     * Deletes from the source of a move the leaves that were copied to the destination. The other leaves keep their
+     * expiry.
+     */
     void deleteMoved(Kind kind, CopyContext copied) {
         Predicate<Leaf> isCopied =
                 leaf -> LargeCollections.headOf(leaf) == null && copied.events().contains(leaf.dot());
@@ -153,11 +158,12 @@ final class KeyWrite {
     }
 
     /**
-     * Deletes what commands have written to an earlier life of the key, so that no later expiry revives it. Call it
-     * after all other changes.
+     * Deletes the expired leaves that commands have written, so that no later expiry of the key revives them. Call this
+     * method after all other changes.
      *
-     * @param isAbsent whether the key had no value. An expiry that is still to come is then of an earlier life too
-     * @throws NotServedException if the writer may lack a later expiry of a leaf that it would not replace anyway
+     * @param isAbsent whether the key had no value. An expiry mark is then outdated even if its time is still to come
+     * @throws NotServedException if the writer may lack a later expiry of a leaf that the write would not replace
+     *     anyway
      */
     void deleteEnded(boolean isAbsent) {
         List<Leaf> going = new ArrayList<>(0);
@@ -187,7 +193,10 @@ final class KeyWrite {
                 "the replica may have missed a later expiry of the key");
     }
 
-    /** Deletes the element rows that the writers of the present heads had. Rows that came ahead of their head stay. */
+    /**
+     * Deletes the element rows that the writers of the present heads had seen. Element rows that have arrived before
+     * their own head stay.
+     */
     void clearSeenByHeads(Kind kind) {
         List<Leaf> heads = LargeCollections.heads(main.before, kind);
         if (!heads.isEmpty()) {
@@ -201,7 +210,7 @@ final class KeyWrite {
         return ports.rows().next(writer.own);
     }
 
-    /** The stamp of this write, which is newer than the leaves in the row of the key. */
+    /** The time and actor of this write. The time is newer than the leaves in the row of the key. */
     WriteStamp stamp() {
         return new WriteStamp(timeOf(main), writer.own);
     }
@@ -218,7 +227,10 @@ final class KeyWrite {
                 && !collection.index.undeleted(part(kind, name).before).isEmpty();
     }
 
-    /** The changes of the row of an element. They begin without its deleted leaves, which a share must not continue. */
+    /**
+     * The changes of the row of an element. The first change removes the row's deleted leaves, so that a new share does
+     * not continue a deleted one.
+     */
     RowEdit element(Kind kind, Bytes name) {
         Touched collection = touch(kind);
         Part part = part(kind, name);
@@ -269,7 +281,8 @@ final class KeyWrite {
             }
             collection.expiresMillis = collection.isCleared ? 0 : endMillis;
             if (kind == Kind.STRING) {
-                // The header alone says which pages count. A clear could take those of a later string.
+                // Only the string's header says which pages count. A clear mark could delete the pages of a later
+                // string.
                 collection.isCleared = false;
                 collection.moved = null;
             }
@@ -301,7 +314,8 @@ final class KeyWrite {
             editControl(collection);
             stagePart(collection.control, requestId, parts);
         }
-        // This write puts no element into both places.
+        // Staging element rows resets what the index knows to be only inline. That knowledge stays true, because this
+        // write leaves no element both inline and in its own row.
         List<DotSet> onlyInline =
                 touched.values().stream().map(each -> each.index.onlyInline()).toList();
         elements.sequencedValues().forEach(part -> stagePart(part, requestId, parts));
@@ -309,7 +323,7 @@ final class KeyWrite {
         for (Touched collection : touched.values()) {
             collection.index.onlyInline(known.next());
             if (!editHead(collection) && collection.deadlineMillis() != 0) {
-                // The deadline would end the elements of a later collection under this key.
+                // No head is left. A deadline that stayed would end the elements of a later collection under this key.
                 Part control = read(collection.index.control());
                 control.edit.deadline(0);
                 stagePart(control, requestId, parts);
@@ -318,7 +332,10 @@ final class KeyWrite {
         return stageInline(delta(main, requestId), requestId).withParts(parts);
     }
 
-    /** Stages the {@link #inlineDelta}, or that of a write whose other rows are staged. */
+    /**
+     * Stages the delta of the key's row: the {@link #inlineDelta}, or the last delta of a write whose other rows are
+     * staged.
+     */
     Delta stageInline(Delta delta, String requestId) {
         return join(main, delta, WriteId.of(requestId, main.key));
     }
@@ -337,7 +354,7 @@ final class KeyWrite {
 
     /**
      * Writes or removes the head, and returns whether a head is left. A replica that lacks events of a head's writer
-     * may lack elements, so it leaves a head.
+     * may lack elements, so it keeps a head even if it has no elements.
      */
     private boolean editHead(Touched collection) {
         Kind kind = collection.index.keys().kind();
@@ -381,7 +398,8 @@ final class KeyWrite {
     }
 
     /**
-     * The delta of one row. Removals that depend on the replica come after the facts, so all attempts stay alike.
+     * The delta of one row. Removals that differ from replica to replica are added after the facts of the attempt are
+     * made, so that all attempts have the same facts.
      *
      * @param requestId empty if the write has no write id, and so needs no facts
      */
@@ -399,7 +417,10 @@ final class KeyWrite {
                 writer.nowMillis);
     }
 
-    /** The expiry marks of an element that a write begins anew, or whose expiry its new value says. */
+    /**
+     * The expiry marks that a write of an element makes outdated: because the element had no live value, or because the
+     * new value has its own expiry or sets one.
+     */
     private DotSet staleMarks(Part part, Delta write) {
         List<Leaf> marks = part.before.leaves().stream().filter(Marks::isExpiry).toList();
         boolean areStale = !marks.isEmpty()
@@ -411,7 +432,10 @@ final class KeyWrite {
         return areStale ? Row.dotsOf(marks) : DotSet.EMPTY;
     }
 
-    /** A write that deletes a collection replaces elements whose rows it does not read. The head tells their time. */
+    /**
+     * The newest time among the elements that the write deletes with their collection; zero if it deletes none. The
+     * write does not read their rows, so the time comes from the row of the key, which has the head.
+     */
     private HybridTime clearedTime() {
         boolean clears = replacesAll;
         for (Touched collection : touched.values()) {

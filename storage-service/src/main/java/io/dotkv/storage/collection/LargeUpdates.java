@@ -53,7 +53,10 @@ public final class LargeUpdates {
         return write.stage(origin.requestId);
     }
 
-    /** The size of the key's row with the whole update. It is computed only if the update could make it spill. */
+    /**
+     * The size of the key's row if it took the whole update. The size is computed only if the update could make the row
+     * too large, so that elements need rows of their own.
+     */
     private RowSize sizeIfInline(Key key, Row before, Update update, Origin origin) throws ImpossibleChangeException {
         if (before.leaves().size() + update.steps().size() <= limits.leaves()
                 || update.isRenewal()
@@ -93,7 +96,10 @@ public final class LargeUpdates {
         return write.stage(origin.requestId);
     }
 
-    /** An element that is inline stays there. What replaces or removes it goes to its row too, if it has one. */
+    /**
+     * Applies a step to the rows that it concerns. An element that is in the row of the key stays there. A step that
+     * replaces or removes such an element also goes to the element's own row, if there is one.
+     */
     private static void route(KeyWrite write, Row before, Step step, Kind kind, long expiresMillis) {
         Bytes name = step.element();
         if (name == null) {
@@ -109,7 +115,7 @@ public final class LargeUpdates {
         if (place != ElementPlace.ROW) {
             write.inline().apply(step, expiresMillis);
         }
-        // This is asked in any case, because the call makes the write renew the head.
+        // hasRow is called in any case, because the call makes the write renew the head.
         boolean hasRow = write.hasRow(kind, name);
         if (place == ElementPlace.ROW || (place == ElementPlace.BOTH && hasRow)) {
             write.element(kind, name).apply(step, expiresMillis);
@@ -128,7 +134,10 @@ public final class LargeUpdates {
         }
     }
 
-    /** The present state of the other rows that a mutation may have changed, for the answer to its retry. */
+    /**
+     * The present state of the control rows and element rows that a mutation may have changed, for the answer to its
+     * retry.
+     */
     public List<Delta> rowsOf(Key key, Mutation<?> mutation) {
         if (mutation.payload().isPresent() || !ElementRows.mayOwn(key)) {
             return List.of();

@@ -53,7 +53,7 @@ public final class StoredKey implements KeyState, AutoCloseable {
         this.nowMillis = nowMillis;
     }
 
-    /** A key whose row has no head. Any one thread. */
+    /** A key whose row has no head. Any thread may use it, but only one. */
     public static StoredKey ofSmall(Row row, long nowMillis) {
         return new StoredKey(() -> row, _ -> null, row.context(), nowMillis);
     }
@@ -62,7 +62,7 @@ public final class StoredKey implements KeyState, AutoCloseable {
         return stored != null;
     }
 
-    /** The row with the leaves that have expired. */
+    /** The row, including the leaves that have expired. */
     Row row() {
         if (stored == null) {
             stored = source.get();
@@ -79,7 +79,7 @@ public final class StoredKey implements KeyState, AutoCloseable {
         return live.leaves();
     }
 
-    /** False if readers see all leaves of the row. */
+    /** Whether the row has leaves that readers do not see, such as expired ones. */
     boolean mayHaveEnded() {
         return live().size() < row().leaves().size();
     }
@@ -97,8 +97,8 @@ public final class StoredKey implements KeyState, AutoCloseable {
     /**
      * The pages of a string that is stored in pages.
      *
-     * @throws NotServedException while pages that the string has had from the start are on their way, also from another
-     *     region
+     * @throws NotServedException if pages that were written with the string have not arrived here yet, even if they
+     *     come from another region
      */
     StoredPages pages() {
         PagedString string = Objects.requireNonNull(paged());
@@ -118,7 +118,7 @@ public final class StoredKey implements KeyState, AutoCloseable {
         }
         return collections.computeIfAbsent(kind, _ -> {
             List<Leaf> inline = new ArrayList<>(live().size());
-            // The header of a string says whether it has rows, whatever has become of their head.
+            // The header of a string says whether its pages have element rows, even if the head is gone.
             boolean isHeaded = kind == Kind.STRING && PageLeaves.needRows(live());
             for (Leaf leaf : live()) {
                 isHeaded |= LargeCollections.headOf(leaf) == kind;
@@ -130,7 +130,7 @@ public final class StoredKey implements KeyState, AutoCloseable {
         });
     }
 
-    /** The kind of a leaf or a head, unless its collection has no elements left. */
+    /** The kind of value that a leaf or a head belongs to; null if its collection has no elements left. */
     private @Nullable Kind shownKindOf(Leaf leaf) {
         Kind headed = LargeCollections.headOf(leaf);
         if (headed == Kind.STRING) {
@@ -257,7 +257,10 @@ public final class StoredKey implements KeyState, AutoCloseable {
                 live().stream().filter(Cancels::isShare).toList());
     }
 
-    /** Each change writes, removes or renews a leaf of the key's row. A change of an element row writes the head. */
+    /**
+     * The version of the key. The row of the key suffices for it: each change writes, removes or renews a leaf of that
+     * row, since a change of an element row also writes the head.
+     */
     @Override
     public Bytes version() {
         return kind() == null ? Bytes.EMPTY : Victims.versionOf(live());

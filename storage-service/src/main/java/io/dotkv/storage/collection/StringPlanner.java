@@ -10,10 +10,12 @@ import io.dotkv.kernel.types.PagedString;
 import io.dotkv.kernel.types.WriteStamp;
 
 /**
- * Decides how the change of a string is stored: as a whole value, as pages in the header, or as pages in element rows.
+ * Decides how the change of a string is stored: as a whole value, as pages in one leaf of the key's row (the header),
+ * or as pages in element rows.
  *
- * <p>Changes of bits go to pages at any length, so that they merge. Changes of bytes go to pages when the string is
- * long. A key with a history keeps its string in one row as long as it can, because the history has only whole rows.
+ * <p>Changes of bits go to pages at any length, so that concurrent changes merge. Changes of bytes go to pages when the
+ * string is long. A key with a history keeps its string in one row as long as it can, because the history has only
+ * whole rows.
  */
 final class StringPlanner {
     /** Up to this length, a change of bytes writes a whole value again. */
@@ -33,14 +35,14 @@ final class StringPlanner {
         this.hasHistory = hasHistory;
     }
 
-    /** Turns the edit into a put of the whole value, where that is how it is stored. */
+    /** Turns the edit into a put of the whole value, if the result is not to be stored in pages. */
     void preferWholeValue() {
         Patches patches = edit.patches();
         Bytes result = edit.string();
         if (patches != null && !goesToPages(patches)) {
             edit.putString(wholeResult(patches));
         } else if (result != null && !edit.clears() && state.paged() != null) {
-            // An increment cannot add to pages.
+            // An increment cannot be applied to a string in pages, so its result is put as a whole value.
             edit.putString(result);
         } else if (edit.expiry().isPresent() && !edit.clears() && state.paged() != null) {
             // A new expiry writes the head. A replica that lacks pages must refuse, or its head would omit them.
@@ -62,9 +64,9 @@ final class StringPlanner {
     }
 
     /**
-     * Writes the patches that are left.
+     * Writes the patches that {@link #preferWholeValue} has not turned into a put.
      *
-     * @param hasWidePages whether all replicas can read wide pages
+     * @param hasWidePages whether all replicas can read the wide pages in which a long value of {@code SET} is stored
      */
     void plan(Patches patches, KeyWrite write, long expiresMillis, boolean hasWidePages) {
         WriteStamp stamp = write.stamp();
@@ -92,9 +94,11 @@ final class StringPlanner {
     }
 
     /**
-     * The pages of concurrent appends would mix. So only one actor appends in place, and any other writes the whole
-     * string and becomes that actor. So does a retry, or its first attempt would win over all appends that follow.
-     * Beyond the limit of a value this would cost too much.
+     * Whether the change writes the whole string again. The pages of concurrent appends would mix. So only the actor
+     * that has written the string appends in place, and any other actor writes the whole string and takes over that
+     * role. A retry also writes the whole string, because its first attempt would otherwise win over all later appends.
+     * A string above the size limit of a value is always appended to in place, since writing it again would cost too
+     * much.
      */
     private boolean isWholeWrite(Patches patches, Actor own) {
         PagedString paged = state.paged();
@@ -104,7 +108,7 @@ final class StringPlanner {
                                 || ((mayBeRetry || !paged.isValueOf(own)) && paged.length() <= maxValueBytes)));
     }
 
-    /** Closes the cursors that it opens, because rows are staged next. */
+    /** The string after the patches. This method closes the cursors that it opens, because rows are staged next. */
     private Bytes wholeResult(Patches patches) {
         try (state) {
             return patches.type().isWhole() ? patches.all().getFirst().bytes() : patches.appliedTo(state.string());

@@ -29,9 +29,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
- * Removes the leaves of a replica that have expired. This needs no event and leaves no tombstone: every replica does
- * the same, and the clock covers what is gone. Only a row in which concurrent commands have met may need an event.
- * Strict keys expire by a proposal, so their rows are only collected here.
+ * Removes the leaves of a replica that have expired. The removal needs no event and leaves no tombstone: every replica
+ * does the same, and the clock covers what is gone. Only a row that concurrent commands have changed may need an event.
+ * Strict keys expire by a proposal, so the sweep only queues their rows. A <i>mark</i> here is an entry of the
+ * {@link ExpiryIndex}, which says when a row is due.
  *
  * <p>One thread, the shard's; {@link #takeDueGroups} from any.
  */
@@ -41,7 +42,7 @@ public final class ExpirySweep {
     private static final int MOST_GROUPS = 256;
     private static final int MANY_ROWS = 1_000;
 
-    /** A larger row counts as several, because a batch holds its rows in memory. */
+    /** A row counts once more for each this many bytes, because a batch holds its rows in memory. */
     private static final int ROW_BYTES = 4 << 10;
 
     private final RowWriter rows;
@@ -57,10 +58,10 @@ public final class ExpirySweep {
     private int spent;
     private final LongAdder expiredRows = new LongAdder();
 
-    /** No removal has been due since before this wall time; 0 while there are no marks. */
+    /** All removals that were due before this wall time are done; 0 while the index has no marks. */
     private volatile long sweptMillis;
 
-    /** Whether the last sweep has found the index empty, so that all present marks were made after it. */
+    /** Whether the last sweep has found the index empty, so that all present marks were made after that sweep. */
     private boolean wasEmpty;
 
     public ExpirySweep(CollectionPorts ports, Engine engine, EngineKeys keys) {
@@ -90,30 +91,31 @@ public final class ExpirySweep {
         return notices;
     }
 
-    /** From how many rows of clients it has removed values. Any thread. */
+    /** From how many rows of clients the sweep has removed values. Any thread. */
     public long expiredRows() {
         return expiredRows.sum();
     }
 
-    /** Upper bound of the time for which a removal has been due. Any thread. */
+    /** An upper bound of how long the oldest pending removal has been due. Any thread. */
     public long lagMillis(long nowMillis) {
         long swept = sweptMillis;
         return swept == 0 ? 0 : Math.max(0, nowMillis - swept);
     }
 
-    /** Moves up to so many rows of strict keys that are due to a list. */
+    /** Moves up to {@code limit} due rows of strict keys from the queue to a list. */
     public void takeDueGroups(List<Key> into, int limit) {
         dueGroups.drainTo(into, limit);
     }
 
     /**
-     * Stages what is due, for up to so many rows. Returns how many it looked at.
+     * Stages the removals that are due, for up to {@code limit} rows. Returns how many rows it has looked at.
      *
-     * @param passed the times that have passed for enough replicas
+     * @param passed the wall times that have passed for enough replicas
      */
     public int sweep(Actor own, long nowMillis, Passed passed, int limit, Consumer<Key> onDamage) {
         long passedMillis = passed.insideMillis();
-        // While more rows expire, their writes cause compactions. After the last rows, nothing else would.
+        // While rows keep expiring, their deletes cause compactions. After the last rows, the engine has to be asked to
+        // free the space.
         if (removed >= MANY_ROWS && index.isEmpty()) {
             removed = 0;
             reclaim.run();
@@ -176,8 +178,8 @@ public final class ExpirySweep {
     }
 
     /**
-     * Tidies the cancels of a row, and tells the other replicas what the row has lost. Under a key with a
-     * history, each removal is an event already.
+     * Drops the cancels that a row no longer needs, and writes the row again as an event, so that the other replicas
+     * learn which leaves it has lost. If the key has a history, each removal has been an event already.
      */
     private long restate(Actor own, Key key, long nowMillis) throws DamagedRowException {
         Row row = rows.row(key);
@@ -189,14 +191,18 @@ public final class ExpirySweep {
         return 0;
     }
 
-    /** Returns when to look at the row again if its own change sets no mark for that, else 0. */
+    /**
+     * Removes the expired leaves of a row. Returns when to look at the row again, or 0 if that is not needed or the
+     * change of the row has set its own mark.
+     */
     private long expire(Key key, CollectionSweep.Turn turn) throws DamagedRowException {
         long passedMillis = turn.passedMillis();
         Row row = rows.row(key);
         spent += (int) (row.weightBytes() / ROW_BYTES);
         long dueMillis = ExpiryIndex.dueMillis(key, row);
         if (dueMillis == 0 || dueMillis > passedMillis) {
-            // A row of format 4 has its only mark at the expiry of an attempt that is kept now.
+            // In a data folder of format 4, the only mark of a row can be at the expiry of an attempt that now stays
+            // beyond its expiry. Such a row needs a new mark.
             return row.leaves().size() > 1 || !row.shown().equals(row) ? dueMillis : 0;
         }
         if (KeySpace.isGroup(key)) {
@@ -211,14 +217,14 @@ public final class ExpirySweep {
         return stillDueMillis != 0 && stillDueMillis <= passedMillis ? later(stillDueMillis, passedMillis) : 0;
     }
 
-    /** Returns the row afterwards. Leaves that wait for a peer stay in the row. */
+    /** Removes the leaves that are due, and returns the resulting row. Leaves that wait for a peer stay in the row. */
     private Row removeDue(Key key, Row row, CollectionSweep.Turn turn) throws DamagedRowException {
         long endMillis = turn.passedMillis() - ExpiryIndex.GRACE_MILLIS;
         DueLeaves due = new DueLeaves(row);
         List<Leaf> remaining = due.remainingAt(endMillis, this::isOver);
         boolean needsEvent = due.needsEvent(remaining, endMillis);
         Leaf setter = KeyExpiry.setterIn(row.leaves());
-        // A peer that has not heard of the expiry would go on with the key, which would then never end.
+        // A peer that has not seen the write of the expiry would keep using the key, which would then never expire.
         if (setter != null
                 && (needsEvent || Marks.isExpiry(setter))
                 && !remaining.contains(setter)
@@ -244,7 +250,7 @@ public final class ExpirySweep {
         return new Row(remaining, row.context());
     }
 
-    /** Whether no further version can come of the share that a reset has removed. */
+    /** Whether the share that a reset has removed can get no later version from its actor. */
     private boolean isOver(Leaf reset) {
         Dot share = Cancels.shareOf(reset);
         return rows.clock().wholeBoots().contains(share)
@@ -253,7 +259,7 @@ public final class ExpirySweep {
 
     /**
      * When to look again at a row that waits for other replicas. The pause grows with the wait. A wall clock can jump,
-     * so the wait counts only as far as a peer has been silent.
+     * so the wait counts for no longer than a peer has been silent.
      */
     private long later(long dueMillis, long passedMillis) {
         long waitedMillis = Math.min(passedMillis - dueMillis, peers.silenceMillis());

@@ -20,8 +20,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The marks for the times at which fields of strict hashes expire. No proposal is made for such an expiry, so only the
- * mark tells of it. A mark names the hash under a key that no row has, and the sweep drops it when it is due.
+ * The entries of the {@link ExpiryIndex}, called marks, for the times at which fields of strict hashes expire. No
+ * proposal is made when a field expires, so only the mark tells of that expiry. A mark names the hash under a key that
+ * no row has, and the sweep drops the mark when it is due.
  */
 final class StrictFieldMarks {
     private static final Bytes PREFIX = Key.RESERVED.concat(Bytes.utf8("f"));
@@ -36,7 +37,7 @@ final class StrictFieldMarks {
                 : null;
     }
 
-    /** Stages what the change of a row does to the marks, and returns the new ones. */
+    /** Stages what the change of a row does to the marks, and returns the new marks. */
     static List<Mark> move(ExpiryIndex index, Key row, RowChange change) {
         if (!row.bytes().startsWith(KeySpace.KEYS.prefix())) {
             return List.of();
@@ -48,7 +49,8 @@ final class StrictFieldMarks {
         Optional<Proposal> old = newest(before);
         Optional<Proposal> next = newest(change.after());
         Set<Mark> had = old.map(StrictFieldMarks::marksOf).orElseGet(LinkedHashSet::new);
-        // A folder of format 5 has no marks. Each group gets a proposal of a new actor when it is first used.
+        // A data folder of format 5 has no marks. Each group gets a proposal of a new actor when it is first used, so
+        // all marks are written then.
         boolean isNewActor = !old.map(each -> each.dot().actor())
                 .equals(next.map(each -> each.dot().actor()));
         List<Mark> added = new ArrayList<>();
@@ -69,7 +71,7 @@ final class StrictFieldMarks {
         return added;
     }
 
-    /** Spares nearly all writes the decoding of their group. */
+    /** A quick check that spares nearly all writes the decoding of their group. */
     private static boolean mayHaveMarks(Row row) {
         for (Leaf leaf : row.leaves()) {
             if (MemoryValue.mayContainExpiringFields(leaf.payload())) {

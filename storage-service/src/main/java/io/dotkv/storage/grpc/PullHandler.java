@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server side of a pull. It sends a message when the transport is ready, so a slow receiver needs no memory, and
- * ends the pull when the receiver accepts nothing any more.
+ * The server side of a pull. It sends a message only when the transport is ready, so that messages for a slow receiver
+ * do not pile up in memory. It ends the pull when the receiver has accepted nothing for too long.
  */
 final class PullHandler {
     /** Pulls between regions are compressed in both directions. */
@@ -69,7 +69,7 @@ final class PullHandler {
         if (over.get()) {
             return CompletableFuture.failedFuture(new CancellationException("the puller is gone"));
         }
-        // The time-out of an idle pull is on another thread than the storage.
+        // The lock is needed because the time-out of an idle pull runs on another thread than the storage.
         synchronized (responses) {
             if (!over.get()) {
                 responses.onNext(PullCodec.encode(message, true));
@@ -99,7 +99,7 @@ final class PullHandler {
         }
     }
 
-    /** Ends the pull from outside of the storage; it learns of it with the next message. */
+    /** Ends the pull from outside of the storage. The storage learns of the end when it sends its next message. */
     private void stop(@Nullable Status status) {
         if (over.compareAndSet(false, true)) {
             if (status != null) {

@@ -50,15 +50,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The storage of another process. Reads, mutations and applies share one or a few long-lived streams, which open again
- * by themselves; everything else is a call of its own.
+ * The storage of another process. Reads, mutations, deltas, commands, calls to the home and steps of Paxos share one or
+ * a few long-lived streams, which open again by themselves. Every other request is an rpc of its own.
  *
- * <p>What is known of a call that got no answer: it is refused with {@link Refusal.Reason#UNREACHABLE} (or
- * {@code OVERLOADED}, {@code EXPIRED}) when it was never given to the stream, and unknown when it was. Calls end within
- * their deadline and a short grace.
+ * <p>A call without an answer is refused with {@link Refusal.Reason#UNREACHABLE} (or {@code OVERLOADED},
+ * {@code EXPIRED}) if it was never given to the stream. Otherwise its outcome is unknown. Calls end within their
+ * deadline and a short grace.
  *
  * <p>Any thread may call. Answers arrive on a thread of the transport or of the scheduler. The owner of the channel
- * closes it, after closing this storage.
+ * closes the channel, after closing this storage.
  */
 public final class RemoteStorage implements Storage {
     private final String peer;
@@ -238,7 +238,7 @@ public final class RemoteStorage implements Storage {
         links.probeWhenIdleEvery(interval);
     }
 
-    /** Ends the streams; calls in flight end unknown. */
+    /** Ends the streams. Calls in flight end with an unknown outcome. */
     @Override
     public void close() {
         links.close();
@@ -251,7 +251,7 @@ public final class RemoteStorage implements Storage {
                 reply(true, result).send(TraceHeaders.inCurrentSpan(stub), timeoutNanos(call), rpc, request));
     }
 
-    /** An rpc that changes something. It is sent only when the stream stands. */
+    /** An rpc that changes something. It is sent only while the streams are established. */
     private <R, T, Q, M extends Message> CompletionStage<Outcome<R>> changing(
             StorageCall<T> call, Rpc<StorageServiceStub, Q, M> rpc, Q request, UnaryReply.Decode<M, T> result) {
         if (!isReachable()) {

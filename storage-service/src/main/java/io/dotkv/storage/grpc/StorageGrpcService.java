@@ -56,8 +56,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Offers a storage to other processes. Handlers run on the event loop and never block; answers are given by whichever
- * thread the storage answers on, those of the data path in batches by the sender.
+ * Offers a storage to other processes. Handlers run on the event loop and never block. An answer is sent by the thread
+ * on which the storage gives it, except on a stream of calls, where a sender collects the answers into batches.
  */
 public final class StorageGrpcService implements BindableService {
     private final Storage storage;
@@ -69,8 +69,8 @@ public final class StorageGrpcService implements BindableService {
     private final MemoryQuotas memory;
 
     /**
-     * @param ports is asked for each stream, on the thread that has taken the stream
-     * @param facts what is told of the process beside its storage
+     * @param ports gives the ports for each stream, and is called on the thread that has accepted the stream
+     * @param facts the version, format and settings of the process, for its description
      * @param memory how the process divides its memory
      */
     public StorageGrpcService(

@@ -9,6 +9,6 @@ public interface Blocker {
      */
     void await(Runnable task);
 
-    /** The task that has waited has its turn, or has ended without one. */
+    /** Called when the waiting task runs again, or has ended without running. */
     default void resumed() {}
 }

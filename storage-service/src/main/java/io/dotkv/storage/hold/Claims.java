@@ -17,16 +17,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * The {@linkplain Claim claims} on the elements of a replica, and the commands that wait for their end. They are only
- * in memory, and last as long as a latch that is not renewed.
+ * The {@linkplain Claim claims} on the elements of a replica, and the commands that wait for their end. Claims are only
+ * in memory, and expire after the same time as a latch that is not renewed.
  *
- * <p>No command sees a claimed element: further claims pass it by, sizes are corrected, and all other commands wait.
- * While a command waits, the key gets no new claim.
+ * <p>No command sees a claimed element: further claims skip it, replies with a size are corrected, and all other
+ * commands wait. While a command waits, the key gets no new claim.
  *
  * <p>Any thread.
  */
 public final class Claims {
-    /** Each claim walks past the elements of the others. */
+    /** The most claims on one key. They are limited because each new claim has to skip the elements of the others. */
     private static final int MAX_OF_KEY = 64;
 
     private static final long MAX_BYTES = 2 << 20;
@@ -69,7 +69,10 @@ public final class Claims {
                 || !all.claims().stream().allMatch(claim -> claim.commutesWith(command));
     }
 
-    /** The claims on a key. A task is woken when all have ended, and at the next {@link #endDue} at the latest. */
+    /**
+     * Lets a task wait for the claims on a key. The task is woken when all of them have ended, and at the next
+     * {@link #endDue} at the latest.
+     */
     Blocker blocker(Key key) {
         return task -> await(key, task);
     }
@@ -84,7 +87,8 @@ public final class Claims {
     }
 
     /**
-     * The form in which a command is to run.
+     * Adapts a command to the present claims: a new claim skips the claimed elements, and the end of a claim that is
+     * not known here is changed by {@link Claim#withoutClaim}.
      *
      * @throws NotServedException if there is no room for another claim
      */
@@ -118,7 +122,10 @@ public final class Claims {
         }
     }
 
-    /** The reply of a command that has not waited. If that is a size, it does not count the claimed elements. */
+    /**
+     * Corrects the reply of a command that has run beside claims. If the reply is a size, the claimed elements are
+     * subtracted.
+     */
     public synchronized Reply corrected(Command command, Reply reply) {
         OfKey all = byKey.get(command.key());
         if (all == null || Claim.isEndedBy(command) || !(reply instanceof Reply.Int(long size))) {
@@ -127,7 +134,8 @@ public final class Claims {
         long claimed = all.claims().stream()
                 .mapToLong(claim -> claim.removal().names().size())
                 .sum();
-        // A pop of another region may have removed a claimed element. A list still has what was just pushed.
+        // The size has a lower bound: a list still has what was just pushed, even if a pop of another region has
+        // removed a claimed element.
         return Reply.of(Math.max(command.arguments().size(), size - claimed));
     }
 

@@ -4,9 +4,10 @@ import io.dotkv.kernel.Key;
 import java.util.function.Predicate;
 
 /**
- * What holds the keys of one replica. Only {@link Holders} decides what follows from that for an access.
+ * The holders of the keys of one replica. Only {@link Holders} decides whether an access has to wait for them.
  *
- * @param isUndoable whether the rollback log has the old state of a row's key. On the thread of the shard
+ * @param isUndoable whether an open program has changed the key of a row, so that the rollback log has its old state.
+ *     Called on the thread of the shard
  */
 public record Holds(Latches latches, Claims claims, Predicate<Key> isUndoable) {
     public Holds(Predicate<Key> isUndoable) {

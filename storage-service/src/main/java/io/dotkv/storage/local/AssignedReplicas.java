@@ -24,11 +24,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The current assignment of a storage and its replicas. Processes new assignments. With the first one of a process a
- * new life of the disk begins; one that is of another node or cluster is refused. There is no actor until a boot was
- * agreed on.
+ * The current assignment of a storage, and its replicas. This class processes new assignments. The first assignment of
+ * a process begins a new life of the disk, which lasts until the process ends. An assignment for another node or
+ * cluster is refused. The storage has no actor until the cluster has agreed on a boot.
  *
- * <p>{@link #state()} from any thread; assignments are taken one after the other.
+ * <p>Any thread may call {@link #state()}. Assignments are processed one after the other.
  */
 final class AssignedReplicas {
     private static final Logger LOG = LoggerFactory.getLogger(AssignedReplicas.class);
@@ -50,7 +50,9 @@ final class AssignedReplicas {
     private String storageId = "";
     private boolean closed;
 
-    /** The newest one, which may tell more than the one that the state is of. */
+    /**
+     * The newest assignment. It can be newer than the one in the state, which changes only with the layout or the boot.
+     */
     private @Nullable Assignment newest;
 
     AssignedReplicas(
@@ -73,20 +75,22 @@ final class AssignedReplicas {
         return state.get();
     }
 
-    /** Waits for an assignment that is being taken, and takes no more. */
+    /** Waits for the assignment that is being processed, and refuses all later ones. */
     synchronized void close() {
         closed = true;
     }
 
-    /** Everything is synced and nothing will be written any more. */
+    /** Records a clean stop. The caller has synced everything, and writes nothing any more. */
     synchronized void cleanlyStopped() {
-        // Without an assignment, the identity is of an earlier process, or of somebody else.
+        // Without an assignment, the stored identity belongs to an earlier process or to another node.
         if (state.get() != null) {
             identities.save(startup.aged().cleanlyStopped());
         }
     }
 
-    /** The storage is a minute older. */
+    /**
+     * Stores that the storage is a minute older, and returns its age; 0 without an assignment, or once it is closed.
+     */
     synchronized long age() {
         if (state.get() == null || closed) {
             return 0;
@@ -103,7 +107,7 @@ final class AssignedReplicas {
                     Refusal.Reason.STOPPING, 0, "the storage of node " + assignment.node() + " is stopping"));
         }
         if (assignment.format() != Feature.UNKNOWN_FORMAT && assignment.format() < Feature.OLDEST_FORMAT) {
-            // In a split deployment, the replication layer can be of a release that still serves beside such members.
+            // A replication layer in its own process can be of an older release, which still works with such members.
             return Outcome.refused(new Refusal(
                     Refusal.Reason.NOT_UNDERSTOOD,
                     0,
@@ -150,7 +154,8 @@ final class AssignedReplicas {
             replica.catchUp().needs(opener.donors(partition));
             if (replica.isStaleAfter(partition.placement())) {
                 replica.placed(partition.placement());
-                // The number takes effect with the next batch of the replica, which need not wait for a write.
+                // The new version of the placement takes effect with the replica's next batch. This empty change causes
+                // a batch, so that no write is needed.
                 change(state, replica, () -> {});
             }
         }
@@ -169,7 +174,7 @@ final class AssignedReplicas {
         return !released.isEmpty();
     }
 
-    /** How many such partitions there are. Any thread. */
+    /** How many partitions the storage holds no longer, but still has data of. Any thread. */
     int releasing() {
         return released.partitions().size();
     }
@@ -193,8 +198,8 @@ final class AssignedReplicas {
 
     private Outcome<AssignmentAck> takeBoot(StorageState before, Assignment assignment) {
         Identity identity = identities.load().orElseThrow();
-        // Not above what the disk says by now: that may be this very boot, saved by a write that was reported as
-        // failed.
+        // The boot is compared with lastBoot, and not with the boot that is on disk now. The disk may already have this
+        // very boot, from a write that was reported as failed.
         if (assignment.boot() <= lastBoot) {
             return Outcome.refused(before.refuse(
                     Refusal.Reason.WRONG_IDENTITY,
@@ -231,10 +236,12 @@ final class AssignedReplicas {
     }
 
     /**
-     * Empties the replicas that hold events of actors that were retired without them: some may be discarded by now, and
-     * would hide values where they are seen. They come back by pulls, like those of a lost disk.
+     * Empties the replicas that hold events of actors which were retired without these replicas. Some of the events may
+     * have been discarded by the retirement, and would hide values at any replica that got them. The emptied replicas
+     * are filled again by pulls, like those of a lost disk.
      *
-     * @return the state with all replicas in order; null when outdated replicas still change: try again
+     * @return the state without outdated replicas; null if some of them still take changes, so that the caller has to
+     *     try again
      */
     private @Nullable StorageState emptyOutdated(StorageState before, Assignment assignment) {
         List<Replica> outdated = before.held().stream()
@@ -255,7 +262,7 @@ final class AssignedReplicas {
         return show(new StorageState(before.assignment(), null, held, shards, refusals));
     }
 
-    /** Changes a replica when the turn comes at its shard. */
+    /** Queues a change of a replica at its shard. */
     static void change(StorageState current, Replica replica, Runnable change) {
         StorageState.Found found = current.found(replica);
         found.shard()

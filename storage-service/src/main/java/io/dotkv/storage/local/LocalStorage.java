@@ -61,8 +61,8 @@ import java.util.function.Supplier;
 /**
  * The local storage layer. Shards write the replicas, and any thread can read them.
  *
- * <p>Reads of what is in memory are answered on the caller's thread and never wait behind writes; what is on the disk
- * is read by a few readers. Writes wait in the bounded queue of their shard. The {@link Workers} provide the threads of
+ * <p>Reads of rows in memory are answered on the caller's thread and never wait behind writes. A few reader threads
+ * read the rows on disk. Writes wait in the bounded queue of their shard. The {@link Workers} provide the threads of
  * shards and readers.
  */
 public final class LocalStorage implements Storage {
@@ -97,10 +97,10 @@ public final class LocalStorage implements Storage {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
-     * Takes over the engine and closes it with itself.
+     * Takes over the engine, and closes it when the storage is closed.
      *
-     * @throws EngineException when its data and the identity beside it do not belong together, or cannot be understood;
-     *     says what to do. The engine is closed then
+     * @throws EngineException if the engine's data and the stored identity do not belong together, or cannot be
+     *     understood. The message says what to do, and the engine is closed
      */
     public LocalStorage(Engine engine, IdentityStore identities, StorageSettings settings, StoragePorts environment) {
         try {
@@ -289,7 +289,10 @@ public final class LocalStorage implements Storage {
         });
     }
 
-    /** A page that may show a program which is undone is left out, and its consumer asks again. */
+    /**
+     * Reads pages of a feed. A page is left out if it may show writes of a program that is undone, and its consumer
+     * asks again.
+     */
     private CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
         return answer(state -> {
             ExportCheck check = exportCheck(state);
@@ -340,7 +343,9 @@ public final class LocalStorage implements Storage {
                 state, engine, withSizes, environment.clock().monotonicNanos())));
     }
 
-    /** The queues and refusals. Does not wait for a reader, so it also answers under overload. */
+    /**
+     * Statistics of the queues and refusals. This method waits for no reader thread, so it also answers under overload.
+     */
     public StorageStatistics statistics() {
         StorageState state = assigned.state();
         List<ExpirySweep> sweeps = state == null
@@ -366,12 +371,15 @@ public final class LocalStorage implements Storage {
                 .orElse(0);
     }
 
-    /** Sets who is told the number of tasks of each group commit, on the thread of its shard. */
+    /** Sets the listener that is told how many tasks each written batch has, on the thread of the batch's shard. */
     public void onCommit(IntConsumer listener) {
         shards.forEach(shard -> shard.onCommit(listener));
     }
 
-    /** Sets who is told of an unexpected exception of a reader. Its caller only sees an unknown outcome. */
+    /**
+     * Sets the listener that is told of an unexpected exception on a reader thread. The caller of the read only sees an
+     * unknown outcome.
+     */
     public void onDefect(Consumer<RuntimeException> listener) {
         readers.onDefect(listener);
     }
@@ -381,12 +389,15 @@ public final class LocalStorage implements Storage {
         shards.forEach(shard -> shard.onRows(listener));
     }
 
-    /** Whether the share of a database here exceeds its {@code maxmemory}, and no eviction can help. */
+    /** Whether a database exceeds this storage's part of its {@code maxmemory}, and no eviction can help. */
     public boolean isFull(int database) {
         return caches.isExhausted(database);
     }
 
-    /** Estimates the keys of the whole cluster from a bounded sample of the replicas here. Fails if it is refused. */
+    /**
+     * Estimates the keys of the whole cluster from a bounded sample of the replicas here. The future fails if the
+     * storage refuses the read.
+     */
     public CompletionStage<List<DatabaseSize>> databases() {
         return byReader(state -> Outcome.done(StorageDescriber.databases(
                         state, engine, environment.clock().wallMillis())))

@@ -49,17 +49,18 @@ final class MutateTask implements Task {
     private @Nullable StampedWrite stamped;
 
     /**
-     * Whether the event is sent only when it is durable. That holds for a repeated attempt, which carries its whole
-     * row. It holds for an addition, and for a put or delete that carries other leaves: a share holds earlier
-     * additions, whose write ids a crash would lose, so that their retries would count twice. And it holds for a
-     * restored row, so that no replica has the row unless this replica refuses a second attempt.
+     * Whether the event is sent to other replicas only when it is durable here. That holds for a repeated attempt,
+     * which carries its whole row. It holds for an addition, and for a put or delete that carries other leaves: a share
+     * holds earlier additions, whose write ids a crash would lose, so that their retries would count twice. It also
+     * holds for a restored row, so that no other replica has the row before this replica is sure to refuse a second
+     * attempt.
      */
     private boolean durableFirst;
 
     /** What all tasks of a storage use. */
     record Shared(Quarantine quarantine, Holders holders) {}
 
-    /** @param actor who writes here */
+    /** @param actor the actor that gives the write its dots */
     MutateTask(
             StorageState.Found found, Actor actor, Shared shared, Requests.Mutate request, MutationListener listener) {
         this.state = found.state();
@@ -128,7 +129,7 @@ final class MutateTask implements Task {
         }
     }
 
-    /** Refuses a write that has the request id of another one. */
+    /** Refuses a write that has the request id of a different write. */
     private @Nullable Refusal checkIsSame(@Nullable AttemptFacts earlier) {
         return earlier == null
                         || earlier.digest() == 0
@@ -211,7 +212,7 @@ final class MutateTask implements Task {
         return null;
     }
 
-    /** Why the write cannot run for the first time; null if it can. */
+    /** The refusal of a first attempt because of what the key holds; null if the attempt can run. */
     private @Nullable Refusal checkContent() throws DamagedRowException {
         // A put without a context replaces all values, so it cannot add a sibling.
         if (request.payload().isPresent() && request.context().isPresent()) {

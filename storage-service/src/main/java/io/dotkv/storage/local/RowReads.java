@@ -50,8 +50,8 @@ final class RowReads {
     }
 
     /**
-     * A repair would carry a part of a program to another replica, so such a row is read again when the program is
-     * over.
+     * Returns a row that was read, unless it may show writes of a program that is not over. Read repair would carry
+     * that part of the program to another replica, so the row is then read again when the program is over.
      *
      * @param version the {@link Holders#version} before the read
      */

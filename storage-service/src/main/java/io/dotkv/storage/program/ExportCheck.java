@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Finds out whether what was read of some partitions may leave the storage. Create the check before the read, and ask
- * it afterwards. It waits only for the programs that the read can have seen, so later programs do not starve it.
+ * Finds out whether data that was read from some partitions may leave the storage, or may contain writes of an
+ * unfinished program. Create the check before the read, and ask it afterwards. The check waits only for the programs
+ * that the read can have seen, so later programs do not starve it.
  *
  * <p>Any thread.
  */
@@ -36,7 +37,8 @@ public final class ExportCheck {
     }
 
     /**
-     * The partitions among those that were read which may show a program that is undone, or is not over in time.
+     * The partitions whose data must not leave the storage: those that were read and may show a program which is
+     * undone, or which is not over in time.
      *
      * @param isForReplica whether a committed program counts as over only when a second replica has it
      */

@@ -43,7 +43,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
         ENDING,
         /** The program is committed, and no second replica is known to have it. */
         UNREPLICATED,
-        /** The program is committed, and nothing of it is held back any more. */
+        /** The program is committed, and its writes may be sent to other replicas one by one. */
         REPLICATED,
         UNDONE
     }
@@ -138,7 +138,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
         record = stored;
     }
 
-    /** Returns false, and changes nothing, if the program is not in the first state. */
+    /** Changes the state. Returns false, and changes nothing, if the program is not in the state {@code from}. */
     synchronized boolean move(State from, State to) {
         boolean moves = state == from;
         if (moves) {

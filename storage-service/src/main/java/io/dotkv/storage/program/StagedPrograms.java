@@ -34,11 +34,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The programs of a storage that are open, or that no second replica is known to have. No part of such a program
- * may reach another replica alone, so {@link Holders} keeps other accesses away from its keys.
+ * The programs of a storage that are open, or that no second replica is known to have. No part of such a program may
+ * reach another replica alone, so {@link Holders} keeps other accesses away from its keys.
  *
- * <p>A program is undone when its holder releases one of its keys without a commit, or makes no call for {@value
- * #LEASE_TICKS} ticks. Ticks stand still with the process, so a pause undoes nothing.
+ * <p>A program is undone when its holder releases one of its keys without a commit, or makes no call for
+ * {@value #LEASE_TICKS} ticks. No ticks are counted while the process is paused, so such a pause undoes nothing.
  *
  * <p>Any thread; never blocks.
  */
@@ -49,7 +49,10 @@ public final class StagedPrograms implements Holders.Programs {
     /** For this many ticks, only its coordinator sends a committed program to other replicas. */
     private static final int COORDINATOR_TICKS = 2;
 
-    /** When all programs together hold this many bytes, only small ones may write more. At twice as many, none can. */
+    /**
+     * When all programs together hold this many bytes, only small programs may write more. At twice as many bytes, no
+     * program may.
+     */
     private static final long FULL_BYTES = 64 << 20;
 
     private static final long SMALL_BYTES = 1 << 20;
@@ -79,7 +82,7 @@ public final class StagedPrograms implements Holders.Programs {
         this.timer = timer;
     }
 
-    /** Where the tasks of programs and pipelines run, which can use several shards. */
+    /** The joint rounds in which the tasks of programs and pipelines run, since such a task can use several shards. */
     public JointRounds rounds() {
         return rounds;
     }
@@ -89,7 +92,7 @@ public final class StagedPrograms implements Holders.Programs {
         return holders;
     }
 
-    /** Finds the programs that an earlier process has committed last. */
+    /** Loads the programs that an earlier process has committed, and that no second replica is known to have. */
     public void start() {
         for (ProgramRecords.Stored record : records.load()) {
             StagedProgram program = new StagedProgram(0);
@@ -103,7 +106,9 @@ public final class StagedPrograms implements Holders.Programs {
         }
     }
 
-    /** Any program that may still be undone at a replica. A change of a whole range of keys waits for it. */
+    /**
+     * Any program that may still be undone at a replica. A change of a whole range of keys waits for such a program.
+     */
     public @Nullable StagedProgram undecidedAt(Replica replica) {
         return listed().stream()
                 .filter(program -> program.isUndecided() && program.replicas().containsKey(replica))
@@ -131,11 +136,12 @@ public final class StagedPrograms implements Holders.Programs {
     }
 
     /**
-     * The program to which a holder's write of a key belongs: its open one, or a new one that counts from its first
-     * {@linkplain #wrote write}. On the thread of the key's shard.
+     * The program to which a holder's write of a key belongs: the holder's open program, or a new one, which is
+     * registered at its first {@linkplain #wrote write}. On the thread of the key's shard.
      */
     public StagedProgram openFor(long holder, Key key) {
-        // Another thread may just have begun to undo the program. A new one would take its change for the old row.
+        // Another thread may just have begun to undo the program. A new program would save the row as it is now, with
+        // the change that is being undone, as the state to return to.
         StagedProgram writer = writerOf(key);
         if (writer != null && writer.isUndecided() && writer.holder() == holder) {
             return writer;
@@ -149,7 +155,7 @@ public final class StagedPrograms implements Holders.Programs {
     }
 
     /**
-     * A command has changed rows. On the thread of the shard.
+     * Notes that a command of a program has changed rows. On the thread of the shard.
      *
      * @param delta null if the command has failed after that
      * @param undoBytes what the rollback log holds for the command
@@ -211,8 +217,8 @@ public final class StagedPrograms implements Holders.Programs {
     }
 
     /**
-     * Stages the commit of a program, for a task that has all its shards. Returns
-     * false if the program is undone instead, because it has other writes than the sender has seen, or has ended.
+     * Stages the commit of a program, for a task that runs at all shards of the program. Returns false if the program
+     * has ended already, or if it is undone instead because its writes differ from those that the sender has seen.
      */
     public boolean stageCommit(StagedProgram program, HomeCall.Commit commit) {
         if (!program.isMeantBy(commit) || !beginEnd(program)) {
@@ -240,7 +246,7 @@ public final class StagedPrograms implements Holders.Programs {
         return replicas.firstEntry();
     }
 
-    /** The batch with the commit is durable. */
+    /** Notes that the batch with the commit is durable. */
     public void committed(StagedProgram program) {
         moved(program, State.ENDING, program.record() == null ? State.REPLICATED : State.UNREPLICATED);
     }
@@ -275,7 +281,10 @@ public final class StagedPrograms implements Holders.Programs {
         }
     }
 
-    /** Takes out the recovered program with this id. Other recovered programs keep the keys that they share with it. */
+    /**
+     * Takes out the recovered program with this id. If it shares a key with another recovered program, that key stays
+     * held by the other program.
+     */
     private synchronized @Nullable StagedProgram takeRecovered(ProgramId id) {
         StagedProgram meant = recovered.stream()
                 .filter(program -> program.isUnreplicated(id))
@@ -338,7 +347,10 @@ public final class StagedPrograms implements Holders.Programs {
         records.deleteObsolete();
     }
 
-    /** If this task is refused or fails, the storage writes no more, and its next start undoes the program. */
+    /**
+     * The task that undoes a program. If it is refused or fails, the storage writes no more, and undoes the program at
+     * its next start.
+     */
     private final class Undo implements Task {
         private final StagedProgram program;
 

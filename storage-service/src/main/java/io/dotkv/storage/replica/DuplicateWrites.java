@@ -40,14 +40,15 @@ final class DuplicateWrites {
                     settle(own, wallMillis, key, names);
                 }
             } catch (DamagedRowException | DamagedDataException e) {
-                // The reader of the row is told, and the engine has noted its damage.
+                // The next reader of the row reports the damage, and the engine has noted its own damage.
             }
         });
     }
 
     /**
-     * The change carries the whole row. Otherwise it could reach a replica without the write that has replaced an
-     * attempt, or without the addition that is to count, and outlive them.
+     * Settles the writes of one key. The delta carries the whole row. Otherwise a removal or cancel could reach a
+     * replica that lacks the write which has replaced an attempt, or the addition which is to count, and could outlive
+     * that write.
      */
     private void settle(Actor own, long wallMillis, Key key, List<WriteId> names) throws DamagedRowException {
         Row row = rows.row(key);

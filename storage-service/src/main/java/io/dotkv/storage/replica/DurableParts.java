@@ -16,8 +16,8 @@ import io.dotkv.storage.replica.write.Staging;
 /**
  * The parts of a replica whose changes go into one atomic batch.
  *
- * <p>Most batches change only rows, the log, and write ids. The {@link RareParts} report their changes, so such a batch
- * does not look at them. With hundreds of replicas, each look would be a miss in the processor's cache.
+ * <p>Most batches change only rows, the log, and write ids. The {@link RareParts} report when they change, so that such
+ * a batch need not check them. With hundreds of replicas, each check would be a miss in the processor's cache.
  *
  * <p>One thread, the shard's. A rare part may report a change from any thread.
  */
@@ -107,7 +107,8 @@ final class DurableParts {
         staging.strip(log.clock());
         hasRare = mayRareBeChanged;
         if (hasRare) {
-            // The flag is reset first, so that a change from another thread is in this batch or sets it again.
+            // The flag is reset first, so that a change from another thread is either in this batch or sets the flag
+            // again.
             mayRareBeChanged = false;
             mustSync |= rare.addTo(batch, keys, expiry.index());
         }
@@ -123,7 +124,7 @@ final class DurableParts {
         return mustSync;
     }
 
-    /** The last batch is written. */
+    /** Notes that the last batch is written. */
     void written() {
         staging.written();
         if (hasWrites) {

@@ -128,8 +128,9 @@ public final class LocalWrites {
     }
 
     /**
-     * A client's context replaces only the plain value. It covers a leaf of a data type if it was read at a replica
-     * where a newer leaf has replaced that one, or if it belongs to another key of the partition.
+     * Removes the leaves of data types from a client's context, which may replace only the plain value. A context can
+     * cover such a leaf if the context was read at a replica where a newer leaf had replaced it, or if the context
+     * belongs to another key of the partition.
      */
     private static VersionVector sparingTypes(DotSet context, Row row) {
         if (!hasTypes(row)) {
@@ -145,7 +146,7 @@ public final class LocalWrites {
     /**
      * Assigns the actor's next dots to an update, one for each step, and stages it.
      *
-     * @throws ImpossibleChangeException when the content of the key does not allow it; nothing is staged then
+     * @throws ImpossibleChangeException when the content of the key does not allow the update; nothing is staged then
      */
     public StampedWrite update(
             Actor own, HybridTime now, long wallMillis, Key key, Update update, @Nullable WriteId name, Ranking ranking)
@@ -184,7 +185,8 @@ public final class LocalWrites {
      * Stages a delete or an update that concerns element rows, or needs them because the key's row is full. Returns
      * null for any other mutation.
      *
-     * @throws NotServedException when one of those rows is damaged, or the replica may lack a later expiry
+     * @throws NotServedException when an element row or a control row is damaged, or the replica may lack a later
+     *     expiry
      */
     public @Nullable StampedWrite mutateLarge(Key key, Mutation<DotSet> mutation, LargeUpdates.Origin origin)
             throws DamagedRowException, ImpossibleChangeException {
@@ -223,8 +225,9 @@ public final class LocalWrites {
     }
 
     /**
-     * An earlier attempt that is all here, with its record in the history. If there is none, a retry runs again. An
-     * attempt of this replica always qualifies, so no actor runs a write twice.
+     * An earlier attempt whose events have all arrived here, and also its record if the key has a history. If there is
+     * no such attempt, a retry runs the write again. An attempt of this replica always qualifies, so no actor runs a
+     * write twice.
      */
     public WriteRecord.@Nullable Try repeatable(@Nullable WriteId name, Key key) {
         return name == null ? null : rows.writes().known(name, rows.clock(), each -> !history.awaits(key, each.dot(0)));
@@ -236,7 +239,7 @@ public final class LocalWrites {
         return new StampedWrite(whole.withAttempt(earlier.facts()).withParts(large.rowsOf(key, mutation)), 0, true);
     }
 
-    /** Repeats the events of a write of one row, without the facts of its attempt. */
+    /** Repeats the events of a write of one row, without the {@link AttemptFacts} of its attempt. */
     StampedWrite repeat(List<Dot> dots, Key key) throws DamagedRowException {
         Row filled = rows.row(key).fill(rows.clock());
         DotSet context = filled.context().union(DotSet.of(dots));

@@ -30,17 +30,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>To tell the lag, a peer's clock is compared with samples of the own clock, one for each of the last seconds. The
  * peer has everything up to the newest sample that its clock contains. So the reported age is never less than the true
- * age of the oldest write that the peer's last clock lacks, and at most a second more. It can be higher in two cases,
- * where no sample tells the age: a peer that was behind for longer than the samples reach has caught up in part, or a
- * peer has lost its disk. Ages count from the first call.
+ * age of the oldest write that the peer's last clock lacks, and at most a second more. The reported age can be higher
+ * in two cases, in which no sample tells the true age: a peer has caught up in part after it was behind for longer than
+ * the samples reach, or a peer has lost its disk. No age reaches back before the first sample or report.
  *
- * <p>A sample is a reference to an immutable clock; a sample and a report cost one comparison, and nothing looks at
- * data. Any thread.
+ * <p>A sample is only a reference to an immutable clock. Samples and reports compare clocks, and read no rows. Any
+ * thread.
  */
 public final class PeerProgress implements CollectionPorts.Peers {
     private static final long SAMPLE_NANOS = 1_000_000_000L;
 
-    /** An event that has been here for so long, and that a peer lacks, counts as missing and not as on its way. */
+    /**
+     * If a peer lacks an event that has been here for this long, the event counts as missing and no longer as on its
+     * way.
+     */
     private static final long ON_ITS_WAY_NANOS = 2_000_000_000L;
 
     /** A peer that has not pulled for three usual intervals is taken to be away. */
@@ -67,7 +70,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
     /** The own clock at a time. */
     private record Sample(long nanos, DotSet clock) {}
 
-    /** What a peer had at its wall time. */
+    /** The clock that a peer had at a wall time of that peer. */
     private record Moment(long wallMillis, DotSet clock) {}
 
     private static final class Peer {
@@ -77,7 +80,10 @@ public final class PeerProgress implements CollectionPorts.Peers {
         /** The peer's wall time up to which the own replica has all events of the peer. */
         private long wallMillis;
 
-        /** The next such time, until the own replica has its events. Taking newer reports might never catch up. */
+        /**
+         * The report that will next advance {@link #wallMillis}, once the own replica has its events. Newer reports do
+         * not replace it, because the own replica might never catch up with the newest one.
+         */
         private @Nullable Moment pending;
 
         /** The peer's clock at {@link #wallMillis}. */
@@ -94,14 +100,14 @@ public final class PeerProgress implements CollectionPorts.Peers {
         }
     }
 
-    /** These other nodes hold the partition. Nobody else is listened to. */
+    /** Sets the other nodes that hold the partition. Reports of any other node are ignored. */
     public synchronized void others(Collection<Integer> nodes) {
         others = new TreeSet<>(nodes);
         knowsOthers = true;
         peers.keySet().retainAll(others);
     }
 
-    /** The other nodes are in these regions, if the cluster has any. */
+    /** Sets the regions of the other nodes, if the cluster has regions. */
     public synchronized void regional(Optional<HeldPartition.Regional> where) {
         regional = where;
     }
@@ -149,7 +155,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
             newestFirst.removeLast();
         }
         for (Peer peer : peers.values()) {
-            // While nothing is new here, a peer has everything, also if it does not say so again.
+            // While there are no new events here, a peer that had all events still has them, even without a new report.
             if (peer.awaited == null && peer.reported.clock().containsAll(clock)) {
                 peer.hasAllOfNanos = nowNanos;
             } else if (peer.awaited == null) {
@@ -184,7 +190,10 @@ public final class PeerProgress implements CollectionPorts.Peers {
         compare(peer, theirs.clock(), nowNanos);
     }
 
-    /** A peer had this wall time before it reported its clock. A peer without a vote may have lost renewals. */
+    /**
+     * Records the wall time that a peer had before it reported its clock. The time of a peer that does not vote is
+     * ignored, because that peer may have lost renewals.
+     */
     public synchronized void reportedTime(int node, long wallMillis) {
         Peer peer = peers.get(node);
         if (peer != null && peer.reported.votesLocally() && peer.pending == null) {
@@ -211,10 +220,11 @@ public final class PeerProgress implements CollectionPorts.Peers {
     }
 
     /**
-     * A wall time that has passed here and for a majority of the replicas in each region; 0 if too few have told
-     * theirs. The own clock has all that this majority had then, and so each renewal that a quorum had stored.
+     * A wall time that has passed here and for a majority of the replicas in each region; 0 if too few replicas have
+     * reported their time. The own clock has all events that these majorities had at that time, and so has each renewal
+     * that a quorum had stored.
      *
-     * @param isLeftOut whether the region of these peers need not count
+     * @param isLeftOut whether the region with these peers need not count
      */
     synchronized long passedMillis(long ownMillis, DotSet clock, Predicate<List<Integer>> isLeftOut) {
         for (Peer peer : peers.values()) {
@@ -261,7 +271,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
         return new Concurrency(!others.isEmpty(), clock.wholeBoots(), knownMillis, isUsual);
     }
 
-    /** The peers in the own region, which are all in a cluster without regions. */
+    /** The peers in the own region; all peers in a cluster without regions. */
     private Collection<Integer> near() {
         return regional.isPresent() ? regional.get().near() : others;
     }
@@ -275,7 +285,10 @@ public final class PeerProgress implements CollectionPorts.Peers {
         return needed == 0 ? Long.MAX_VALUE : times[times.length - needed];
     }
 
-    /** Whether a clock lacks no events but those that came here so lately that they may be on their way to it. */
+    /**
+     * Whether a peer's clock lacks only events that came here so lately that they may still be on their way to the
+     * peer.
+     */
     public synchronized boolean lacksOnlyLatest(DotSet theirs, long nowNanos) {
         return newestFirst.stream()
                 .filter(ours -> nowNanos - ours.nanos() >= ON_ITS_WAY_NANOS)

@@ -44,16 +44,16 @@ import org.jspecify.annotations.Nullable;
  * The replica of one partition: a map from keys to rows, with one clock.
  *
  * <p>Changes are staged in memory and written by {@link #flush}, many in one atomic batch: rows, the log records of
- * their events, and with those the increments of the clock. Nothing is shown to readers before it is durable; they read
- * through {@link ReplicaView}, which pairs the clock with the rows that belong to it.
+ * their events, and through these records the additions to the clock. Nothing is shown to readers before it is durable.
+ * Readers use a {@link ReplicaView}, which pairs the clock with the rows that belong to it.
  *
  * <p>Invariants (names from the literature): a dot enters the clock only in the batch in which its own delta enters the
  * rows; every dot of the clock is in the log or pruned; the dot of every leaf is in the clock; what an event has
  * replaced is covered by the row's residual context or by the base of the clock, for ever.
  *
- * <p>Source: Gonçalves et al., <i>DottedDB</i>, SRDS 2017. Departures: all replicas hold all keys of the partition, so
- * whole clocks are exchanged; what left the log is remembered as having left it, so that pruning is never a question of
- * safety; rows, log and clock change in one batch.
+ * <p>Source: Gonçalves et al., <i>DottedDB</i>, SRDS 2017. This class differs from the paper in three ways. All
+ * replicas hold all keys of the partition, so whole clocks are exchanged. The replica remembers which events it has
+ * pruned from the log, so pruning is always safe. Rows, log and clock change in one batch.
  *
  * <p>One thread, the shard's; {@link #read} and {@link #reading()} from any.
  */
@@ -84,15 +84,15 @@ public final class Replica {
     private boolean mustSync;
 
     /**
-     * What a replica is in this life of its process.
+     * The state of a replica in the present run of its process.
      *
-     * @param name the name of the replica in this life
-     * @param catchUp whether it votes, or when it will
-     * @param placement the placement numbers that it knows
+     * @param name the name of the replica during this run
+     * @param catchUp whether the replica votes, or when it will
+     * @param placement the placement numbers that the replica knows. Such a number is a version of the layout
      */
     record Life(String name, CatchUp catchUp, PlacementRecord placement) {}
 
-    /** The replica as the engine has it; {@link ReplicaStart} makes it. */
+    /** Loads the replica from the engine, where {@link ReplicaStart} has prepared it. */
     Replica(PartitionStore store, Engine engine, Life life, ReplicaSettings settings, HotRowTable table) {
         this.partition = store.partition();
         this.store = store;
@@ -139,7 +139,7 @@ public final class Replica {
         }
     }
 
-    /** What holds the keys of this replica. */
+    /** The holders of the keys of this replica. */
     public Holds holds() {
         return rows.holds();
     }
@@ -158,9 +158,9 @@ public final class Replica {
     }
 
     /**
-     * Takes no change from now on, so that its place in the engine can be cleared; false while one is staged. Readers
-     * see a replica that knows nothing, before anything is cleared: an absent row under the clock that it had would be
-     * a lie.
+     * Stops the replica from taking changes, so that its data in the engine can be cleared. Returns false while a
+     * change is staged or a program is open. Readers see an empty replica before anything is cleared, because under the
+     * old clock an absent row would look deleted.
      */
     public boolean abandon() {
         if (isAtRest()) {
@@ -183,13 +183,14 @@ public final class Replica {
         return forgotten;
     }
 
-    /** Whether readers see a replica that knows nothing, so that its place can be cleared. Any thread. */
+    /** Whether readers see an empty replica, so that its data in the engine can be cleared. Any thread. */
     public boolean isClearable() {
         return clearable;
     }
 
     /**
-     * Takes no change from now on, and does not vote; false while one is staged. Others can still pull from it.
+     * Stops the replica from taking changes and from voting. Returns false while a change is staged or a program is
+     * open. Other replicas can still pull from this one.
      */
     public boolean release() {
         if (isAtRest() && !abandoned) {
@@ -206,7 +207,7 @@ public final class Replica {
     }
 
     /**
-     * The row as it is exported now. Any thread; never waits for the shard.
+     * The present row of a key, with its context filled. Any thread; never waits for the shard.
      *
      * @param cachedOnly whether to answer null rather than read the disk
      */
@@ -225,12 +226,15 @@ public final class Replica {
                 log, catchUp.vote(), retired, rows, life.placement().known());
     }
 
-    /** The durable clock and what goes with it. Any thread. */
+    /** The durable clock, with the other facts that a peer needs for a pull. Any thread. */
     public PartitionClock partitionClock() {
         return fence.clockOf(this);
     }
 
-    /** The process got its boot in this version of the agreed state; negative if it has none yet. Any thread. */
+    /**
+     * Sets the version of the agreed state in which the process got its boot; negative if it has no boot yet. Any
+     * thread.
+     */
     public void bootedIn(long epoch) {
         fence.bootedIn(epoch);
     }
@@ -241,8 +245,9 @@ public final class Replica {
     }
 
     /**
-     * See {@link Confirmation#fence}. To be read when the write is durable: a donor raises its promise and then takes
-     * its snapshot, so either the fence has the promise or the snapshot has the write. Any thread.
+     * See {@link Confirmation#fence}. Read the fence when the write is durable. A donor first raises its fence, and
+     * then takes the snapshot for the replica that catches up. So either the fence is the raised one, or the snapshot
+     * has the write. Any thread.
      */
     public long fence() {
         return fence.present();
@@ -258,7 +263,10 @@ public final class Replica {
         return expiry.index().groups();
     }
 
-    /** Ends the doubts, receipts and waits of strict keys and the fence whose time is over. */
+    /**
+     * Runs the timers of the fence, forgets old receipts of strict keys, and ends the waits for groups whose time is
+     * over.
+     */
     public void maintainGroups(Clock clock) {
         fence.tick(clock.monotonicNanos());
         proposer.forgetOldReceipts(clock);
@@ -279,7 +287,7 @@ public final class Replica {
         return rows.hotRows();
     }
 
-    /** Whether the replica uses memory to walk around removed elements. */
+    /** Whether the replica keeps ranges of removed elements in memory, so that walks can skip them. */
     public boolean hasGaps() {
         return indexes.hasGaps();
     }
@@ -294,17 +302,17 @@ public final class Replica {
         return rows.siblings();
     }
 
-    /** The placement number under which the replica was made; 0 when that is not known. Any thread. */
+    /** The version of the layout under which the replica was made; 0 when that is not known. Any thread. */
     public long madeUnder() {
         return life.placement().made();
     }
 
-    /** Whether the replica does not know this placement number yet. Any thread. */
+    /** Whether the replica does not know this version of its placement durably yet. Any thread. */
     public boolean isStaleAfter(long placement) {
         return reading().placement() < placement;
     }
 
-    /** The partition has this placement number now. Any thread; the next batch takes it. */
+    /** Sets the version of the partition's placement, which the next batch stores. Any thread. */
     public void placed(long placement) {
         life.placement().learn(placement);
     }
@@ -315,7 +323,8 @@ public final class Replica {
     }
 
     /**
-     * The newest placement number that is staged or durable: no change is taken that was requested under an older one.
+     * The newest version of the placement that is staged or durable. The replica takes no change that was requested
+     * under an older version.
      */
     public long placement() {
         return life.placement().known();
@@ -358,7 +367,10 @@ public final class Replica {
         return log.clock().contains(dot);
     }
 
-    /** Whether the replica has events of retired actors that it has not retired. Some may have been discarded. */
+    /**
+     * Whether the replica has events of actors that the cluster has retired without this replica. The cluster may have
+     * discarded some of these events.
+     */
     public boolean holdsRetiredEvents(Retirements retirements) {
         return RetiredActors.isOutdated(reading().clock().union(rows.answers().comingFloors()), partition, retirements);
     }
@@ -373,7 +385,10 @@ public final class Replica {
         return !abandoned && !parts.areUnchanged();
     }
 
-    /** Adds everything staged to the batch; whether there was anything. Readers see it after {@link #written()}. */
+    /**
+     * Adds all staged changes to the batch, and returns whether there were any. Readers see the changes after
+     * {@link #written()}.
+     */
     public boolean flush(Engine.Batch batch) {
         if (!hasChanges()) {
             return false;
@@ -389,31 +404,37 @@ public final class Replica {
         return true;
     }
 
-    /** Whether the last flush has looked at more than rows, their marks, the log, and write ids. */
+    /**
+     * Whether the last flush has looked at more than rows, their entries in the expiry index, the log, and write ids.
+     */
     boolean hasFlushedRareParts() {
         return parts.hasRare();
     }
 
     /**
-     * Whether the last flush holds a promise, a floor, a placement number, a strict key or a vote, which others will
-     * rely on: it is to be synced whatever the settings are.
+     * Whether the last flush must be synced whatever the settings are. That is so if it holds something on which other
+     * nodes will rely: a promise, a floor, a version of the placement, a strict key, or a change in whether the replica
+     * votes.
      */
     public boolean mustSync() {
         return mustSync;
     }
 
-    /** What the last flush changes for clients. The engine must not have its batch yet. */
+    /** What the last flush changes for clients. Call this before the engine has written the batch of that flush. */
     public List<RowListener.Notice> notices(Engine engine) {
         return ChangeNotices.of(rows.staging(), key -> store.row(engine, key));
     }
 
-    /** The last flush has failed, and with it the engine: readers need not wait for it. Nothing is written any more. */
+    /**
+     * Notes that the last flush has failed, and with it the engine, so that readers do not wait for the flush. Nothing
+     * is written any more.
+     */
     public void failed() {
         readers.fail();
         memory.forgetRows();
     }
 
-    /** The last flush is durable: readers may see it. */
+    /** Notes that the last flush is durable, and shows it to readers. */
     public void written() {
         Staging staging = rows.staging();
         Set<Key> changed = staging.hasGroups() ? staging.keys() : Set.of();

@@ -21,18 +21,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The periodic work of a replica: it removes metadata that is no longer needed, and retires actors as agreed.
  *
- * <p>One thread, the shard's, where nothing else is said.
+ * <p>One thread, the shard's, unless a method says otherwise.
  */
 public final class ReplicaMaintenance {
-    /** Records leave by ranges, and each range is a burden to the engine until it is compacted. */
+    /**
+     * A busy replica prunes its log only when this many records can go. Records are deleted by ranges, and each deleted
+     * range slows the engine until it is compacted.
+     */
     private static final int MANY_RECORDS = 1024;
 
     private static final int MANY_RESIDUALS = 1000;
 
-    /** A replica is quiet when it has had no new event for so long. */
+    /** A replica is quiet when it has had no new event for this long. */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-    /** The log is kept for so long after a consumer has read it, up to its limit. */
+    /** The log is not pruned for this long after a consumer of a feed has read it, unless the log exceeds its limit. */
     private static final long WATCHED_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final RowWriter rows;
@@ -53,10 +56,10 @@ public final class ReplicaMaintenance {
     private boolean isLogHeld;
     private volatile Agreed agreed = new Agreed(Retirements.NONE, null);
 
-    /** What the cluster has agreed on about retired actors, and who writes here, once that is known. */
+    /** What the cluster has agreed on about retired actors, and the actor of this process, once that is known. */
     private record Agreed(Retirements retirements, @Nullable Actor own) {}
 
-    /** What removes data that is too old, and history that is too large. */
+    /** The sweeps that remove expired data, and history that is too large. */
     record Sweeps(ExpirySweep expiry, HistorySweep history) {}
 
     ReplicaMaintenance(RowWriter rows, ActorRetirement retirement, CatchUp catchUp, Sweeps sweeps, PeerProgress peers) {
@@ -88,7 +91,7 @@ public final class ReplicaMaintenance {
         return rest.takesVisit(hasReport || sweeps.expiry.index().mayHaveMarkUpTo(wallMillis), nowNanos);
     }
 
-    /** A job has found work here, and may have more in the next seconds. */
+    /** Notes that a job has found work here, and may have more in the next seconds. */
     public void foundWork() {
         rest.interrupt();
     }
@@ -99,13 +102,14 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * Stages what the clock allows to be forgotten of residual contexts, for up to so many rows. Damaged rows are
-     * skipped, because their readers report them.
+     * Strips up to {@code limit} rows that have a residual, and stages the changes. Damaged rows are skipped, because
+     * their readers report them.
      *
-     * @return how many rows it looked at
+     * @return how many rows were looked at
      */
     public int strip(int limit) {
-        // The rows of a copy are stripped once, at its end. So are the rows of any answer, if they are many.
+        // While a replica catches up by a full answer, its rows are stripped only once, at the end. The same holds for
+        // the rows of any answer to a pull, if they are many.
         boolean areMany = rows.residualCount() > MANY_RESIDUALS;
         boolean isCopying =
                 (!catchUp.isVoting() || areMany) && rows.answers().resumePoint().isPresent();
@@ -114,9 +118,9 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * What the cluster has agreed on about retired actors. Any thread; {@link #retire} acts on it.
+     * Sets what the cluster has agreed on about retired actors, for {@link #retire} to act on. Any thread.
      *
-     * @param own who writes here; null while there is no boot
+     * @param own the actor of this process; null while there is no boot
      */
     public void agreed(Retirements retirements, @Nullable Actor own) {
         agreed = new Agreed(retirements, own);
@@ -128,8 +132,8 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * Stages the dropping of log records that nobody will ask for, when they are many, or the replica is quiet. An
-     * event that all peers have will not be asked for any more, and nothing depends on that being true.
+     * Stages the pruning of the log records whose events all peers have, when these records are many or the replica is
+     * quiet. No peer should ask for such an event again, and one that does gets a full answer.
      */
     public void prune(long nowNanos) {
         holdLog(nowNanos);
@@ -143,7 +147,7 @@ public final class ReplicaMaintenance {
         }
         boolean isQuiet = nowNanos - lastClockNanos >= QUIET_NANOS;
         if (log.size() > 0 && (isQuiet || log.size() >= MANY_RECORDS)) {
-            // A consumer that comes from another replica needs the events of the last seconds.
+            // The events of the last seconds stay, for a consumer of a feed that switches here from another replica.
             DotSet confirmed =
                     peers.confirmed(clock.intersect(peers.oldestSample().orElse(clock)));
             if (isQuiet || log.recorded(confirmed).size() >= MANY_RECORDS) {
@@ -153,9 +157,9 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * Stages the next step in the retirement of actors: promises; and when all replicas had promised, the floor,
-     * together with new writes of the rows that show what discarded events did. Damaged rows are left to whoever mends
-     * them.
+     * Stages the next step in the retirement of actors. The first step is this replica's promise. When all replicas
+     * have promised, the next step is the floor, together with new writes of the rows that show effects of discarded
+     * events. Damaged rows are skipped, and mended elsewhere.
      */
     public void retire(long nowNanos, long wallMillis) {
         Agreed now = agreed;
@@ -165,14 +169,14 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * Whether an actor is retired or being retired: a later process has the name of its node, and this one
-     * must issue no more dots.
+     * Whether an actor is retired or being retired. A later process then runs as the same node, and this process must
+     * issue no more dots.
      */
     public boolean isRetired(Actor own) {
         return retirement.isRetired(own);
     }
 
-    /** Drops what is remembered of writes when it is old. */
+    /** Drops the records of old write ids. */
     public void forgetOldWrites(long nowNanos) {
         Actor own = agreed.own();
         rows.writes().keepLongKeysOf(own == null ? 0 : own.node());
@@ -189,7 +193,10 @@ public final class ReplicaMaintenance {
         }
     }
 
-    /** Stages the cancels that the changes of this batch call for. Both then become durable together. */
+    /**
+     * Stages the cancels that the changes of this batch call for. The changes and the cancels then become durable
+     * together.
+     */
     void cancelClearedShares() {
         Actor own = sweepingActor();
         if (own != null) {
@@ -203,9 +210,9 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * Stages the removal of excess history, for about so many rows. Returns how many it looked at.
+     * Stages the removal of excess history, for about {@code limit} rows. Returns how many rows were looked at.
      *
-     * @param onDamage is told of the damaged rows that it meets, since nobody else may ever read them
+     * @param onDamage is told of the damaged rows that the sweep finds, since nobody else may ever read them
      */
     public int trimHistory(int limit, Consumer<Key> onDamage) {
         Actor own = sweepingActor();
@@ -215,9 +222,9 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * Stages the removal of expired values, for about so many rows. Returns how many it looked at.
+     * Stages the removal of expired values, for about {@code limit} rows. Returns how many rows were looked at.
      *
-     * @param onDamage is told of the damaged rows that it meets, since nobody else may ever read them
+     * @param onDamage is told of the damaged rows that the sweep finds, since nobody else may ever read them
      */
     public int expire(long wallMillis, int limit, Consumer<Key> onDamage) {
         Actor own = sweepingActor();
@@ -237,23 +244,23 @@ public final class ReplicaMaintenance {
         return rows.staging().isEmpty() && !rows.staging().rollbackLog().hasOpenPrograms();
     }
 
-    /** Who issues the events of a sweep; null while this replica must not sweep. */
+    /** The actor that issues the events of a sweep; null while this replica must not sweep. */
     private @Nullable Actor sweepingActor() {
         Actor own = agreed.own();
         return own == null || catchUp.vote() == Vote.NONE || isRetired(own) ? null : own;
     }
 
-    /** This node and some others have been cut off from the rest. Any thread. */
+    /** Notes that this node and some others have been cut off from the rest. Any thread. */
     public void isolated(Isolation newest) {
         isolation = newest;
     }
 
-    /** A consumer reads the log. Any thread. */
+    /** Notes that a consumer of a feed reads the log. Any thread. */
     public void watched() {
         watched = true;
     }
 
-    /** Holds the log for consumers, or ends that. */
+    /** Keeps the log from being pruned while a consumer has read it lately. */
     private void holdLog(long nowNanos) {
         if (watched) {
             watched = false;
@@ -264,8 +271,8 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * The events of a consumer, with the floors of recently retired actors of which it has exactly what stays. Any
-     * thread.
+     * The events that a consumer of a feed has seen. The floor of recently retired actors is added if the consumer has
+     * seen exactly those of their events that the retirement has kept. Any thread.
      */
     public DotSet withFloors(FeedPosition position) {
         return retirement.withFloors(position);

@@ -16,16 +16,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A consistent view for readers: a clock and its rows. While a batch is being written, the rows that it changes are
- * given here as they were before it, or, where it overwrites a row that was not read, as they will be; all others are
- * in the engine.
+ * A consistent view for readers: a clock and its rows. While a batch is being written, the view has the rows that the
+ * batch changes, in their old state. If the batch overwrites a row without reading it, the view has the new state
+ * instead. All other rows are read from the engine.
  *
- * @param vote the reads in which the replica takes part
+ * @param vote the quorums in which the replica takes part
  * @param logRecords how many events are in the log
  * @param changes what the batch that is being written does to rows
  * @param retired the promises about retired actors, all durable
  * @param unnamed the events whose write ids are not known here and may be known elsewhere
- * @param placement the placement number, durable: no request made under an older one is served
+ * @param placement the durable version of the placement. No request that was made under an older version is served
  * @param resume where an interrupted full answer can continue
  */
 public record ReplicaView(
@@ -58,14 +58,15 @@ public record ReplicaView(
         return vote == Vote.FULL;
     }
 
-    /** Whether the replica has at least the vote in its own region. */
+    /** Whether the replica takes part at least in the quorums of its own region. */
     public boolean votesLocally() {
         return vote != Vote.NONE;
     }
 
-    /** What others are told of the replica with this name. */
+    /** The clock that peers are told, for the replica with this name. */
     PartitionClock partitionClock(PartitionId partition, String name, long fence) {
-        // A copy leaves up to one gap for each row. The resume point says more in a few bytes.
+        // An unfinished full answer leaves up to one gap in the clock for each row. The resume point covers these
+        // events in a few bytes.
         DotSet told = voting() || resume.isEmpty()
                 ? clock
                 : clock.minus(resume.get().covered()).union(clock.base());

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /**
  * The background jobs of a shard, and the replicas for which it does them. The {@link JobScheduler} decides their
  * order. Most jobs visit only the replicas that {@linkplain ReplicaMaintenance#isDue may have something due}. The jobs
- * that keep time for clients look at each replica, which costs a few comparisons.
+ * whose timing clients notice, such as the end of latches, look at each replica, which costs a few comparisons.
  *
  * <p>The shard's thread; {@link #own} and {@link #delayNanos} from any.
  */
@@ -30,7 +30,7 @@ final class ShardMaintenance {
     private volatile ExpiryListener onExpiry = ExpiryListener.NONE;
     private volatile RowListener onRows = RowListener.NONE;
 
-    /** The replicas that the jobs visit in one second, and those among which they were chosen. */
+    /** The replicas that the jobs visit in this second, and the list of all replicas from which they were chosen. */
     private List<Replica> due = List.of();
 
     private List<Replica> dueAmong = List.of();
@@ -93,7 +93,7 @@ final class ShardMaintenance {
             long wallMillis = clock.wallMillis();
             dueSecond = second;
             dueAmong = owned;
-            // Other threads change a replica too, as by a new placement number.
+            // hasChanges is asked because other threads change a replica too, as with a new version of its placement.
             due = owned.stream()
                     .filter(replica -> replica.maintenance().isDue(replica.reading(), nowNanos, wallMillis)
                             || replica.hasChanges())
@@ -136,7 +136,7 @@ final class ShardMaintenance {
         };
     }
 
-    /** A job that stages nothing, and looks at resting replicas too. */
+    /** A job that stages nothing, and also visits the replicas that have nothing due. */
     private Job atAll(Job job) {
         return _ -> job.step(dueAmong);
     }

@@ -38,18 +38,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The proposer of a replica for the strict keys of its partition. It applies transactions to its own rows, one after
- * the other, and does not wait until one is chosen: each proposal contains those before it.
+ * the other, and does not wait until a proposal is chosen: each proposal contains those before it.
  *
- * <p>Its ballot is prepared once for all keys. When the replica has every event that a majority had at its promise, it
- * has all that was chosen. Until then each call brings the rows of that majority, as in plain CASPaxos. Pages of
- * receipts do not come that way, so a transaction that needs them has to wait.
+ * <p>The proposer prepares its ballot once for all keys. When the replica has every event that a majority had when it
+ * promised that ballot, the replica has all chosen proposals. Until then each call brings the rows of that majority, as
+ * in plain CASPaxos. A call does not bring the rows with archived receipts, so a transaction that needs such receipts
+ * has to wait.
  *
  * <p>Source: Rystsov, <i>CASPaxos: Replicated State Machines without logs</i>, 2018.
  *
  * <p>One thread, the shard's.
  */
 public final class GroupProposer {
-    /** How long transactions wait for the pulls of the replica, before they try another one. */
+    /** How long transactions wait for this replica to catch up by pulls, before they try another replica. */
     private static final long CATCH_UP_MILLIS = 2_000;
 
     private final RowWriter rows;
@@ -58,7 +59,7 @@ public final class GroupProposer {
     private final GroupWaits waits = new GroupWaits();
     private PartitionBallot ballot = PartitionBallot.NONE;
 
-    /** What a majority had when it promised the ballot; null before that. */
+    /** The events that a majority had when it promised the ballot; null before that promise. */
     private @Nullable DotSet prepared;
 
     private long ballotMillis;
@@ -67,7 +68,7 @@ public final class GroupProposer {
 
     private volatile @Nullable LastProposal last;
 
-    /** @param written ends when it is durable, and so are all before it */
+    /** @param written completes when this proposal is durable, and with it all earlier proposals */
     public record LastProposal(PartitionBallot ballot, CompletionStage<Outcome<Boolean>> written) {}
 
     public GroupProposer(RowWriter rows) {
@@ -75,7 +76,7 @@ public final class GroupProposer {
         this.pages = new ArchivedReceipts(rows);
     }
 
-    /** Sets who is told of the keys that its proposals leave out because they have expired. */
+    /** Sets the listener that is told of the keys which proposals leave out because they have expired. */
     public void onExpiry(ExpiryListener listener) {
         onExpiry = listener;
     }
@@ -85,12 +86,12 @@ public final class GroupProposer {
         return promise;
     }
 
-    /** The last answer with a proposal; null before the first. Any thread. */
+    /** The last proposal with which the proposer has answered; null before the first. Any thread. */
     public @Nullable LastProposal last() {
         return last;
     }
 
-    /** Is told of each proposal before the coordinator is. */
+    /** Records a proposal, before the coordinator gets it. */
     public void proposed(LastProposal proposal) {
         last = proposal;
     }
@@ -105,7 +106,7 @@ public final class GroupProposer {
         return ages.at(monotonicMillis(clock));
     }
 
-    /** The proposals in a row have arrived. Any thread. */
+    /** Notes the times of the proposals in a row that has arrived, so that their ages are known. Any thread. */
     public void received(Row row, Clock clock) {
         for (Leaf leaf : row.leaves()) {
             Proposal.timeOf(leaf.payload()).ifPresent(time -> ages.add(time, monotonicMillis(clock)));
@@ -117,7 +118,7 @@ public final class GroupProposer {
         return rows.clock();
     }
 
-    /** Stages a proposal, unless the newest one is of this ballot and stays as it is. */
+    /** Stages a proposal, unless the newest proposal is of this ballot and the transaction does not change it. */
     public PaxosReply propose(Actor own, Clock clock, PaxosCall call, PaxosCall.Propose step)
             throws DamagedRowException, MalformedException, ImpossibleChangeException {
         Row stored = rows.row(call.key());
@@ -171,7 +172,10 @@ public final class GroupProposer {
                 ballot, new Row(delta.leaves(), delta.context()), 0, stampsOf(step.transaction()));
     }
 
-    /** A stamp outlives a ballot, though other proposers may have changed its key. So the ballot is part of it. */
+    /**
+     * For a read, a number for the key of each condition, which differs after each change of the key. Other proposers
+     * may have changed the key between two ballots of this replica, so the number also depends on the ballot.
+     */
     private List<Long> stampsOf(Transaction transaction) {
         if (!transaction.isRead() || transaction.conditions().isEmpty()) {
             return List.of();
@@ -188,7 +192,10 @@ public final class GroupProposer {
                 .toList();
     }
 
-    /** A name that no row has, so that the events of a group end no stamp. */
+    /**
+     * The name under which the stamp of a strict key is kept. No row has this name, so a write of another key in the
+     * same group does not change the stamp.
+     */
     private static Key stamped(Bytes key) {
         return new Key(Key.RESERVED.concat(Bytes.utf8("w")).concat(key));
     }
@@ -212,7 +219,7 @@ public final class GroupProposer {
         }
     }
 
-    /** Whether it has had its ballot for long, and still lacks what a majority had. */
+    /** Whether the proposer has had its ballot for a long time, and still lacks events that a majority had. */
     public boolean isFarBehind(Clock clock) {
         return ballot.equals(promise.ballot())
                 && prepared != null

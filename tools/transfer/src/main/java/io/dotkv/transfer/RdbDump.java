@@ -54,7 +54,10 @@ final class RdbDump implements AutoCloseable {
         this.file = new RdbFileWriter(version, piece -> console.bytes().write(piece.array(), 0, piece.length()));
     }
 
-    /** A node of an earlier release refuses this, before anything is written. */
+    /**
+     * Reads the function libraries, and writes them if they are wanted. A node of an earlier release refuses the read,
+     * so the dump then fails before anything is written.
+     */
     void begin(boolean takesFunctions) {
         List<Bytes> libraries = libraries();
         if (takesFunctions && version.hasFunctions()) {
@@ -64,7 +67,7 @@ final class RdbDump implements AutoCloseable {
         }
     }
 
-    /** A cluster has no functions until all its nodes know them. */
+    /** The function libraries. A cluster has none until all its nodes run a release that supports functions. */
     private List<Bytes> libraries() {
         try {
             return db.admin().transfer().libraries();
@@ -77,10 +80,10 @@ final class RdbDump implements AutoCloseable {
     }
 
     /**
-     * Writes one of all databases. That with the number of the strict one has the strict keys, or if there are none,
-     * its hidden ordinary keys: a file with one name twice cannot be loaded.
+     * Writes one database of a dump of all databases. The strict database gets the strict keys. Its hidden ordinary
+     * keys are written only if there are no strict keys, because a file with one name twice cannot be loaded.
      *
-     * @param prefix of the ordinary keys that are read
+     * @param prefix the prefix of the ordinary keys that are read
      */
     void writeAsRedisShows(int number, Bytes prefix, PageCursor<DumpEntry> ordinary, PageCursor<DumpEntry> strict)
             throws IOException {
@@ -131,7 +134,7 @@ final class RdbDump implements AutoCloseable {
         }
     }
 
-    /** A collection is one value of a strict key. */
+    /** Writes strict keys. A strict key stores a whole collection as one value. */
     void writeStrict(int number, PageCursor<DumpEntry> scan) {
         while (scan.hasNext()) {
             for (DumpEntry entry : scan.next()) {

@@ -19,7 +19,10 @@ sealed interface GeoArea {
     /** The edges of a rectangle on the map, in degrees. */
     record Extent(double west, double east, double south, double north) {
 
-        /** A width takes the most degrees at the edge that is nearer to a pole. */
+        /**
+         * The rectangle around a center. Its width is converted to degrees at the edge that is nearer to a pole, where
+         * a meter spans the most degrees.
+         */
         static Extent around(GeoPoint center, double eastMeters, double northMeters) {
             double north = Math.toDegrees(northMeters / GeoPoint.EARTH_RADIUS_METERS);
             double narrowing = StrictMath.cos(Math.toRadians(Math.min(90, Math.abs(center.latitude()) + north)));
@@ -31,7 +34,7 @@ sealed interface GeoArea {
                     center.latitude() + north);
         }
 
-        /** Whether this reaches beyond another in a direction, whose parts are -1, 0 or 1. */
+        /** Whether this rectangle reaches beyond another in a direction, given as two steps of -1, 0 or 1. */
         boolean leaves(Extent other, int eastward, int northward) {
             return (eastward == 0 || (eastward > 0 ? east >= other.east : west <= other.west))
                     && (northward == 0 || (northward > 0 ? north >= other.north : south <= other.south));
@@ -70,7 +73,10 @@ sealed interface GeoArea {
         }
     }
 
-    /** Its edges are straight in degrees. Its center lies in the mean direction of the vertices from the Earth's. */
+    /**
+     * A polygon whose edges are straight lines in longitude and latitude. Its center lies in the mean direction of its
+     * vertices, as seen from the center of the Earth.
+     */
     record Polygon(GeoPoint center, List<GeoPoint> vertices) implements GeoArea {
 
         static Polygon of(List<GeoPoint> vertices) {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * One cell of a map that is cut into 2^level columns and as many rows. Its number has the bits of column and row in
- * turn, so all places in a cell form one range of scores.
+ * One cell of a map that is cut into 2^level columns and as many rows. The number of a cell interleaves the bits of its
+ * column and row, so all places in a cell form one range of scores.
  */
 record GeoCell(int level, long column, long row) {
 
@@ -16,7 +16,10 @@ record GeoCell(int level, long column, long row) {
     private static final long ROW_BITS = 0x5555555555555555L;
     private static final double HALF_EQUATOR_METERS = 20_037_726.37;
 
-    /** Steps to the east and to the north. Unsorted results come in this order, as they do from Valkey. */
+    /**
+     * The offsets of a cell and its eight neighbours, to the east and to the north. Unsorted results come in this
+     * order, as they do from Valkey.
+     */
     private static final int[][] AROUND = {{0, 0}, {0, 1}, {0, -1}, {1, 0}, {-1, 0}, {1, 1}, {-1, 1}, {1, -1}, {-1, -1}
     };
 

@@ -10,7 +10,8 @@ import java.math.RoundingMode;
 import java.util.List;
 
 /**
- * A place in degrees, on a sphere of the size of the Earth. As a score, it is the number of its finest {@link GeoCell}.
+ * A place in degrees, on a sphere of the size of the Earth. The score of a place is the number of its finest
+ * {@link GeoCell}.
  */
 record GeoPoint(double longitude, double latitude) {
 
@@ -63,7 +64,7 @@ record GeoPoint(double longitude, double latitude) {
         return digits.append('0').toString();
     }
 
-    /** Along the great circle, by the haversine formula. */
+    /** The distance along the great circle, by the haversine formula. */
     double metersTo(GeoPoint other) {
         double from = Math.toRadians(latitude);
         double to = Math.toRadians(other.latitude);

@@ -14,7 +14,10 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The words of a search for places. It checks them in the order of Valkey, so that the same error comes first. */
+/**
+ * Parses the arguments of a search for places. It checks them in the same order as Valkey, so that both report the same
+ * error first.
+ */
 final class GeoQuery {
 
     /** How a command names its area. */
@@ -23,7 +26,7 @@ final class GeoQuery {
         RADIUS,
         /** A member and a radius come first. */
         MEMBER_RADIUS,
-        /** All is said by options. */
+        /** Options give both the center and the shape. */
         SEARCH
     }
 
@@ -52,7 +55,7 @@ final class GeoQuery {
     private long count;
     private boolean takesAny;
 
-    /** @param stores whether the result is for a destination */
+    /** @param stores whether the command stores the result under a destination key */
     GeoQuery(Syntax syntax, boolean stores, List<Bytes> words, SlotElements places) {
         this.rest = new ArrayDeque<>(words);
         this.places = places;
@@ -124,7 +127,7 @@ final class GeoQuery {
         }
     }
 
-    /** An option needs so many words after it. It may be repeated, but excludes its alternatives. */
+    /** Checks that an option has enough words after it. An option may be repeated, but excludes its alternatives. */
     private String chosen(String before, String option, int words) {
         require(syntax == Syntax.SEARCH && rest.size() >= words && (before.isEmpty() || before.equals(option)));
         return option;

@@ -9,11 +9,11 @@ import java.util.Comparator;
 import java.util.TreeSet;
 
 /**
- * A search for the members in an area. It examines the members of the cells that cover the area, and holds no more
- * than it may return.
+ * A search for the members in an area. It examines the members of the cells that cover the area, and keeps no more
+ * matches in memory than it may return.
  *
  * @param direction 1 for the nearest first, -1 for the farthest first, 0 for the order in which they are found
- * @param takesAny whether it ends as soon as it has enough
+ * @param takesAny whether the search ends as soon as it has {@code count} matches
  */
 record GeoSearch(GeoArea area, int direction, long count, boolean takesAny) {
 

@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The verbs for a sorted set whose scores are {@linkplain GeoPoint places}. The internal ones search for a command
- * that stores, and reply with the name and the rank of each member of the destination.
+ * The verbs for a sorted set whose scores are {@linkplain GeoPoint places}. The internal verbs do the search of a
+ * command that stores its result. They reply with the name and the encoded score of each member to store.
  */
 public final class GeoVerbs {
 

@@ -26,7 +26,9 @@ record FieldList(List<Bytes> options, List<Bytes> counted) {
         throw new CommandException(WRONG_COUNT);
     }
 
-    /** The fields of a command without options. Valkey takes any word in the place of {@code FIELDS} there. */
+    /**
+     * The fields of a command without options. In such a command, Valkey accepts any word instead of {@code FIELDS}.
+     */
     static List<Bytes> withoutOptions(List<Bytes> words, String wrongCount) {
         CommandException.unless(Argument.integer(words.get(1)) == words.size() - 2, wrongCount);
         return words.subList(2, words.size());
@@ -43,7 +45,7 @@ record FieldList(List<Bytes> options, List<Bytes> counted) {
                 .toList();
     }
 
-    /** The words after the count, of which each field has so many. */
+    /** The words after the count, of which each field has {@code width}. */
     private List<Bytes> fields(int width) {
         long count = Argument.integer(counted.getFirst());
         List<Bytes> rest = counted.subList(1, counted.size());

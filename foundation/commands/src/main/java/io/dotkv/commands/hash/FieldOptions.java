@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of {@code HGETEX} and {@code HSETEX}.
  *
- * @param given their names, in lower case
+ * @param given the names of the given options, in lower case
  * @param unit of the new expiry, if there is one
  */
 record FieldOptions(List<String> given, @Nullable ExpiryUnit unit, Bytes amount) {
 
-    /** The options of one list exclude each other. */
+    /** The options within one inner list exclude each other. */
     static final List<List<String>> OF_GET = List.of(List.of("ex", "px", "exat", "pxat", "persist"));
 
     static final List<List<String>> OF_SET =
@@ -55,7 +55,10 @@ record FieldOptions(List<String> given, @Nullable ExpiryUnit unit, Bytes amount)
         return unit == null ? OptionalLong.empty() : OptionalLong.of(unit.millisOfCount(amount, nowMillis, verb));
     }
 
-    /** Whether the command has ended its fields at once, as far as that shows without the time at which it ran. */
+    /**
+     * Whether the command has made its fields expire at once. The time of the command is not known here, so only an
+     * amount of 0 or a deleted key shows this.
+     */
     boolean hasEnded(Executed executed) {
         return executed.hasDeleted() || amount.equals(Argument.of(0));
     }

@@ -48,7 +48,7 @@ public final class KeyVerbs {
         GT,
         LT;
 
-        /** @param present 0 for never */
+        /** @param present the key's current expiry; 0 for none */
         public boolean holds(long present, long wanted) {
             return switch (this) {
                 case NX -> present == 0;

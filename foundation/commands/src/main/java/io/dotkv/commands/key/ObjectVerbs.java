@@ -30,17 +30,23 @@ public final class ObjectVerbs {
     /** Replies with the estimated bytes of the value. Its argument is the number of elements to look at. */
     public static final Verb MEMORY = Verb.inspector(".memory", 3, ObjectVerbs::memory);
 
-    /** Replies with the seconds since the last use. Only a replica knows those, and puts them in place of the error. */
+    /**
+     * Replies with the seconds since the last use. The handler fails for an existing key, because only a replica tracks
+     * uses. The replica replaces that error with the number.
+     */
     public static final Verb IDLE_TIME = Verb.inspector(".idletime", 2, ObjectVerbs::untracked);
 
-    /** The same for the logarithmic counter of uses. */
+    /** As {@link #IDLE_TIME}, for the logarithmic counter of uses. */
     public static final Verb FREQUENCY = Verb.inspector(".freq", 2, ObjectVerbs::untracked);
 
     /** Tells the replica the idle seconds and the counter of a restored key, each -1 if it is not given. */
     public static final Verb SET_USE =
             Verb.writer(".setuse", 4, Behavior.CHANGES, Verb.Events.NONE, (_, slot) -> Reply.of(slot.exists()));
 
-    /** Deletes the key if it still has the version in the argument. A replica runs it only on a key that it chose. */
+    /**
+     * Deletes the key if it still has the version in the argument. A replica runs this verb only on a key that the same
+     * replica has chosen for eviction.
+     */
     public static final Verb EVICT =
             Verb.writer(".evict", 3, Behavior.TRIMS, (_, _) -> List.of(KeyEvent.EVICTED), ObjectVerbs::evict);
 

@@ -27,7 +27,7 @@ public final class ScanVerbs {
             reader("hscan", -3, (words, slot) -> scan(Kind.HASH, words, slot)),
             reader("zscan", -3, (words, slot) -> scan(Kind.SORTED_SET, words, slot)));
 
-    /** A collection of up to so many elements comes whole, if it fits a page. */
+    /** A collection of at most this many elements is returned in one reply, if its bytes fit into a page. */
     private static final int WHOLE_SIZE = 128;
 
     /** Bounds the product of the lengths of a pattern and of the names on a page. */

@@ -9,9 +9,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names and ranks of list elements. A rank begins with an integer in eight bytes that are ordered like the numbers.
- * A push takes the next integer beyond its end. An insertion takes a fraction between its neighbours, in further bytes.
- * Concurrent pushes can take one rank, and then their names order them.
+ * The names and ranks of list elements. The <i>name</i> is a unique id, and the <i>rank</i> is the position by which
+ * the list is sorted. A rank begins with an integer in eight bytes that sort like the numbers. A push takes the next
+ * integer beyond the end of the list. An insertion takes a fraction between its neighbours, in further bytes.
+ * Concurrent pushes can take the same rank, and their elements are then sorted by name.
  */
 public final class ListPositions {
 
@@ -34,7 +35,10 @@ public final class ListPositions {
                 .array());
     }
 
-    /** The rank that lies so many integers after an element, or before it. An empty list has its end at 0. */
+    /**
+     * The rank that lies {@code steps} integers after an element, or before it if {@code steps} is negative. An empty
+     * list has its end at 0.
+     */
     public static Bytes beyond(@Nullable Element end, long steps) {
         return rank(
                 steps + (end == null ? 0 : ByteBuffer.wrap(end.rank().array()).getLong() ^ Long.MIN_VALUE));
@@ -52,7 +56,7 @@ public final class ListPositions {
                     .subtract(least)
                     .shiftRight(1);
             if (half.signum() > 0) {
-                // A leading one keeps the leading zeros.
+                // The extra high bit keeps toByteArray from dropping leading zeros.
                 byte[] middle = least.add(half).setBit(length * Byte.SIZE).toByteArray();
                 return Bytes.wrap(Arrays.copyOfRange(middle, 1, middle.length));
             }

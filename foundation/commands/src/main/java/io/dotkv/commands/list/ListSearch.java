@@ -7,7 +7,9 @@ import io.dotkv.kernel.collections.Element;
 import java.util.Iterator;
 import java.util.List;
 
-/** A search of {@code LPOS} or {@code LREM}, which is shown the elements of a list one after the other. One thread. */
+/**
+ * A search of {@code LPOS} or {@code LREM}, to which the caller passes the elements of a list one by one. One thread.
+ */
 public final class ListSearch {
 
     private static final long ALL = 0;
@@ -65,23 +67,23 @@ public final class ListSearch {
         return mostHits == ONE_INDEX;
     }
 
-    /** How many elements it has been shown. */
+    /** How many elements the search has examined. */
     long passed() {
         return passed;
     }
 
-    /** Shows it the next element, and tells whether that is one of those that the command asks for. */
+    /** Examines the next element, and returns whether the command asks for that element. */
     public boolean hits(Element element) {
         passed++;
         return element.value().equals(value) && ++matches >= Math.abs(rank);
     }
 
-    /** The index of the element that it was shown last, in a list of this size. */
+    /** The index of the element that was examined last, in a list of this size. */
     public long indexIn(long size) {
         return isReverse() ? size - passed : passed - 1;
     }
 
-    /** Whether it needs no further element. */
+    /** Whether the search needs no further element. */
     public boolean isOver() {
         return (mostHits != ALL && matches - Math.abs(rank) + 1 >= Math.abs(mostHits))
                 || (mostPassed != ALL && passed >= mostPassed);

@@ -23,7 +23,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The verbs of lists that look for a value. They cost a step for each element that they pass. */
+/** The verbs of lists that look for a value. Their cost grows with the number of elements that they examine. */
 public final class ListSearchVerbs {
 
     public static final List<Verb> ALL = List.of(
@@ -32,7 +32,7 @@ public final class ListSearchVerbs {
                     .removing(Kind.LIST),
             reader("lpos", -3, ListSearchVerbs::positions));
 
-    /** A search holds up all other keys of its partition. */
+    /** The limit exists because a search delays all other keys of its partition. */
     private static final int MAX_SEARCHED = 1_000_000;
 
     private ListSearchVerbs() {}
@@ -65,7 +65,10 @@ public final class ListSearchVerbs {
         return Reply.of(list.exists() ? -1 : 0);
     }
 
-    /** Thousands of insertions at one place use up its ranks. Then the shorter side of the list moves outwards. */
+    /**
+     * The rank for a new element between two neighbours. Thousands of insertions at one position use up the ranks
+     * there. The elements on the shorter side of the list then get new ranks further out.
+     */
     private static Bytes rankAt(SlotElements list, long index, @Nullable Element before, @Nullable Element after) {
         if (before == null || after == null) {
             return before == null ? ListPositions.beyond(after, -1) : ListPositions.beyond(before, 1);

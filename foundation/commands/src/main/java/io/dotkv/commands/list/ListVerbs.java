@@ -86,7 +86,8 @@ public final class ListVerbs {
     }
 
     /**
-     * The pop with which a move ends. It takes an element only if that has the given value, and replies nil otherwise.
+     * The pop that ends a move such as {@code LMOVE}. It takes an element only if the element has the given value, and
+     * replies nil otherwise.
      */
     private static Verb popMoved(String pop, boolean isAtTail) {
         return writer("." + pop + "moved", 3, POPS, LIST.event(pop), (words, slot) -> {

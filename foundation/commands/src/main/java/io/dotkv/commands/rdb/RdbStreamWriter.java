@@ -15,7 +15,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** Writes the records of a stream as {@link RdbStreamReader} reads them. It keeps no more entries than a node has. */
+/**
+ * Writes the records of a stream as {@link RdbStreamReader} reads them. RDB stores the entries in blocks, called
+ * <i>nodes</i>, and this class holds the entries of only one node in memory.
+ */
 final class RdbStreamWriter {
 
     private static final int NODE_ENTRIES = 100;
@@ -34,12 +37,15 @@ final class RdbStreamWriter {
     private long written;
     private boolean hasAmbiguousLength;
 
-    /** What the entries tell about a group. */
+    /** The position of a consumer group, as derived from the entries. */
     private static final class GroupPosition {
         final StreamRecord.Group group;
         final PassedOrigins passed;
 
-        /** RDB has only a cursor, so that moves back before an entry which came late and is not yet delivered. */
+        /**
+         * RDB describes a group's progress by a cursor alone. The cursor therefore moves back before any entry that
+         * arrived late and is not yet delivered.
+         */
         StreamId cursor;
 
         long entriesAbove;
@@ -58,7 +64,10 @@ final class RdbStreamWriter {
             }
         }
 
-        /** The counter of a contended group is not exact, and the restored group derives its lag from that counter. */
+        /**
+         * The count of read entries, from which the restored group derives its lag. The stored count of a
+         * {@linkplain StreamRecord.Group#isContended contended} group is not exact, so it is computed here.
+         */
         long entriesRead(long entriesAdded) {
             if (!cursor.equals(group.cursor())) {
                 return -1;
@@ -67,7 +76,7 @@ final class RdbStreamWriter {
         }
     }
 
-    /** @param records in their order. They are walked now, and again when they are written */
+    /** @param records the records of the stream, in order. They are walked now, and again when they are written */
     RdbStreamWriter(Iterable<Element> records, RdbVersion version) {
         this.records = records;
         this.version = version;
@@ -141,7 +150,7 @@ final class RdbStreamWriter {
         return entries * groups.size();
     }
 
-    /** Once. */
+    /** Writes the stream. Call this only once. */
     void writeTo(RdbOutput out) {
         out.length(nodes);
         walk(node -> writeNode(node, out), _ -> {});
@@ -215,7 +224,7 @@ final class RdbStreamWriter {
         writeConsumers(digest, byConsumer, out);
     }
 
-    /** After a fault, an entry can be pending for a consumer that the other side has deleted. */
+    /** After a fault, an entry can be pending for a consumer that another replica has deleted concurrently. */
     private void writeConsumers(Bytes group, Map<Bytes, List<StreamRecord.Pending>> held, RdbOutput out) {
         SortedMap<Bytes, StreamRecord.Consumer> byName = new TreeMap<>();
         held.keySet().forEach(name -> byName.put(name, new StreamRecord.Consumer(group, name, 0, -1)));

@@ -10,7 +10,7 @@ import io.dotkv.kernel.collections.Scores;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The two bounds of a part of a sorted set, as they are read before the set is. */
+/** The two bounds of a part of a sorted set, which are parsed before the set is read. */
 @FunctionalInterface
 interface MemberBounds {
 
@@ -38,7 +38,8 @@ interface MemberBounds {
             if (first == null || last == null || is(min, '+') || is(max, '-')) {
                 return null;
             }
-            // Bounds beyond both ends hold nothing, even if the scores differ.
+            // A minimum above the last name, or a maximum below the first name, selects nothing, even if the scores
+            // differ.
             if ((!is(min, '-') && afterMark(min).compareTo(last.name()) > 0)
                     || (!is(max, '+') && afterMark(max).compareTo(first.name()) < 0)) {
                 return null;

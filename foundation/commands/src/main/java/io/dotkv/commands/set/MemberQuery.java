@@ -26,7 +26,10 @@ public record MemberQuery(By by, boolean isReverse, boolean hasScores, long offs
         NAME
     }
 
-    /** @param fixed what an older form implies, which takes no options for that and for the direction */
+    /**
+     * @param fixed the type of bounds that an older form implies, or null for {@code ZRANGE}. An older form accepts no
+     * {@code BYSCORE}, {@code BYLEX} or {@code REV}
+     */
     public static MemberQuery parse(Iterator<Bytes> words, @Nullable By fixed, boolean isReverseForm) {
         By by = fixed;
         boolean isReverse = isReverseForm;

@@ -28,7 +28,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The verbs of sorted sets that find their members by order or by chance. */
+/** The verbs of sorted sets that find their members by order or at random. */
 public final class RangeVerbs {
 
     public static final List<Verb> ALL = List.of(
@@ -100,7 +100,10 @@ public final class RangeVerbs {
                 .removing(Kind.SORTED_SET);
     }
 
-    /** Looks at the ends only of a set that one write could not empty member by member. */
+    /**
+     * Whether a range covers the whole set. The first and last member are checked only if the set is too large for one
+     * write to remove its members one by one.
+     */
     private static boolean coversAll(Range range, SlotElements sorted) {
         return range.equals(Range.ALL)
                 || (sorted.size() > Allowance.MAX_WRITTEN

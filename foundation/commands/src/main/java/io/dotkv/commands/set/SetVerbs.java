@@ -66,7 +66,10 @@ public final class SetVerbs {
         return Reply.of(added);
     }
 
-    /** A member that is there already is written again, so that it wins over a concurrent removal. That is no event. */
+    /**
+     * Notifies only if a member was new. An existing member is written again, so that it wins over a concurrent
+     * removal, but that write causes no keyspace notification.
+     */
     private static List<KeyEvent> eventsOfAdd(List<Bytes> words, Executed executed) {
         return executed.reply().equals(Reply.of(0)) ? List.of() : List.of(new KeyEvent(SET, "sadd"));
     }

@@ -12,12 +12,18 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The steps of a command that names its elements, such as {@code HSET}. Each step names some of them. */
+/**
+ * The steps of a command that names its elements, such as {@code HSET}. Each step is the same command for some of the
+ * elements.
+ */
 final class ArgumentSteps extends Steps {
 
     private static final long STEP_BYTES = 1 << 20;
 
-    /** {@code INCR} is no option of a long command, and so makes one malformed. */
+    /**
+     * The options of {@code ZADD} and {@code GEOADD}. {@code INCR} is left out, because it allows only one element, so
+     * a long command with it is malformed.
+     */
     private static final Set<String> OPTIONS_OF_ADD = Set.of("nx", "xx", "gt", "lt", "ch");
 
     /** With these options, {@code HSETEX} decides for all its fields together. */
@@ -48,7 +54,7 @@ final class ArgumentSteps extends Steps {
         this.from = layout.first;
     }
 
-    /** Null for another command, and for one whose words make no whole elements. */
+    /** Null if the command does not name its elements, or if its arguments do not divide into whole elements. */
     public static @Nullable ArgumentSteps of(Command command) {
         List<Bytes> words = command.arguments();
         Layout layout = layoutOf(command.verb().name(), words);

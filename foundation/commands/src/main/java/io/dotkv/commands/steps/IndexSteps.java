@@ -13,18 +13,18 @@ import java.util.List;
  * size, which gives negative indexes their meaning. The steps that read or remove are the same command with other
  * indexes.
  *
- * <p>A fault can end the latch of the key, and another client may then send the same trim. Indexes from before that
- * would remove what both trims keep. So the size is asked for again before each removal.
+ * <p>A fault can end the latch of the key, and another client may then send the same trim. Indexes computed before that
+ * other trim would remove elements that both trims should keep. So the size is read again before each removal.
  */
 final class IndexSteps extends Steps {
 
     private static final Reply.Failed INTERRUPTED =
             Reply.Failed.unknown("The command was applied in part. After a fault, another client has changed its key.");
 
-    /** The elements that are still to be read or removed. For {@code LTRIM}, those before the ones that it keeps. */
+    /** The elements that are still to be read or removed. For {@code LTRIM}, the elements before the kept range. */
     private IndexRange left = new IndexRange(0, 0);
 
-    /** How many elements {@code LTRIM} has yet to remove behind those that it keeps. */
+    /** How many elements {@code LTRIM} has yet to remove after the kept range. */
     private long leftAtTail;
 
     /** The size before the first removal; negative until it is known. */
@@ -81,7 +81,10 @@ final class IndexSteps extends Steps {
         leftAtTail = isVerb("ltrim") ? named.mirrored(elements).first() : 0;
     }
 
-    /** Passes the elements of a step. A removal moves the remaining ones to the index at which it began. */
+    /**
+     * Advances past the elements of one step. After a removal the start index stays, because the remaining elements
+     * have moved up to it.
+     */
     private void pass(Reply ofStep) {
         long count = Math.min(size, left.count());
         if (!command.verb().writes()) {

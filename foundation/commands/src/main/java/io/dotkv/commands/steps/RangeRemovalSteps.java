@@ -8,7 +8,10 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Kind;
 import java.util.List;
 
-/** The steps that remove members by score or by name. They read the first members of the range, and remove those. */
+/**
+ * The steps that remove members by score or by name. In turn, one step reads the first members of the range, and the
+ * next step removes those members.
+ */
 final class RangeRemovalSteps extends Steps {
 
     /** The members that the last step has read; empty if the next step reads. */

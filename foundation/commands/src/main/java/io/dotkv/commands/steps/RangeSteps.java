@@ -7,7 +7,10 @@ import io.dotkv.commands.set.MemberQuery;
 import io.dotkv.kernel.Bytes;
 import java.util.List;
 
-/** The steps that read members of a sorted set by score or by name. Each step adds a {@code LIMIT}, which wins. */
+/**
+ * The steps that read members of a sorted set by score or by name. Each step appends a {@code LIMIT}, which overrides
+ * any {@code LIMIT} of the client.
+ */
 final class RangeSteps extends Steps {
 
     private long offset;

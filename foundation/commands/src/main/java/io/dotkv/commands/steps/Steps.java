@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class Steps {
 
-    /** A step of so many elements keeps a shard busy for a few milliseconds. */
+    /** A step of this many elements keeps a shard busy for a few milliseconds. */
     private static final int ELEMENTS = 1_000;
 
     final Command command;
@@ -38,7 +38,7 @@ public abstract class Steps {
         this.command = command;
     }
 
-    /** Whether the number of its arguments shows that a replica could refuse to run a command at once. */
+    /** Whether a command has so many arguments that a replica could refuse to run it in one piece. */
     public static boolean areNeededFor(Command command) {
         return command.arguments().size() > Allowance.MAX_IDS && ArgumentSteps.isLongWrite(command);
     }
@@ -47,7 +47,7 @@ public abstract class Steps {
      * The steps of a command; null if it cannot be divided.
      *
      * @param command one for which steps {@linkplain #areNeededFor are needed}, or one that a replica has refused as
-     *     too long. The replica has then checked its options and the type of its key
+     *     too long. In the second case, the replica has already checked the command's options and the type of the key
      */
     public static @Nullable Steps of(Command command) {
         return switch (command.verb().name()) {
@@ -78,7 +78,10 @@ public abstract class Steps {
     /** Takes the reply of a step that has succeeded. */
     abstract void advance(Reply ofStep);
 
-    /** Takes the reply of the step. If large elements made the step too long, it is tried again with fewer. */
+    /**
+     * Takes the reply of the step. If large elements made the step too long, the step is tried again with fewer
+     * elements.
+     */
     public final void took(Reply ofStep) {
         if (size > 1 && ofStep.hasCause(Reply.Cause.TOO_LONG)) {
             size = Math.ceilDiv(size, 4);
@@ -94,7 +97,7 @@ public abstract class Steps {
         return reply;
     }
 
-    /** About how much memory the part of the reply holds that the steps have collected. */
+    /** About how much memory the items hold that the steps have collected for the reply. */
     public final long heldBytes() {
         return heldBytes;
     }

@@ -7,17 +7,17 @@ import io.dotkv.kernel.collections.StreamRecord.Run;
 import java.util.List;
 
 /**
- * Takes back the latest deliveries of a consumer group whose pending entries may be lost. It changes nothing. One
- * thread.
+ * Computes the state in which a consumer group delivers its latest entries again, because their pending entries may be
+ * lost. This class writes nothing. Used by one thread.
  *
- * <p>The record of a group tells of all deliveries so far, also of one that got no answer and is on one disk only. If
- * that disk is lost, its entries are passed without being pending, and look acknowledged. A replica can tell that it
- * lacks events from before the record. Each pending entry took one event, so the events since the first missing one
- * limit how many deliveries are in doubt.
+ * <p>The record of a group reflects all deliveries so far, including a delivery that got no answer and is on one disk
+ * only. If that disk is lost, the entries of that delivery count as delivered without being pending, and so look
+ * acknowledged. A replica can tell that it lacks events from before the record. Each pending entry took one event, so
+ * the number of events since the first missing one limits how many deliveries are in doubt.
  */
 final class DoubtedDeliveries {
 
-    /** For each writer of entries. */
+    /** The most entries that are looked up for each actor that has added entries. */
     private static final int MAX_LOOKUPS = SlotStream.STEP;
 
     private final SlotGroup group;
@@ -34,7 +34,7 @@ final class DoubtedDeliveries {
         return count > 0;
     }
 
-    /** The group with these entries as late ones, unless they are pending. */
+    /** The state of the group in which the entries in doubt count as not yet delivered, unless they are pending. */
     Group takenBack() {
         Group state = group.state().undoubted();
         if (count == 0) {
@@ -52,7 +52,10 @@ final class DoubtedDeliveries {
         return new Group(state.name(), state.start(), state.cursor(), state.entriesRead(), passed.runs()).contended();
     }
 
-    /** Deleted entries are passed without an event, so they do not count. */
+    /**
+     * Marks the latest entries of one writer as not delivered. A group skips a deleted entry without an event, so
+     * deleted entries do not count towards the deliveries in doubt.
+     */
     private void takeBack(List<Run> ofWriter, PassedOrigins passed) {
         int looked = 0;
         int found = 0;

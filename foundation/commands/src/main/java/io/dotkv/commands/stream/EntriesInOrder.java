@@ -8,11 +8,12 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries that {@code XREAD} returns. They end before an entry that has overtaken an earlier one of its writer,
- * because the reader would go on from the later id, and never get the earlier entry. One thread.
+ * The entries that {@code XREAD} returns. The iteration stops before an entry that has arrived ahead of an earlier
+ * entry of the same <i>writer</i>, the actor that added both. The reader would otherwise go on from the later id, and
+ * never get the earlier entry. One thread.
  *
- * <p>They do not end there if another writer has added an entry with a higher id. A cut would then keep a region from
- * reading its own entries, and with two writers no waiting makes a reader complete.
+ * <p>The iteration does not stop if another writer has added an entry with a higher id. Stopping would keep a region
+ * from reading its own entries during a cut. And with two writers, a reader can miss entries however long it waits.
  */
 final class EntriesInOrder implements Iterator<Entry> {
 

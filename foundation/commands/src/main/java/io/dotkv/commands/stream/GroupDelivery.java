@@ -13,17 +13,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the entries that a consumer group delivers next: first the late ones, then those above its cursor. It changes
- * nothing. One thread.
+ * Finds the entries that a consumer group delivers next: first the late entries, then the entries above its
+ * <i>cursor</i>, the highest id that it has delivered. This class writes nothing. Used by one thread.
  *
  * <p>An entry is late if it has reached this replica after the cursor had moved beyond its id. The cursor cannot tell
- * such an entry from a delivered one. But each writer numbers its entries without gaps, and the group keeps the numbers
- * that it has passed. Without a fault, the first number that is not passed belongs to an entry above the cursor, so the
- * search costs one look-up for each writer with news.
+ * such an entry from a delivered one. But each <i>writer</i>, an actor that adds entries, numbers its entries without
+ * gaps. The group stores the numbers that it has <i>passed</i>: those that need no delivery any more. Without a fault,
+ * the first number that is not passed belongs to an entry above the cursor, so the search costs one look-up for each
+ * writer that has new entries.
  */
 final class GroupDelivery {
 
-    /** For each writer. The next read goes on where this one has ended. */
+    /** The most look-ups for each writer. The next read continues the search where this read has stopped. */
     private static final int MAX_LOOKUPS = 1_000;
 
     private final SlotStream stream;
@@ -47,7 +48,7 @@ final class GroupDelivery {
         walkOn();
     }
 
-    /** In the order of their ids. */
+    /** The entries to deliver, in the order of their ids. */
     List<Entry> entries() {
         return entries;
     }
@@ -86,8 +87,8 @@ final class GroupDelivery {
     }
 
     /**
-     * A deletion of the key can remove the record of a writer, and miss entries that the record has counted. These are
-     * older than the new stream, so they are its lowest entries.
+     * Finds late entries that no writer's record counts. A deletion of the key can remove the record of a writer, but
+     * miss some entries of that writer. These entries are older than the new stream, so they are its lowest entries.
      */
     private void findUncounted() {
         Entry first = stream.first();
@@ -122,7 +123,10 @@ final class GroupDelivery {
         hasGivenUp |= number <= writer.count();
     }
 
-    /** A number up to which all entries of a writer are trimmed, or not above the start. There can be millions. */
+    /**
+     * A number up to which all entries of a writer are trimmed, or not above the group's start id. There can be
+     * millions of these entries, so they are passed as one range.
+     */
     private long lastSkipped(Writer writer) {
         if (!stream.hasAllOf(writer)) {
             return 0;
@@ -145,7 +149,8 @@ final class GroupDelivery {
             Origin origin = entry.origin();
             Long before = previous.put(origin.token(), origin.number());
             if (before != null && before + 1 < origin.number() && !stream.mayArrive(origin)) {
-                // Otherwise each deleted entry would leave a run of its own.
+                // Passes the deleted entries in between. Otherwise each of them would split the range of passed
+                // numbers.
                 passed.add(origin.token(), before, origin.number());
             }
             Origin below = new Origin(origin.token(), origin.number() - 1);

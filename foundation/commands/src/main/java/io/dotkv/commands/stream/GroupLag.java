@@ -9,14 +9,18 @@ import io.dotkv.kernel.collections.StreamRecord.Origin;
  * How many entries a group has read, and how many it has left.
  *
  * <p>Valkey derives both from a counter of deliveries, which is right only if entries arrive in the order of their ids.
- * So that counter answers for a stream with one writer and no late entry, and the figures are then unknown in the same
- * cases as in Valkey. In any other stream, the lag is counted from the entries that the group has not passed.
+ * So the counter is used only for a stream to which one actor adds entries, and in which no entry was
+ * {@linkplain GroupDelivery late}. The figures are then unknown in the same cases as in Valkey. In any other stream,
+ * the lag is the number of entries that the group still has to deliver.
  */
 record GroupLag(Reply read, Reply lag) {
 
     static final long UNKNOWN = -1;
 
-    /** So many entries are counted one by one. The rest follows from the counts of their writers. */
+    /**
+     * The most undelivered entries that are counted one by one. The number of further entries is derived from how many
+     * entries each actor has added.
+     */
     private static final int SAMPLE = 20;
 
     static GroupLag of(SlotStream stream, Group stored) {
@@ -38,8 +42,9 @@ record GroupLag(Reply read, Reply lag) {
     }
 
     /**
-     * Whether the stream has at most one writer, whose count covers all that the group has passed. It does not if the
-     * group has outlived a deletion of the key, or has arrived before the entries.
+     * Whether at most one actor has added entries, and that actor's count covers all entries that the group has
+     * delivered or skipped. The count falls short if the group has outlived a deletion of the key, or has reached this
+     * replica before the entries.
      */
     private static boolean followsOneWriter(SlotStream stream, Group group) {
         return stream.writers().size() <= 1

@@ -7,7 +7,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A set of origins, as runs that neither overlap nor touch. One thread. */
+/**
+ * The entries that a consumer group need not deliver any more. An entry is named by its {@link Origin}: the token of
+ * its writer, and its number among the entries of that writer. The set is stored as runs of numbers that neither
+ * overlap nor touch. Used by one thread.
+ */
 public final class PassedOrigins {
 
     private final TreeMap<Origin, Run> byFirst = new TreeMap<>();
@@ -20,13 +24,13 @@ public final class PassedOrigins {
         return firstMissing(origin.token(), origin.number()) != origin.number();
     }
 
-    /** The least number of a token, from this one on, that is not in the set. */
+    /** The least number of a token, at or above {@code from}, that is not in the set. */
     long firstMissing(long token, long from) {
         Run run = runFrom(token, from);
         return run == null ? from : Math.max(from, run.lastNumber() + 1);
     }
 
-    /** How many numbers of a token, from 1 to a last one, are not in the set. */
+    /** How many numbers of a token, from 1 to {@code last}, are not in the set. */
     long countMissing(long token, long last) {
         long missing = last;
         for (Run run : byFirst.subMap(new Origin(token, 0), true, new Origin(token, last), true)

@@ -22,16 +22,16 @@ import org.jspecify.annotations.Nullable;
 /** A consumer group of the stream in a slot. One thread. */
 record SlotGroup(SlotStream stream, Group state, Bytes digest) {
 
-    /** The events of a verb that {@link #answer answers} a consumer. */
+    /** The keyspace notifications of a verb that {@link #answer answers} a consumer. */
     static final Verb.Events NEW_CONSUMER = (_, executed) -> executed.reply() instanceof Reply.Items parts
                     && parts.items().getLast().equals(Reply.of(true))
             ? List.of(new KeyEvent(EventClass.STREAM, "xgroup-createconsumer"))
             : List.of();
 
-    /** Each pending entry repeats the name of its consumer. */
+    /** Names are limited because each pending entry repeats the name of its consumer. */
     private static final int MAX_NAME_BYTES = 1_024;
 
-    /** A consumer that polls in vain causes one write in this time. */
+    /** A consumer that polls and gets nothing has its seen time written at most once in this interval. */
     private static final long SEEN_MILLIS = 1_000;
 
     static @Nullable SlotGroup find(SlotStream stream, Bytes name) {
@@ -106,9 +106,10 @@ record SlotGroup(SlotStream stream, Group state, Bytes digest) {
     }
 
     /**
-     * Notes that a consumer was here. Returns the reply for the consumer, followed by 1 if the consumer is new.
+     * Updates the seen time of a consumer, or creates the consumer. Returns the reply for the consumer, followed by 1
+     * if the consumer is new.
      *
-     * @param isActive whether entries have become pending for it
+     * @param isActive whether entries have become pending for the consumer
      */
     Reply answer(Bytes name, boolean isActive, Reply reply) {
         Consumer old = consumer(name);

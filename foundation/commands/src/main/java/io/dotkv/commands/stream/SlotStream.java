@@ -24,10 +24,16 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The stream in a slot, as records. Walks and totals are those of the start of the command. One thread. */
+/**
+ * The stream in a slot, as {@link StreamRecord}s. Walks and totals show the stream as it was when the command began. A
+ * <i>writer</i> is an actor that has added entries, and has a record that counts them. Used by one thread.
+ */
 final class SlotStream {
 
-    /** The most records that one verb trims, delivers or claims. With the longest key they still fit into one write. */
+    /**
+     * The most records that one verb trims, delivers or claims. Even with the longest key, that many records fit into
+     * one write.
+     */
     static final int STEP = 8_000;
 
     private static final int MAX_VISITED = 1_000_000;
@@ -68,7 +74,7 @@ final class SlotStream {
         return slot.writer();
     }
 
-    /** Whether this replica has chosen the id of an entry since its start. */
+    /** Whether this replica has chosen the id of an entry during its current boot. */
     boolean isOwn(Entry entry) {
         return ownWriter() > 0 && StreamIds.writerOf(entry.id()) == ownWriter();
     }
@@ -98,9 +104,12 @@ final class SlotStream {
         return writers;
     }
 
-    /** How many entries were ever added. A concurrent deletion of the key can take the count of an entry with it. */
+    /**
+     * How many entries were ever added. A concurrent deletion of the key can remove a writer's count and leave its
+     * entries, so the result is at least the length.
+     */
     long entriesAdded() {
-        // XSETID can set the largest count there is. It then stays at that.
+        // XSETID can set the count to Long.MAX_VALUE, and further entries must not make it overflow.
         long written = written();
         return Math.max(length(), Math.min(meta().addedOffset(), Long.MAX_VALUE - written) + written);
     }
@@ -168,7 +177,7 @@ final class SlotStream {
         if (named != null && named.id().equals(id)) {
             return named;
         }
-        // A walk that has reached its end holds no cursor of the engine, and a command can search thousands of ids.
+        // The walk runs to its end, which frees the engine's cursor. One command can search thousands of ids.
         Entry found = null;
         for (Entry entry : entries(id, id, false)) {
             found = entry;
@@ -176,7 +185,10 @@ final class SlotStream {
         return found;
     }
 
-    /** Whether this replica has received all entries that a writer has counted. Absent ones were then deleted. */
+    /**
+     * Whether this replica has received all entries that a writer has counted. If so, any of these entries that is
+     * absent was deleted.
+     */
     boolean hasAllOf(Writer writer) {
         return slot.state().hasAllBefore(Kind.STREAM, StreamRecords.nameOf(writer));
     }
@@ -225,7 +237,7 @@ final class SlotStream {
         return first.isAbove(last) ? List.of() : walk(Pending.class, StreamRecords.pending(group, first, last), false);
     }
 
-    /** The same for one consumer. */
+    /** The pending entries of one consumer between two ids, which are included. */
     Iterable<Pending> pending(Bytes group, Bytes consumer, StreamId first, StreamId last) {
         return first.isAbove(last)
                 ? List.of()
@@ -276,7 +288,9 @@ final class SlotStream {
         return entries.hasNext() ? entries.next() : null;
     }
 
-    /** Only entries are values of the client, to which the limit of a value applies. */
+    /**
+     * Writes a record. The size limit of a value applies only to entries, because only they hold data of the client.
+     */
     void put(StreamRecord record) {
         Element element = StreamRecords.encode(record);
         if (record instanceof Entry) {

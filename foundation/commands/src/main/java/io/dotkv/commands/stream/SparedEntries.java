@@ -11,7 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries below the bound of a trim by id that a consumer group still needs. One thread.
+ * The entries that a trim with {@code MINID} keeps although they are below its bound, because a consumer group still
+ * needs them. An entry is <i>late</i> if it has arrived after the group had delivered a higher id. One thread.
  *
  * <p>A worker trims up to an id that its group has delivered, and means the entries that the group is done with. In
  * Valkey these are all entries below that id. Here three kinds of entries below it can be unfinished:
@@ -22,12 +23,15 @@ import org.jspecify.annotations.Nullable;
  *   <li>An entry above the cursor is late at another replica, where the worker has seen a higher cursor.
  * </ul>
  *
- * Valkey trims entries that are pending or above a cursor. So the last two kinds stay only if something shows that
- * replicas work on the stream side by side.
+ * Valkey trims entries that are pending or above a cursor. So entries of the last two kinds are kept only if there are
+ * signs that several replicas change the stream concurrently.
  */
 final class SparedEntries {
 
-    /** A worker's next trim knows of the delivery. Without this limit, one forgotten entry would end all trimming. */
+    /**
+     * How long a pending entry is kept after its first delivery. After this time, the trims of a worker know of the
+     * delivery. Without a limit, one entry that is never acknowledged would stop all trimming.
+     */
     private static final long FRESH_MILLIS = 60_000;
 
     private record Progress(SlotGroup group, PassedOrigins passed, boolean isContended) {}
@@ -35,7 +39,10 @@ final class SparedEntries {
     private final SlotStream stream;
     private final List<Progress> groups = new ArrayList<>();
 
-    /** Who has chosen the bound as the id of an entry; 0 for a bound that is a time, or an id of a client. */
+    /**
+     * The actor that has generated the bound as the id of an entry; 0 if the bound is a time, or an id that a client
+     * chose.
+     */
     private final long boundWriter;
 
     SparedEntries(SlotStream stream, StreamId bound) {
@@ -51,8 +58,8 @@ final class SparedEntries {
     }
 
     /**
-     * Null if no group needs an entry. Otherwise the id up to which this and the next entries stay. Looking at each of
-     * those would make every trim walk the backlog of a group.
+     * Null if no group needs the entry. Otherwise the id up to which this entry and the following entries are kept.
+     * Checking each of them would make every trim walk the backlog of a group.
      */
     @Nullable
     StreamId upTo(Entry entry) {
@@ -71,7 +78,10 @@ final class SparedEntries {
         return kept;
     }
 
-    /** If another node has added the bound after this replica had added the entry, both are adding entries. */
+    /**
+     * Whether an entry above the cursor may be late at another replica. One sign is that this replica has added the
+     * entry and another node has generated the bound, because both are then adding entries.
+     */
     private boolean mayBeLateElsewhere(Progress each, Entry entry) {
         return boundWriter != 0
                 && (each.isContended

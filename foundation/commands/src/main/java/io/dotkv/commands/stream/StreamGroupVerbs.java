@@ -29,14 +29,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consumer groups, and reads through them. The subcommands of {@code XGROUP} take the words of Redis. These verbs
- * differ:
+ * Consumer groups, and reads through them. The subcommands of {@code XGROUP} take the same arguments as in Redis. These
+ * verbs differ:
  *
  * <ul>
- *   <li>{@code .xgroup-destroy} and {@code .xgroup-delconsumer} take steps, with the first argument and the reply of
- *       {@linkplain StreamVerbs .xtrim}.
+ *   <li>{@code .xgroup-destroy} and {@code .xgroup-delconsumer} work in steps, and have the first argument and the
+ *       reply of {@linkplain StreamVerbs .xtrim}.
  *   <li>{@code .xreadgroup GROUP CONSUMER ID COUNT [NOACK]} replies with the entries, and with 1 for a new consumer.
- *   <li>{@code .xready GROUP ID} has the errors of that verb, and replies 1 if reading is worthwhile.
+ *   <li>{@code .xready GROUP ID} has the errors of {@code .xreadgroup}, and replies 1 if that verb may have something
+ *       to return or to change.
  * </ul>
  */
 public final class StreamGroupVerbs {
@@ -99,7 +100,7 @@ public final class StreamGroupVerbs {
         CommandException.unless(
                 SlotGroup.find(stream, group.name()) == null, "BUSYGROUP Consumer Group name already exists");
         if (!stream.exists()) {
-            // This record keeps the stream when its groups have gone.
+            // This record keeps the empty stream in existence after its groups are destroyed.
             stream.put(Meta.NONE);
         }
         stream.put(group);
@@ -113,7 +114,10 @@ public final class StreamGroupVerbs {
         return Reply.OK;
     }
 
-    /** {@code $} skips the entries that this replica knows of. One that arrives later is delivered, whatever its id. */
+    /**
+     * A group at the position that the arguments give. {@code $} skips the entries that this replica knows of. An entry
+     * that arrives later is delivered, whatever its id.
+     */
     private static Group placed(SlotStream stream, List<Bytes> words, Options options, Function<Bytes, StreamId> idOf) {
         Bytes name = SlotGroup.checked(words.getFirst());
         if (!StreamIds.is(words.get(1), '$')) {
@@ -124,7 +128,7 @@ public final class StreamGroupVerbs {
         return new Group(name, StreamId.ZERO, stream.lastId(), options.entriesRead, known.runs());
     }
 
-    /** The group goes last, so that the command can be repeated after a failure. */
+    /** The group's own record is removed last, so that the command can be repeated after a failure. */
     private static Reply destroy(List<Bytes> words, Slot slot) {
         SlotStream stream = existing(slot);
         SlotGroup group = SlotGroup.find(stream, words.get(1));
@@ -208,7 +212,7 @@ public final class StreamGroupVerbs {
                         .equals(group.state()));
     }
 
-    /** Null if the consumer asks for new entries. */
+    /** The id after which a consumer reads its pending entries again; null if it asks for new entries. */
     private static @Nullable StreamId historyAfter(Bytes word) {
         if (StreamIds.is(word, '$') || StreamIds.is(word, '+')) {
             String sign = Argument.shown(word);
@@ -219,7 +223,10 @@ public final class StreamGroupVerbs {
         return StreamIds.is(word, '>') ? null : StreamIds.exact(word);
     }
 
-    /** An entry that may still arrive is left out: the consumer would acknowledge it as deleted. */
+    /**
+     * Delivers the pending entries of a consumer again. An entry that has not reached this replica yet is left out,
+     * because the consumer would take it for deleted and acknowledge it.
+     */
     private static Reply history(SlotGroup group, Bytes consumer, StreamId after, long count) {
         StreamReplies room = new StreamReplies();
         List<Reply> found = new ArrayList<>();

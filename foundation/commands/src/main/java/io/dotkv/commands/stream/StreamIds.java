@@ -17,7 +17,7 @@ public final class StreamIds {
             "ERR The ID specified in XADD is equal or smaller than the target stream top item";
     private static final int MAX_BYTES = 127;
 
-    /** The automatic sequence numbers of a writer are its node and boot, plus a multiple of this. */
+    /** An actor generates sequence numbers that are its {@link Slot#writerOf} number plus a multiple of this. */
     private static final long STRIDE = 1L << 40;
 
     /** Lua and JavaScript compute exactly with the numbers below this. */
@@ -30,12 +30,12 @@ public final class StreamIds {
         return required(textOf(word), 0);
     }
 
-    /** The same, but null for any other word. */
+    /** As {@link #exact}, but null for any other word. */
     static @Nullable StreamId ifExact(Bytes word) {
         return parse(textOf(word), 0);
     }
 
-    /** Also reads {@code -} and {@code +}. */
+    /** Reads an id, or {@code -} and {@code +} for the lowest and the highest id. */
     static StreamId bound(Bytes word, long missingSequence) {
         return is(word, '-') ? StreamId.ZERO : is(word, '+') ? StreamId.MAX : required(textOf(word), missingSequence);
     }
@@ -60,7 +60,7 @@ public final class StreamIds {
         return excluded.previous();
     }
 
-    /** Whether a word is one sign. */
+    /** Whether a word consists of just this character. */
     static boolean is(Bytes word, char sign) {
         return word.length() == 1 && word.array()[0] == sign;
     }
@@ -89,8 +89,9 @@ public final class StreamIds {
     }
 
     /**
-     * The least id of a writer that is above another id, and not before the present. Two writers have no id in common,
-     * whatever their clocks say. Writer 0 has no other beside it, and takes the ids that Redis takes.
+     * The id for {@code XADD *}: the least id that this writer may generate above {@code last}, and not before the
+     * present time. Two writers never generate the same id, whatever their wall clocks say. Writer 0 means that the key
+     * has no concurrent writers, and generates the same ids as Redis.
      */
     static StreamId automatic(StreamId last, long nowMillis, long writer) {
         CommandException.unless(!last.equals(StreamId.MAX), EXHAUSTED);
@@ -109,7 +110,7 @@ public final class StreamIds {
         return new StreamId(least.millis() + 1, writer);
     }
 
-    /** The writer that an automatic id names; 0 if the id cannot be one, such as a time with the sequence number 0. */
+    /** The writer that has generated an id; 0 if no writer can have generated it, as for the sequence number 0. */
     static long writerOf(StreamId id) {
         long writer = id.sequence() % STRIDE;
         return id.sequence() > 0 && id.sequence() < SEQUENCE_BOUND && Slot.nodeOf(writer) > 0 ? writer : 0;

@@ -38,7 +38,10 @@ public final class StreamInfoVerbs {
         this.stream = SlotStream.existing(slot);
     }
 
-    /** There is no radix tree, but clients expect its fields. They count the blocks of an approximate trim. */
+    /**
+     * Clients expect the fields about the radix tree, although DotKV has no such tree. These fields report the number
+     * of the blocks that an approximate trim works with.
+     */
     private Reply ofStream(List<Bytes> words) {
         long blocks = Math.ceilDiv(stream.length(), StreamTrim.BLOCK);
         StreamReplies.Fields fields = replies.fields()

@@ -26,8 +26,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries that a group has delivered, until they are acknowledged. All verbs take the words of Redis. The two
- * claims reply as {@link SlotGroup#answer} says.
+ * The verbs for pending entries, which a group has delivered and which are not yet acknowledged. All verbs take the
+ * same arguments as in Redis. {@code .xclaim} and {@code .xautoclaim} reply as {@link SlotGroup#answer} says.
  */
 public final class StreamPendingVerbs {
 
@@ -173,7 +173,7 @@ public final class StreamPendingVerbs {
         return count;
     }
 
-    /** The options of a claim, and what it has found so far. */
+    /** The options of one {@code XCLAIM} or {@code XAUTOCLAIM}, and what the command has found so far. */
     private static final class Claim {
         final Bytes consumer;
         final long idleMillis;
@@ -212,7 +212,10 @@ public final class StreamPendingVerbs {
             return Argument.integer(word, Long.MIN_VALUE, "ERR Invalid " + option + " option argument for XCLAIM");
         }
 
-        /** Claims an entry if it is idle, and forgets it if it is deleted. False if the reply has no room for it. */
+        /**
+         * Gives an idle entry to the consumer, or removes the pending record of a deleted entry. Returns false if the
+         * reply has no room for the entry.
+         */
         boolean attempt(SlotGroup group, StreamId id, @Nullable Pending pending) {
             Entry entry = group.stream().entry(id, pending == null ? Origin.UNKNOWN : pending.origin());
             if (entry == null) {

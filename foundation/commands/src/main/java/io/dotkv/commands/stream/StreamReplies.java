@@ -36,7 +36,7 @@ final class StreamReplies {
         return entry.fields().stream().mapToLong(field -> 1L + field.length()).sum();
     }
 
-    /** Counts an entry, and says whether the reply has room for it. The first may have any size. */
+    /** Counts an entry, and says whether the reply has room for it. The first entry may have any size. */
     boolean admit(Entry entry) {
         return admit(1 + entry.fields().size(), bytesOf(entry));
     }
@@ -62,7 +62,7 @@ final class StreamReplies {
         return Reply.array(entries);
     }
 
-    /** An array whose strings and numbers are counted. */
+    /** An array whose items count against the limits of the reply. */
     Reply row(Reply... cells) {
         for (Reply cell : cells) {
             CommandException.unless(

@@ -14,13 +14,16 @@ import org.jspecify.annotations.Nullable;
 /** The trimming options of {@code XADD} and {@code XTRIM}, and one step of what they ask for. One thread. */
 final class StreamTrim {
 
-    /** An approximate trim removes whole blocks of so many entries, so that most commands remove nothing. */
+    /** An approximate trim removes whole blocks of this many entries, so that most commands remove nothing. */
     static final int BLOCK = 100;
 
-    /** The blocks of a small {@code MAXLEN} are half as long as it, but have at least so many entries. */
+    /** With a small {@code MAXLEN}, a block has half of that length, but at least this many entries. */
     private static final int SMALLEST_BLOCK = 10;
 
-    /** A part of a block goes too if it has so many bytes, where Redis ends a block. The lowest entry is the sample. */
+    /**
+     * A partial block is removed too if it has this many bytes, the size at which Redis ends a block. Its size is
+     * estimated from the lowest entry.
+     */
     private static final int BLOCK_BYTES = 4096;
 
     private static final long DEFAULT_LIMIT = 100 * BLOCK;
@@ -30,7 +33,10 @@ final class StreamTrim {
     private boolean isApproximate;
     private long limit = -1;
 
-    /** Reads the option that some words begin with, and returns how many words it has: 0 if it is no such option. */
+    /**
+     * Reads a trimming option at the start of the words. Returns how many words the option has, or 0 if the words begin
+     * with no trimming option.
+     */
     int read(List<Bytes> words) {
         String option = words.size() < 2 ? "" : Argument.option(words.getFirst());
         if (option.equals("limit")) {
@@ -72,7 +78,7 @@ final class StreamTrim {
      * How many of the lowest entries have to go.
      *
      * @param added the id of an entry that this command adds, which counts too
-     * @param removed by earlier steps
+     * @param removed how many entries earlier steps have removed
      */
     long due(SlotStream stream, @Nullable StreamId added, long removed) {
         if (!isAsked()) {
@@ -100,11 +106,14 @@ final class StreamTrim {
      * What one step has done.
      *
      * @param hasMore whether another step has to follow
-     * @param hasSpared whether it has passed an entry that a group needs
+     * @param hasSpared whether the step has kept an entry that a group needs
      */
     record Step(long removed, boolean hasMore, boolean hasSpared) {}
 
-    /** Removes the lowest entries that are not {@linkplain SparedEntries spared}: at most so many, and one step. */
+    /**
+     * Removes the lowest entries that are not {@linkplain SparedEntries spared}: at most {@code due} entries, and no
+     * more than fit into one step.
+     */
     Step removeLowest(SlotStream stream, long due) {
         if (due == 0) {
             return new Step(0, false, false);
@@ -134,7 +143,7 @@ final class StreamTrim {
         return new Step(removed, false, hasSpared);
     }
 
-    /** Whether a group needs an entry that is due. */
+    /** Whether a group needs an entry that the trim would otherwise remove. */
     boolean spares(SlotStream stream, Entry entry) {
         return minId != null && new SparedEntries(stream, minId).upTo(entry) != null;
     }

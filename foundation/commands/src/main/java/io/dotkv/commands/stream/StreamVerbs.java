@@ -26,14 +26,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of streams. The Redis port makes {@code XREAD} and {@code XTRIM} of these internal verbs:
+ * The verbs for the entries of streams. The Redis port builds {@code XREAD} and {@code XTRIM} from these internal
+ * verbs:
  *
  * <ul>
  *   <li>{@code .xread ID COUNT} replies with the entries above an id, and with that id, in which {@code $} is resolved.
  *       It returns fewer entries if the reply is full.
  *   <li>{@code .xnews ID...} replies 1 if {@code .xread} would find an entry for one of the ids, and otherwise 0.
- *   <li>{@code .xtrim REMOVED OPTION...} takes one step of a trim whose earlier steps have removed so many entries. It
- *       replies with the new total, and with 1 if another step has to follow.
+ *   <li>{@code .xtrim REMOVED OPTION...} takes one step of a trim whose earlier steps have removed {@code REMOVED}
+ *       entries. It replies with the new total, and with 1 if another step has to follow.
  * </ul>
  */
 public final class StreamVerbs {
@@ -78,7 +79,7 @@ public final class StreamVerbs {
                 : Reply.NIL;
     }
 
-    /** The record of this writer once it has added an entry. */
+    /** The record that counts this actor's entries, as it will be after one more entry. */
     private static Writer nextOf(SlotStream stream, Slot slot, StreamIds.@Nullable Requested requested) {
         long actor = slot.writer();
         Writer old = stream.get(Writer.class, StreamRecords.writerName(actor));
@@ -95,7 +96,8 @@ public final class StreamVerbs {
 
     /**
      * The number of a writer's next entry. A concurrent {@code COPY} or {@code RENAME} onto the key can bring back an
-     * older record of the writer, so entries above its count may exist. An exponential search passes them.
+     * older record of the writer, so entries above its count may exist. An exponential search finds the first free
+     * number.
      */
     private static long nextNumber(SlotStream stream, Writer writer) {
         long taken = writer.count();
@@ -109,7 +111,10 @@ public final class StreamVerbs {
         return taken + 1;
     }
 
-    /** The writer comes last: a replica that has all events before that record has had the entry. */
+    /**
+     * Adds an entry. The writer's record is written last, so that a replica with all events before that record is sure
+     * to have received the entry.
+     */
     private static Reply append(SlotStream stream, Writer writer, List<Bytes> fields, StreamTrim trim) {
         long due = trim.due(stream, writer.latest(), 0);
         long removed = trim.removeLowest(stream, due).removed();
@@ -169,7 +174,7 @@ public final class StreamVerbs {
         return Reply.of(removed);
     }
 
-    /** Each id costs a search. */
+    /** Limits the number of ids in one command, because each id costs a search. */
     static void checkIds(int count) {
         CommandException.unless(count <= Allowance.MAX_IDS, Allowance.CHANGE_TOO_LARGE);
     }

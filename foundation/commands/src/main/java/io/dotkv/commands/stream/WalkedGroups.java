@@ -15,7 +15,10 @@ import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Answers for a stream that has no stored index, such as a strict key, by walking its records. One thread. */
+/**
+ * Answers questions about the consumer groups of a stream that has no stored index, such as a strict key, by walking
+ * its records. One thread.
+ */
 record WalkedGroups(SlotStream stream) implements GroupIndex {
 
     @Override

@@ -68,7 +68,7 @@ record BitField(boolean isSigned, int bits, long offset) {
         return isSigned ? BigInteger.valueOf(number) : new BigInteger(Long.toUnsignedString(number));
     }
 
-    /** What the field is to hold for a number; empty if it stays as it is. */
+    /** The value to store for a number, after the overflow rule; empty if the field stays unchanged. */
     OptionalLong fitted(BigInteger number, Overflow overflow) {
         long wrapped = wrapped(number.longValue());
         if (overflow == Overflow.WRAP || number.equals(BigInteger.valueOf(wrapped))) {

@@ -47,12 +47,12 @@ public final class BitVerbs {
             return new FieldStep(action, BitField.parse(type, offset), Argument.integer(number), overflow);
         }
 
-        /** Whether it changes no more than {@code SETBIT} does. */
+        /** Whether this subcommand changes no more than {@code SETBIT} does. */
         boolean keepsToOneBit() {
             return action == FieldAction.GET || (action == FieldAction.SET && field.bits() == 1);
         }
 
-        /** @param changed the bytes that the steps so far have changed, by their offsets */
+        /** @param changed the bytes that the subcommands so far have changed, by their offsets */
         Reply apply(Slot slot, SortedMap<Integer, Byte> changed) {
             int first = (int) (field.offset() / Byte.SIZE);
             byte[] stored = slot.stringPart(first, field.endBytes() - first);
@@ -143,7 +143,8 @@ public final class BitVerbs {
     }
 
     /**
-     * The offset of the first such bit, or else the end. It reads parts of growing size, and so about what it passes.
+     * The offset of the first bit with the wanted value, or {@code end} if there is none. The string is read in parts
+     * that double in size, so the cost is proportional to the distance to that bit.
      */
     private static long find(Slot slot, boolean isSet, long from, long end) {
         long start = from - from % Byte.SIZE;

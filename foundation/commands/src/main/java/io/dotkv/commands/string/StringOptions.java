@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The options of {@code SET}, {@code MSETEX} and {@code GETEX}, in lower case. An option may be repeated, but it
- * excludes the others of its sort.
+ * excludes its alternatives, as {@code nx} excludes {@code xx}.
  *
  * @param condition {@code nx}, {@code xx}, {@code ifeq} or empty
  * @param compared the word after {@code ifeq}
@@ -54,7 +54,8 @@ public record StringOptions(
     }
 
     /**
-     * Those of {@code MSETEX}, which are the ones of {@code SET} that do not read the value. It checks the time too.
+     * Parses the options of {@code MSETEX}, and checks the expiry time. They are the options of {@code SET} that do not
+     * read the old value.
      */
     public static StringOptions ofSeveralKeys(List<Bytes> words, long nowMillis) {
         StringOptions options = parse(words.iterator(), true);
@@ -86,7 +87,10 @@ public record StringOptions(
                 : ExpiryUnit.valueOf(expiry.toUpperCase(Locale.ROOT)).millisOfPositive(amount, nowMillis, verb);
     }
 
-    /** An absolute time may have passed. The {@code SET} then deletes, and has an event only if the key existed. */
+    /**
+     * The behavior of a {@code SET} with these options. With an absolute expiry it depends on the old value: if the
+     * time has passed, the command deletes the key, and notifies only if the key existed.
+     */
     Behavior behaviorOfSet() {
         if (returnsOld || condition.equals("ifeq")) {
             return Behavior.EXCHANGES;

@@ -64,7 +64,7 @@ public final class StringVerbs {
                 : KeyVerbs.eventsOfExpire(executed);
     }
 
-    /** Without options it does not look at the key, which then need not be loaded. */
+    /** Without options, {@code SET} does not read the key, so the key need not be loaded. */
     private static Reply set(List<Bytes> words, Slot slot) {
         StringOptions options = StringOptions.parse(words.listIterator(1), true);
         long expiresMillis = options.expiresMillis(slot.nowMillis(), "set");

@@ -39,7 +39,7 @@ public final class SubstringVerbs {
 
     private SubstringVerbs() {}
 
-    /** Unlike in a list, an end before the start of the string means its first byte. */
+    /** Unlike in a list, an end index that lies before the string selects the first byte of the string. */
     private static IndexRange within(long start, long stop, long length) {
         return start < 0 && stop < 0 && start > stop
                 ? new IndexRange(0, 0)

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A pop in two steps, between which its reply goes to the client. The first step is a planned {@link Removal}, whose
- * elements the replica reserves in its memory. Without the second step they become free again.
+ * elements the replica reserves in its memory. Without the second step, the elements become free again.
  *
  * <pre>
- * .claim TOKEN POP COUNT name...    as .plan, but it passes by the named elements. The replica adds those names
+ * .claim TOKEN POP COUNT name...    as .plan, but skips the named elements. The replica adds the claimed names
  * .endclaim TOKEN POP name...       removes the named elements, and ends the claim
  * </pre>
  *
@@ -74,7 +74,7 @@ public record Claim(Bytes token, Bytes pop, Removal removal) {
         return step.arguments().getFirst();
     }
 
-    /** The first step, which leaves out the elements of other claims. */
+    /** The first step, extended by the names of the elements of other claims, so that it skips them. */
     public static Command passing(Command claiming, Collection<Claim> others) {
         Stream<Bytes> names = others.stream().flatMap(other -> other.removal.names().stream());
         return new Command(
@@ -84,8 +84,8 @@ public record Claim(Bytes token, Bytes pop, Removal removal) {
     }
 
     /**
-     * The second step at a replica that does not have the claim. A member of a sorted set stays there, because a client
-     * may have added it again. An element of a list has a name of its own.
+     * The second step, for a replica that does not have the claim. It removes no member of a sorted set, because a
+     * client may have added the member again. It does remove list elements, because their names are unique.
      */
     public static Command withoutClaim(Command ending) {
         Verb pop = Verbs.find(Argument.shown(ending.arguments().get(POP_AT)));
@@ -115,7 +115,10 @@ public record Claim(Bytes token, Bytes pop, Removal removal) {
         return Command.of(END, key, token, pop);
     }
 
-    /** Whether a command may run before the removal, if the size that it replies is corrected. */
+    /**
+     * Whether a later command may run before the claimed elements are removed, provided that the size in its reply is
+     * corrected.
+     */
     public boolean commutesWith(Command later) {
         if (isTakenBy(later)) {
             Verb other = Verbs.find(Argument.shown(later.arguments().get(POP_AT)));

@@ -26,8 +26,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key in memory, which holds one kind at a time. Sets and hashes are walked in the order in which their elements
- * came. One thread.
+ * A key in memory, which holds one kind at a time. Sets and hashes are walked in the order in which their elements were
+ * added. One thread.
  */
 public final class MemoryValue implements KeyState {
 
@@ -96,7 +96,7 @@ public final class MemoryValue implements KeyState {
     }
 
     /**
-     * The times at which a stored hash loses fields and keeps others. Any other value has none.
+     * The times at which fields of a stored hash expire while other fields remain. Empty for any other value.
      *
      * @param expiresMillis the {@link #endMillis} of the stored value
      */
@@ -153,7 +153,7 @@ public final class MemoryValue implements KeyState {
         return changes > 0;
     }
 
-    /** Lets the key expire if it is due, runs a command, and applies the edit of that command. */
+    /** Deletes the key if it has expired, runs a command, and applies the edit of that command. */
     public Executed run(Command command, long nowMillis, CommandId id, int maxValueBytes) {
         if (expiresMillis != 0 && expiresMillis <= nowMillis) {
             clear();
@@ -167,7 +167,10 @@ public final class MemoryValue implements KeyState {
         return new Executed(reply, reply instanceof Reply.Failed ? Executed.Effect.NONE : apply(edit), 0);
     }
 
-    /** Removes the expired fields. That counts as no change, because a user who may only read could not store it. */
+    /**
+     * Removes the expired fields. The key does not count as changed, because a user who may only read could not store
+     * the change.
+     */
     private void expireFields(long nowMillis) {
         Edit due = new Edit();
         fieldsDueMillis = Long.MAX_VALUE;

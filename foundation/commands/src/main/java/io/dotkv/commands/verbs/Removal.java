@@ -24,8 +24,8 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command such as {@code LPOP} or {@code ZREM} would do. A transaction that holds the key can act on the reply
- * at once, and remove exactly these elements later.
+ * What a command such as {@code LPOP} or {@code ZREM} would do. A transaction that has latched the key can act on the
+ * reply at once, and remove exactly these elements later.
  *
  * <pre>
  * .plan VERB argument...    the parts of a removal, or nil if it is too large. It changes nothing
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param names of the elements; empty if the command would change nothing
- * @param deletesKey whether the key holds nothing else
+ * @param deletesKey whether the removal leaves the key empty
  * @param hasExpiry whether the key expires
  */
 public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletesKey, boolean hasExpiry) {
@@ -49,7 +49,7 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
         return command.verb().removesFrom() != null;
     }
 
-    /** The command that asks what this one would do. */
+    /** The {@code .plan} command that asks what the given command would do. */
     public static Command planOf(Command command) {
         return new Command(PLAN, command.key(), withFirst(command.verb().name(), command.arguments()));
     }
@@ -96,7 +96,7 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
         return Stream.concat(Stream.of(Bytes.utf8(first)), rest.stream()).toList();
     }
 
-    /** @param claimed the names of elements that a pop passes by */
+    /** @param claimed the names of elements that a pop must skip */
     static Reply plan(List<Bytes> words, List<Bytes> claimed, Slot slot) {
         Verb verb = Verbs.find(Argument.shown(words.getFirst()));
         Kind kind = verb == null ? null : verb.removesFrom();
@@ -140,7 +140,10 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
         return Reply.array(parts);
     }
 
-    /** A planned clear is carried out element by element, and that counts the values of a list. */
+    /**
+     * Whether all elements fit into one change. A plan that empties the key is carried out element by element, and the
+     * values of list elements then count against the allowance.
+     */
     private static boolean canRemoveOneByOne(SlotElements elements) {
         long bytes = 0;
         for (Iterator<Element> rest = elements.all().iterator(); bytes <= Allowance.MAX_BYTES && rest.hasNext(); ) {

@@ -91,7 +91,7 @@ final class TransferVerbs {
             return new Walk(from, to, isReverse, skipped);
         }
 
-        /** A cursor takes the place of the bound at which the walk began. */
+        /** The rest of this walk after a cursor. The cursor replaces the bound at which the walk began. */
         Walk after(Bytes cursor) {
             if (cursor.isEmpty()) {
                 return this;
@@ -145,7 +145,10 @@ final class TransferVerbs {
                 Stream.of(Kind.values()).filter(slot.state()::has).count() < 2, CommandException.SEVERAL_KINDS);
     }
 
-    /** After a fault, another replica reads the next pages. So the context keeps only what all these replicas had. */
+    /**
+     * Reads a page, with the context that says what the move may delete. After a fault, another replica reads the next
+     * pages, so the context keeps only the writes that all of the reading replicas had.
+     */
     private static Reply pageToMove(List<Bytes> words, Slot slot) {
         Kind kind = kindOf(words.getFirst());
         CopyContext context = slot.holds(kind) ? slot.state().copyContext(kind) : CopyContext.NONE;
@@ -218,7 +221,7 @@ final class TransferVerbs {
         return new Part(page.elements(), page.next() == 0 ? Bytes.EMPTY : Argument.of(page.next()));
     }
 
-    /** The cursor is the order of the last element that was read. */
+    /** The cursor is the {@linkplain Element#order sort key} of the last element that was read. */
     private static Part inOrder(SlotElements elements, Walk walk, long count) {
         List<Element> read = new ArrayList<>();
         long bytes = 0;
@@ -269,7 +272,9 @@ final class TransferVerbs {
         return Reply.of(string.length());
     }
 
-    /** A large value is written in parts. Only the first part, which replaces the key, has an event. */
+    /**
+     * A large value is written in parts. Only the first part, which replaces the key, causes a keyspace notification.
+     */
     private static List<KeyEvent> eventsOfLoad(List<Bytes> words, Executed executed) {
         if (executed.hasDeleted()) {
             return List.of(KeyEvent.DEL);

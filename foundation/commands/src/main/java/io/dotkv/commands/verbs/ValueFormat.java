@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 
 /**
- * A {@link MemoryValue} as one stored value. A string is itself, unless it begins with the mark.
+ * A {@link MemoryValue} as one stored value. A string is stored unchanged, unless it begins with the mark below.
  *
  * <pre>
  * mark          ff 'D' 'K' 'V' 00 01
@@ -27,8 +27,9 @@ import java.util.OptionalLong;
  * stream        mark, 'x', a name, a rank and a value for each record
  * </pre>
  *
- * Each name, rank and value follows its length, which has seven bits in a byte, the low ones first. The key's expiry
- * has 8 bytes if the stored value ends with its last field. Otherwise it has none, and is that of the stored value.
+ * Each name, rank and value is preceded by its length, as a varint. The key's expiry has 8 bytes if the last field
+ * expires before the key, because the stored value then expires with that field. Otherwise it has 0 bytes, and the key
+ * has the expiry of the stored value.
  */
 final class ValueFormat {
 

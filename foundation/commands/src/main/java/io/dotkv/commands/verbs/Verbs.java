@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 public final class Verbs {
 
     /**
-     * Replies with {@link io.dotkv.kernel.collections.KeyState#version}. The database adds a stamp, which tells of
-     * changes that were undone.
+     * Replies with {@link io.dotkv.kernel.collections.KeyState#version}. The database adds a stamp, so that
+     * {@code WATCH} also notices a change that was undone.
      */
     public static final Verb VERSION =
             Verb.inspector(".version", 2, (_, slot) -> Reply.of(slot.state().version()));
@@ -69,7 +69,7 @@ public final class Verbs {
                 .forEach(verb -> BY_NAME.put(verb.name(), verb));
     }
 
-    // The verbs of which other modules make commands.
+    // The verbs from which other modules build commands.
     public static final Verb DEL = named("del");
     public static final Verb DELETE_MOVED = named(".delmoved");
     public static final Verb DESCRIBE = named(".describe");

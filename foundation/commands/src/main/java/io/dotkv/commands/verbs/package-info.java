@@ -1,4 +1,7 @@
-/** The table of all verbs, and what builds on several families: planned removals, claims, and values in memory. */
+/**
+ * The table of all verbs, and the classes that use verbs of several data types: planned removals, claims, and values in
+ * memory.
+ */
 @NullMarked
 package io.dotkv.commands.verbs;
 

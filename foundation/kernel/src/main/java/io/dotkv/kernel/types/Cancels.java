@@ -21,18 +21,19 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Takes additions away from counters: the surplus ones of retries, and those that a reset has seen. A <i>cancel</i> is
- * a leaf beside the shares that lists dots with their amounts. A reader subtracts a listed amount once, however many
- * cancels list it, and only while the {@linkplain Spans span} of a share has its dot. So any number of replicas can
- * cancel the same addition.
+ * Subtracts additions from counters: <i>surplus</i> additions, which a retry has made twice, and additions that a reset
+ * has removed. A <i>cancel</i> is a leaf beside the shares that lists dots with their amounts. A reader subtracts a
+ * listed amount once, however many cancels list it, and only while the {@linkplain Spans span} of a share contains the
+ * dot of that amount. So any number of replicas can cancel the same addition.
  *
  * <p>Many entries of one share become one entry for the range of their dots, so that a cancel stays small. Each dot
- * within such a range counts as cancelled. A surplus addition that is found there later therefore stays, which is a
- * smaller fault than subtracting an addition twice.
+ * within such a range counts as cancelled. If a further surplus addition is later found within the range, it is
+ * therefore not subtracted. That is a smaller error than subtracting an addition twice.
  *
- * <p>A <i>reset</i> cancel has one entry, for the whole span of the share that was removed. The reset that reaches
- * furthest counts, and no other entry within its range does. A reset cancel expires when it is written, so that the
- * sweep looks at it, and has its effect for as long as it is stored. {@link CancelEncoding} has the bytes.
+ * <p>A <i>reset</i> cancel has one entry, for the whole span of the share that was removed. Of several resets, only the
+ * one with the highest last dot counts, and other entries within its range are ignored. A reset cancel is written as
+ * already expired, so that the cleanup of expired leaves examines it. It has its effect for as long as it is stored.
+ * {@link CancelEncoding} describes the payloads.
  */
 public final class Cancels {
     private static final int MOST_ENTRIES_OF_SHARE = 128;
@@ -43,10 +44,10 @@ public final class Cancels {
 
     private Cancels() {}
 
-    /** An addition to the counter at a path that is not to count. */
+    /** An addition that must not count, with the path of its counter. */
     public record Surplus(Bytes path, Dot dot, BigDecimal amount) {}
 
-    /** An amount that is taken from what an actor has added by its dots from the first counter to the last. */
+    /** An amount to subtract from what an actor has added with its dots from {@code first} to {@code last}. */
     record Entry(Actor actor, long first, long last, BigDecimal amount, boolean isReset) {}
 
     /** Whether a leaf is the share of an actor in a counter, a score or a decimal. */
@@ -54,7 +55,7 @@ public final class Cancels {
         return LeafKind.of(leaf) == LeafKind.SHARE;
     }
 
-    /** The cancel of all that a share holds. */
+    /** The reset cancel that subtracts the whole amount of a share. */
     public static Leaf resetOf(Leaf share, Dot dot, long wallMillis) {
         Dot last = share.dot();
         Entry all = new Entry(last.actor(), Spans.since(share), last.counter(), amountOf(share), true);
@@ -75,7 +76,9 @@ public final class Cancels {
         return ElementLeaves.isDecimal(share.path()) || ElementLeaves.kindOf(share) == Kind.SORTED_SET;
     }
 
-    /** The dot of the share that a reset cancel has taken away; the dot of the cancel if that cannot be decoded. */
+    /**
+     * The dot of the share that a reset cancel has taken away; the cancel's own dot if its payload cannot be decoded.
+     */
     public static Dot shareOf(Leaf reset) {
         return CancelEncoding.decode(reset.payload()).stream()
                 .map(entry -> new Dot(entry.actor, entry.last))
@@ -148,7 +151,9 @@ public final class Cancels {
         return after;
     }
 
-    /** The entries of a new cancel; none if the present cancels take as much away already, and for as long. */
+    /**
+     * The entries of a new cancel; none if the present cancels already subtract as much, and do not expire too early.
+     */
     private static List<Entry> withSurplus(List<Leaf> ofCounter, List<Surplus> surplus) {
         List<Entry> listed = entriesIn(ofCounter);
         List<Entry> wanted = new ArrayList<>(listed);
@@ -200,7 +205,8 @@ public final class Cancels {
     }
 
     /**
-     * The leaves of a row without idle cancels. A cancel that would expire before its shares is written again.
+     * The leaves of a row without {@linkplain #isIdle idle} cancels. A cancel that would expire before its shares is
+     * written again.
      *
      * @param next the dot of the first new cancel; further cancels take the following dots
      */
@@ -224,8 +230,8 @@ public final class Cancels {
 
     /**
      * The leaves that readers see, with the cancels subtracted from the shares. Cancels, spans and roles name dots or
-     * other leaves, so they must go before a restore gives the leaves new dots. Backups have this form too, which lets
-     * earlier releases read them.
+     * other leaves, so they must go before a restore gives the leaves new dots. Backups have this form too, so that
+     * earlier releases can read the backups.
      */
     public static List<Leaf> applied(List<Leaf> stored) {
         List<Leaf> leaves = ShownLeaves.of(stored);
@@ -259,7 +265,10 @@ public final class Cancels {
         return taken;
     }
 
-    /** The entries that count for a share, in the order of their dots. Ranges overlap, so only the furthest counts. */
+    /**
+     * The entries that count for a share, in the order of their dots. Ranges of dots can overlap, so only the range
+     * with the highest last dot counts.
+     */
     private static List<Entry> inForce(Leaf share, List<Entry> listed) {
         long since = Spans.since(share);
         List<Entry> ofSpan = listed.stream()

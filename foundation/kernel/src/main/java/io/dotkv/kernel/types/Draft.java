@@ -24,17 +24,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the delta of an update at its coordinating replica. Each leaf and each removal takes the actor's next dot:
- * with one dot on two leaves, to remove one would remove the other; and a removal without a dot would be invisible to
+ * Builds the delta of an update at its coordinating replica. Each new leaf and each removal takes the actor's next dot.
+ * If two leaves shared a dot, removing one would remove the other, and a removal without a dot would be invisible to
  * the clocks. A step sees the row as the steps before it have left it, and the delta is the join of the deltas of all
  * steps.
  *
- * <p>A step costs a look at each leaf of the key. One thread.
+ * <p>A <i>step</i> is one change of the update, and examines every leaf of the key. One thread.
  */
 public final class Draft {
-    /* The contexts of the steps are not joined one by one, since each lists all dots that it spares. A dot that is
-     * dead in the row, or that a step replaces, is in the context of that step; a leaf that is live in the end is in
-     * none. So the context of the delta follows from what is left, and from how far the steps reach. */
+    /* The contexts of the steps are not joined one by one, since each would list all dots that it must not cover. A dot
+     * is dead if the row has seen it and has no leaf for it. A step's context covers the dots that the step replaces,
+     * and may cover dead dots. No context covers a leaf that remains at the end. So the context of the delta follows
+     * from the remaining leaves, and from the widest set of dead dots that a step covers. */
     private final Key key;
     private final HybridTime time;
 
@@ -48,7 +49,10 @@ public final class Draft {
     private ExactContext.Dead dead = ExactContext.Dead.NONE;
     private DotSet alsoCovered = DotSet.EMPTY;
 
-    /** A replica takes the dot of each leaf that a delta brings, so an old leaf must come with all that it replaced. */
+    /**
+     * Whether the delta must carry the whole row, as after a renewal. A replica adds the dot of each leaf in a delta to
+     * its clock, so an old leaf must come with the context of all that this leaf has replaced.
+     */
     private boolean isWholeRow;
 
     private long next;
@@ -57,13 +61,13 @@ public final class Draft {
     private boolean keepsCopies;
     private ExpiryRole role = ExpiryRole.OWN;
 
-    /** The kept leaves as readers see them; null until that is asked for. */
+    /** The kept leaves as readers see them; null until first needed. */
     private @Nullable Row shown;
 
     /**
      * A delta without any effect yet.
      *
-     * @param exported the row of the key at the coordinating replica, as it exports it
+     * @param exported the row of the key at the coordinating replica, with its context filled
      * @param next the actor's next dot in the partition
      */
     public Draft(Key key, Row exported, Dot next, HybridTime time) {
@@ -87,12 +91,12 @@ public final class Draft {
         expiresMillis = atMillis;
     }
 
-    /** Sets the role of the leaves of the next steps. */
+    /** Sets the expiry role of the leaves of the next steps. */
     void role(ExpiryRole next) {
         role = next;
     }
 
-    /** Makes a renewal in place remove no leaf. */
+    /** Makes {@link Renewals#inPlace} keep all copies of a leaf, instead of removing the redundant ones. */
     void keepCopies() {
         keepsCopies = true;
     }
@@ -119,7 +123,7 @@ public final class Draft {
         return leaves;
     }
 
-    /** The present leaves of a part. */
+    /** The present leaves in one part of the key. */
     List<Leaf> leaves(ExactContext.Part part) {
         List<Leaf> leaves = new ArrayList<>();
         kept.stream().filter(part::holds).forEach(leaves::add);
@@ -127,7 +131,7 @@ public final class Draft {
         return leaves;
     }
 
-    /** Brings a leaf that replaces what the context covers. */
+    /** Adds a leaf that replaces what the context covers. */
     void write(Bytes path, Bytes payload, ExactContext covered) {
         ExpiryRole played = roleAt(path);
         remove(covered);
@@ -135,8 +139,8 @@ public final class Draft {
     }
 
     /**
-     * A change of a string is as old as that string, and an expiry mark is as old as its key. A changed value goes on
-     * setting the expiry if the value before it did.
+     * The expiry role of a new leaf at a path. A change of a string inherits the age of that string, and an expiry mark
+     * inherits the age of its key. A changed value sets the key's expiry if the previous value did.
      */
     private ExpiryRole roleAt(Bytes path) {
         boolean isMark = path.equals(Marks.EXPIRY);
@@ -177,12 +181,18 @@ public final class Draft {
         return amounts;
     }
 
-    /** The expiry of a new leaf. The removal from a remove-wins set never expires, or hidden additions would show. */
+    /**
+     * The expiry of a new leaf. A removal from a remove-wins set never expires, because the additions that it hides
+     * would then reappear.
+     */
     private long expiryOf(Bytes path, Bytes payload) {
         return expiresMillis == 0 || RemoveWinsSet.isRemoval(path, payload) ? 0 : expiresMillis;
     }
 
-    /** Whether a leaf has ended with its key or by itself. Hidden values and the records of removals count as ended. */
+    /**
+     * Whether a leaf has expired, by itself or with its key. Hidden values, removal marks and reset cancels count as
+     * expired.
+     */
     boolean isExpired(Leaf leaf) {
         if (Marks.isExpiry(leaf)
                 || (leaf.dot().actor().equals(actor) && leaf.dot().counter() >= first)) {
@@ -194,7 +204,7 @@ public final class Draft {
         return seen == null || seen.isExpiredAt(wallMillis) || CancelLeaves.isReset(seen);
     }
 
-    /** Gives some leaves the new expiry under their dots, and removes others, as one event. */
+    /** In one event, gives some leaves the new expiry without changing their dots, and removes other leaves. */
     void renew(List<Leaf> renewed, List<Leaf> removed) {
         remove(ExactContext.seen(among(removed)));
         HybridTime latest = time;
@@ -256,9 +266,10 @@ public final class Draft {
     /**
      * The delta of all steps, with the leaves that must be sent with it.
      *
-     * <p>A step that covers dead dots covers those of the key's other parts too, since nothing tells them apart. A
-     * replica that lacks the leaf which replaced such a dot would then have neither, and for ever if that leaf is lost.
-     * So the delta brings the leaves that a replica may lack.
+     * <p>A <i>dead</i> dot is one whose leaf was replaced or removed. A step that covers dead dots also covers those of
+     * the key's other parts, since a dead dot does not tell its part. A replica that lacks the replacing leaf would
+     * then have neither the old nor the new leaf, and for ever if the new leaf is lost. So the delta also carries the
+     * leaves that a replica may lack.
      *
      * @param everywhere the events that all replicas have durably
      */

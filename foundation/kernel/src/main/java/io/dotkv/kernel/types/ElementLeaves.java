@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Converts between the leaves of a key and its strings and elements.
  *
  * <pre>
- * string       the newest plain value, plus the key's counter and its decimal shares (16). Concurrent HyperLogLogs unite
+ * string       the newest plain value, plus the key's counter and decimal shares (16). Concurrent HyperLogLogs unite
  * set          the key's add-wins set
  * hash         the key's map. A field is its newest register, plus its counter and its decimal shares
  * sorted set   9, name, 2: a score     9, name, 3: an actor's share of the increments, as an exact decimal
@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * stream       15, name, 2: the length of the rank, the rank, the value
  * </pre>
  *
- * Of concurrent values, scores and positions the newest counts. A leaf that cannot be decoded counts as empty or 0.
+ * The numbers above are the type codes in a leaf's path. Of concurrent values, scores and positions, the newest counts.
+ * A leaf that cannot be decoded counts as empty or 0.
  */
 public final class ElementLeaves {
 
@@ -116,7 +117,10 @@ public final class ElementLeaves {
                 && (path.length() == 1 || path.equals(decimalPath(nameIn(path))));
     }
 
-    /** Whether a decimal share at this path, beside these leaves, would bring hidden increments into the value. */
+    /**
+     * Whether a decimal share at this path, beside these leaves, would make integer increments count that the string
+     * does not show at present.
+     */
     static boolean hidesIncrements(List<Leaf> leaves, Bytes decimalPath) {
         Parts parts = Parts.of(leaves, decimalPath.length() - 1);
         return !parts.shares.isEmpty() && !parts.string().equals(parts.decimalSum());
@@ -137,7 +141,7 @@ public final class ElementLeaves {
         }
     }
 
-    /** The leaves of a kind by the names of their elements, in the order in which these were first written. */
+    /** The leaves of a kind by the names of their elements, in the order in which the elements were first written. */
     public static SequencedMap<Bytes, List<Leaf>> byName(Kind kind, List<Leaf> leaves) {
         SequencedMap<Bytes, List<Leaf>> named = LinkedHashMap.newLinkedHashMap(leaves.size());
         List<Leaf> oldestFirst = new ArrayList<>(leaves);
@@ -150,7 +154,7 @@ public final class ElementLeaves {
         return named;
     }
 
-    /** The element with these leaves, of which there is at least one. */
+    /** The element that these leaves form. The list must not be empty. */
     public static Element element(Kind kind, List<Leaf> leaves) {
         Bytes name = nameOf(leaves.getFirst());
         if (isOnlyName(kind)) {
@@ -175,17 +179,20 @@ public final class ElementLeaves {
         return record;
     }
 
-    /** The leaf that has the value of the element with these leaves; null if it has only increments. */
+    /** The leaf that has the value of the element with these leaves; null if the element has only increments. */
     static @Nullable Leaf newestValue(List<Leaf> leaves) {
         return Parts.of(leaves, pathBytes(nameOf(leaves.getFirst()))).newest;
     }
 
-    /** Whether it is a value of an element that has lost to one in another row, live or not. */
+    /**
+     * Whether a leaf is the value of an element, and another row has a newer value for that element, or the removal
+     * mark of a newer value.
+     */
     public static boolean hasLost(Leaf leaf, Row other) {
         return !other.leaves().isEmpty() && !Addition.isCounter(leaf.path()) && Marks.hasLost(leaf, other.leaves());
     }
 
-    /** The string of a key with these leaves, unless that is a {@link PagedString}. */
+    /** The string of a key with these leaves, unless that string is a {@link PagedString}. */
     public static Bytes string(List<Leaf> leaves) {
         return leaves.size() == 1 ? sum(leaves) : HyperLogLog.merged(sum(leaves), leaves);
     }
@@ -298,7 +305,7 @@ public final class ElementLeaves {
             }
         }
 
-        /** The value with the shares of both sorts, if it is a number. */
+        /** The value plus its integer and decimal shares. A value that is no number is returned unchanged. */
         Bytes decimalSum() {
             BigDecimal sum = Decimals.parse(value());
             if (sum == null) {

@@ -65,8 +65,9 @@ public final class LargeCollections {
     }
 
     /**
-     * The heads of a kind with the expiry of their key, if commands have written all these heads; else none. Such
-     * heads decide when the elements end, and the deadline only repeats their expiry.
+     * The heads of a kind, each with the expiry of its key; empty unless Redis commands have written all of these
+     * heads. The returned heads decide when the elements expire, and the deadline in the control row only repeats their
+     * expiry.
      */
     public static List<Leaf> decidingHeads(Row owner, Kind kind) {
         List<Leaf> heads = heads(owner, kind);
@@ -78,7 +79,7 @@ public final class LargeCollections {
         return KeyExpiry.isUniform(owner.leaves()) ? heads : heads(owner.shown(), kind);
     }
 
-    /** When all elements end; 0 for never. */
+    /** When all elements expire; 0 for never. */
     public static long endMillis(List<Leaf> decidingHeads, Row control) {
         long last = decidingHeads.isEmpty() ? deadlineMillis(control) : 1;
         for (Leaf head : decidingHeads) {
@@ -87,7 +88,10 @@ public final class LargeCollections {
         return last;
     }
 
-    /** The events that the writers of some heads had applied when they wrote the heads, with their own events. */
+    /**
+     * The events that the writers of some heads had applied when they wrote the heads, together with the writers' own
+     * events up to each head.
+     */
     public static DotSet seenBy(List<Leaf> heads) {
         DotSet seen = clocksOf(heads);
         for (Leaf head : heads) {

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * in an element row   21, name, 2  origin, page. The name is the number of the page, in two bytes
  * </pre>
  *
- * <p>The header of a string without rows is padded by zeros to the length of the string. So whatever limits rows by
- * their bytes also limits the values that readers make of them.
+ * <p>The header of a string without element rows is padded with zeros to the length of the string. So any limit on the
+ * bytes of a row also limits the size of the string that a reader builds from the row.
  */
 public final class PageLeaves {
     static final byte PAGE = 21;
@@ -69,12 +69,15 @@ public final class PageLeaves {
         return isHeader(leaf) && !leaf.payload().isEmpty() && leaf.payload().array()[0] == 1;
     }
 
-    /** Whether a leaf is the header of a string that began as a whole value. Other strings merge, so none loses. */
+    /**
+     * Whether a leaf is the header of a string that began as a whole value. Only these strings compete as values.
+     * Concurrent strings that began at an absent key merge instead.
+     */
     static boolean isHeaderOfValue(Leaf leaf) {
         return isHeader(leaf) && leaf.payload().length() > 1 && leaf.payload().array()[1] != StringOrigin.BLANK_CODE;
     }
 
-    /** Whether one of the leaves of a key is a header that needs rows. */
+    /** Whether one of the leaves of a key is the header of a string whose pages have rows. */
     public static boolean needRows(List<Leaf> leaves) {
         for (int index = 0; index < leaves.size(); index++) {
             if (needsRows(leaves.get(index))) {
@@ -167,7 +170,10 @@ public final class PageLeaves {
         return writer;
     }
 
-    /** Reads the dots of copied pages. A write stages its header last, so its pages have the dots before that. */
+    /**
+     * Reads the dots of copied pages. A write stages its header last, so the pages of the write have the dots just
+     * before the header's dot.
+     */
     private static DotSet readCopies(ByteReader reader, Dot header) throws MalformedException {
         DotSet earlier = Encoding.readDotSet(reader);
         long first = reader.readVarint();

@@ -16,7 +16,7 @@ public final class PlainValue {
 
     private PlainValue() {}
 
-    /** Whether these leaves of a key hold a value that is no mere counter. */
+    /** Whether these leaves of a key hold a value that is more than an integer counter. */
     public static boolean isRegister(List<Leaf> leaves) {
         return leaves.stream()
                 .anyMatch(leaf -> leaf.path().isEmpty() || leaf.path().equals(PlainLeaves.DECIMAL));
@@ -46,7 +46,9 @@ public final class PlainValue {
         return shown;
     }
 
-    /** The same for the fields of its map that have decimal increments, or both a value and increments. */
+    /**
+     * As {@link #summed}, for the fields of the key's map that have decimal increments, or both a value and increments.
+     */
     static List<Leaf> withFieldsSummed(List<Leaf> leaves) {
         if (leaves.stream().noneMatch(PlainValue::isIncrementOfField)) {
             return leaves;
@@ -91,8 +93,9 @@ public final class PlainValue {
     }
 
     /**
-     * What a put with a client's context replaces. A share holds all increments of its actor, so one that is newer than
-     * the context would count those again that the client has read. The put therefore replaces all shares here.
+     * The dots that a put with a client's context replaces. A share holds all increments of its actor, so a share that
+     * is newer than the context would count again the increments that the client has read. The put therefore replaces
+     * all shares in this row.
      */
     public static DotSet replacedBy(DotSet context, Row exported) {
         List<Leaf> leaves = exported.leaves();

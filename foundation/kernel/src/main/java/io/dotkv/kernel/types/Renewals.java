@@ -13,9 +13,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mutators that give everything under a key a new expiry. Expired leaves and the marks of removals keep theirs.
+ * The two ways to give everything under a key a new expiry. Expired leaves and the marks of removals keep their old
+ * expiry.
  *
- * <p>Leaves that differ only in dot and expiry are copies of one write. Both mutators leave one of them.
+ * <p>Leaves that differ only in dot and expiry are copies of one write. Both ways keep one of the copies.
  *
  * <p>The laws and their reasons: {@code docs/internals/decisions/0044-renewals.md}.
  */
@@ -41,8 +42,8 @@ final class Renewals {
     }
 
     /**
-     * The leaves keep their dots, so whatever covers them also ends their renewals. Of copies the highest dot stays:
-     * concurrent renewals then never remove all of them.
+     * Renews the leaves under their old dots, so that a write that replaces a leaf also replaces its renewal. Of
+     * several copies, the one with the highest dot stays, so that concurrent renewals never remove all copies.
      */
     static void inPlace(Draft draft) throws ImpossibleChangeException {
         List<Leaf> renewed = new ArrayList<>();
@@ -55,7 +56,10 @@ final class Renewals {
         draft.renew(renewed, redundant);
     }
 
-    /** Each write gets a new dot, which no concurrent delete covers. A step without {@code in_place} asks for this. */
+    /**
+     * Renews each leaf by copying it under a new dot, which no concurrent delete covers. A step without
+     * {@code in_place} asks for this.
+     */
     static void byCopy(Draft draft) throws ImpossibleChangeException {
         List<List<Leaf>> writes = renewable(draft, false);
         // The new dots must keep the order of leaves with equal times.

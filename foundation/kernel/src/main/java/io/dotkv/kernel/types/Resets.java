@@ -16,16 +16,17 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Adds to a write the records of the leaves that the write removes, so that no concurrent write undoes the removal.
+ * Adds to a write a <i>record</i> for leaves that the write removes, so that no concurrent write undoes the removal.
  *
  * <ul>
- *   <li>A share of another actor leaves a {@linkplain Cancels cancel} of its amount. The actor may have written a later
- *       version of the share, which has that amount too.
- *   <li>A value that a command has written leaves a {@linkplain Marks removal mark}, unless a newer value takes its
- *       place. An older value may be on its way, and must not show.
+ *   <li>Removing a share of another actor adds a {@linkplain Cancels cancel} of its amount. The actor may have written
+ *       a later version of the share, which has that amount too.
+ *   <li>Removing a value that a command has written adds a {@linkplain Marks removal mark}, unless a newer value takes
+ *       its place. An older value may be on its way, and must not show.
  * </ul>
  *
- * A write spares the records that it finds, unless it makes them needless. The sweep of expired leaves frees the rest.
+ * A write keeps the existing records, unless it makes them needless. The cleanup of expired leaves frees the remaining
+ * records.
  *
  * <p>The laws and their reasons: {@code docs/internals/decisions/0204-resets.md}.
  */
@@ -151,14 +152,17 @@ public final class Resets {
         };
     }
 
-    /** A new mark or value takes over from a removal mark, unless a value stays that would show without the mark. */
+    /** Whether a new mark or value replaces a removal mark. The old mark stays if it still hides a value in the row. */
     private boolean isMarkObsolete(Leaf mark) {
         return after.stream().noneMatch(value -> Marks.hides(mark, value))
                 && (records.stream().anyMatch(newer -> newer.path().equals(mark.path()))
                         || write.leaves().stream().anyMatch(value -> Marks.concerns(mark, value) && competes(value)));
     }
 
-    /** A further reset takes over from a reset cancel. The actor of the share needs none once it has ended the span. */
+    /**
+     * Whether a reset cancel is needless: a new reset cancel subtracts at least as much, or the share's own actor
+     * removes the cancel and it applies to no remaining share.
+     */
     private boolean isResetObsolete(Leaf reset) {
         return records.stream().anyMatch(further -> CancelLeaves.isReset(further) && Cancels.isWithin(reset, further))
                 || (Cancels.shareOf(reset).actor().equals(own)

@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * A client's update of one key. All steps become one delta, so a replica applies all of them or none.
  *
- * @param steps 1 to {@value #MAX_STEPS}, in order; each sees what those before it did
+ * @param steps 1 to {@value #MAX_STEPS}, in order; each step sees the changes of the earlier steps
  * @param expiresMillis when the leaves that the update writes expire; 0 for never
  */
 public record Update(List<Step> steps, long expiresMillis) {
@@ -63,9 +63,10 @@ public record Update(List<Step> steps, long expiresMillis) {
     /**
      * Builds the delta of this update at the coordinating replica.
      *
-     * @param exported the row of the key, as the replica exports it
+     * @param exported the row of the key, with its context filled
      * @param next the actor's next dot; each step takes one
-     * @param wallMillis by which leaves count as expired. The hybrid time can follow a clock that is ahead
+     * @param wallMillis the time that decides which leaves have expired. The hybrid time is not used for this, because
+     *     it can follow a wall clock that is ahead
      * @throws ImpossibleChangeException when a counter would overflow, or is not one
      */
     public Draft draft(Key key, Row exported, Dot next, HybridTime time, long wallMillis)

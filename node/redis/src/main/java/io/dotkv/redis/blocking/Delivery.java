@@ -19,11 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way of popped elements to their client. The reply is sent first, and claimed elements are removed after it has
- * left the node. If the node dies in between, the claim ends and the elements are still there. Elements that were
- * already removed are pushed back if they do not arrive.
+ * Delivers popped elements to their client. The reply is sent first, and claimed elements are removed after it has left
+ * the node. If the node dies in between, the claim ends and the elements are still there. Elements that were already
+ * removed are pushed back if the reply does not reach the client.
  *
- * <p>On the session's scheduler.
+ * <p>Runs on the session's scheduler.
  */
 final class Delivery {
     private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
@@ -47,10 +47,11 @@ final class Delivery {
     }
 
     /**
-     * Sends a reply with elements. The stage completes when they are out of their key, or are left there.
+     * Sends a reply with elements. The stage completes when the elements have been removed from their key, or have been
+     * left in it because the client has gone.
      *
      * @param claimed null if the elements were removed already
-     * @param undo the commands that push them back
+     * @param undo the commands that push the elements back
      */
     CompletionStage<?> send(Reply reply, Pop.@Nullable Claimed claimed, List<Command> undo) {
         if (session.isClosed()) {
@@ -76,14 +77,14 @@ final class Delivery {
     private CompletionStage<?> atMostSendingTime(CompletionStage<Boolean> sent) {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         Scheduler.Cancellable timer = session.scheduler().schedule(() -> ended.complete(false), SENDING_NANOS);
-        // In a task of its own, so that all who wait for the sending have heard of its end.
+        // A separate task lets all other callbacks of the sending run first.
         var _ = sent.thenRunAsync(() -> ended.complete(true), session.scheduler()::execute);
         return ended.thenRun(timer::cancel);
     }
 
     /**
-     * Records the elements so that they can return, and removes them. A full storage takes no record, but its queues
-     * must still drain.
+     * Writes a {@link PopRecord}, so that the elements can be pushed back, and then removes them. They are removed even
+     * if the record cannot be written, because clients must be able to empty the queues of a full storage.
      */
     private CompletionStage<Void> removeUnconfirmed(
             UnconfirmedPops pops,

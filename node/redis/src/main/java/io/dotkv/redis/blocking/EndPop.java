@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /**
  * Pops from one end of a list or sorted set.
  *
- * @param count 0 for one element in a flat reply, as of {@code BLPOP}
+ * @param count 0 for one element in a flat reply, as for {@code BLPOP}
  */
 record EndPop(List<Key> sources, End end, long count) implements Pop {
 
@@ -151,7 +151,7 @@ record EndPop(List<Key> sources, End end, long count) implements Pop {
     public List<Command> undo(Reply reply) {
         List<Bytes> words = wordsOf(reply).toList();
         Key source = new Key(words.getFirst());
-        // Reversed, a list gets its order back, and a score comes before its member.
+        // In reverse order, the pushes restore the order of a list, and each score precedes its member for ZADD.
         List<Bytes> taken = words.subList(1, words.size()).reversed();
         return Lists.partition(taken, 4_096).stream()
                 .map(some -> end.isOfList()

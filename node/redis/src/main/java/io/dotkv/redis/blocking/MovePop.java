@@ -54,7 +54,10 @@ record MovePop(Key source, Key target, End from, End to) implements Pop {
                         : CompletableFuture.completedFuture(Reply.NIL));
     }
 
-    /** The pop names its element, because another element can be at the end if a fault has ended the latch. */
+    /**
+     * Pushes and then pops. The pop names the expected value, because another element can be at the end if a fault has
+     * ended the latch.
+     */
     private CompletionStage<Reply> move(Bytes element, Keyspace keyspace) {
         Command pop = Command.of(from == End.LEFT ? Verbs.LPOP_MOVED : Verbs.RPOP_MOVED, source, element);
         return keyspace.require(Command.of(to.push(), target, element))

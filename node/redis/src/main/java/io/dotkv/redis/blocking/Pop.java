@@ -16,34 +16,46 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What a blocking command does once one of its keys has elements. Most take from the first such key. */
+/**
+ * What a blocking command does once one of its keys has elements. Most commands take from the first key that has
+ * elements.
+ */
 sealed interface Pop permits EndPop, MovePop, StreamRead {
 
     List<Key> sources();
 
-    /** Reads how many elements a source has to offer. Waiters with equal commands wait for the same elements. */
+    /**
+     * The command that reads how many elements a source key has to offer. Blocked clients with equal commands wait for
+     * the same elements.
+     */
     Command look(Key source);
 
-    /** Whether the waiters of all nodes take turns, for which {@link #look} must count exactly. */
+    /** Whether the blocked clients of all nodes are served in turn. If so, {@link #look} must count exactly. */
     default boolean takesTurns() {
         return true;
     }
 
-    /** The reply that ends the wait after a look has failed; null to wait on. */
+    /** The reply that ends the wait after the {@link #look} command has failed; null to keep waiting. */
     default @Nullable Reply afterFailedLook(Key source, Reply error) {
         return Errors.hasCode(error, CommandException.WRONG_TYPE) ? null : error;
     }
 
-    /** What a program uses that takes from these sources. */
+    /** The keys that a program uses when it takes elements from these sources. */
     Scope scopeOf(List<Key> sources);
 
-    /** The reply to the client: a nil if the source has nothing. An error fails the stage. */
+    /**
+     * Takes elements from a source, and gives the reply for the client: a nil if the source has nothing. An error fails
+     * the stage.
+     */
     CompletionStage<Reply> takeFrom(Session session, Key source, Keyspace keyspace);
 
     /** The elements of a key that a pop has claimed. */
     record Claimed(Key source, Claim claim) {}
 
-    /** The same for a command that stands alone. Where it can, it only claims its elements, and tells of that claim. */
+    /**
+     * As {@link #takeFrom}, for a command outside a transaction or script. Where possible, the pop only claims its
+     * elements, and passes the claim to {@code made}.
+     */
     default CompletionStage<Reply> offerFrom(Session session, Key source, Keyspace keyspace, Consumer<Claimed> made) {
         return takeFrom(session, source, keyspace);
     }
@@ -52,7 +64,7 @@ sealed interface Pop permits EndPop, MovePop, StreamRead {
         return takeFromFirst(session, keyspace);
     }
 
-    /** The commands that give back what a reply has taken. */
+    /** The commands that push the elements of a reply back to their key. */
     List<Command> undo(Reply reply);
 
     default CompletionStage<Reply> takeFromFirst(Session session, Keyspace keyspace) {

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What undoes a pop, as the value of an internal row.
+ * The commands that undo a pop, stored as the value of an internal row.
  *
  * <pre>
  * record    the database, 1 if it is the strict one, and the commands up to the end

@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How often elements have returned to their keys. A worker that closes its connection after each job looks like one
- * that was killed, so without a limit its jobs would return for ever.
+ * Counts how often popped elements were pushed back to their keys because their client did not confirm the pop by a
+ * further command. A worker that closes its connection after each job looks like one that was killed, so without a
+ * limit its jobs would return for ever.
  *
  * <p>While a returned element waits in its key, an internal row has its count. The row is named by a hash of the
  * database, the key and the element, so a pop at any node finds it. That pop <i>takes</i> the count out of the row, and
@@ -44,7 +45,10 @@ final class ReturnCounts {
     private static final int ROWS_AT_ONCE = 256;
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** No pop takes the count of an element that has left its key in another way, as by {@code DEL}. */
+    /**
+     * How long a count is kept. Counts must expire, because no pop removes the count of an element that has left its
+     * key in another way, as by {@code DEL}.
+     */
     private static final long KEPT_MILLIS = TimeUnit.DAYS.toMillis(30);
 
     private final InternalRows rows;
@@ -57,7 +61,7 @@ final class ReturnCounts {
         this.warnedNanos = databases.clock().monotonicNanos() - QUIET_NANOS;
     }
 
-    /** Takes the counts of the elements that these commands would push back. */
+    /** Reads and deletes the stored counts of the elements that the {@code undo} commands would push back. */
     CompletionStage<Taken> take(int database, List<Command> undo) {
         Taken taken = new Taken(database, undo);
         return forEach(taken.rowsOf(undo), taken::takeFrom).thenApply(_ -> taken);
@@ -68,7 +72,7 @@ final class ReturnCounts {
         private final int database;
         private final List<Command> undo;
 
-        /** Only those above 0. */
+        /** The counts that are above 0, by the keys of their rows. */
         private final Map<Key, Integer> counts = new ConcurrentHashMap<>();
 
         private Taken(int database, List<Command> undo) {
@@ -108,7 +112,10 @@ final class ReturnCounts {
             return rest;
         }
 
-        /** Counts the return of the elements of {@link #undo}. They must not be pushed before this has ended. */
+        /**
+         * Counts the return of the elements of {@link #undo}. The elements must not be pushed before the stage has
+         * completed.
+         */
         CompletionStage<Void> raise() {
             if (counts.containsValue(MAX_RETURNS) && mayWarn()) {
                 LOG.warn(

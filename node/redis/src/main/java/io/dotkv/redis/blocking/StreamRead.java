@@ -68,7 +68,10 @@ final class StreamRead implements Pop {
         return false;
     }
 
-    /** A group ends with its stream, whereas {@code XREAD} waits for the next stream under the key. */
+    /**
+     * Deleting a stream deletes its consumer groups, so {@code XREADGROUP} fails. {@code XREAD} instead waits for a new
+     * stream under the key.
+     */
     @Override
     public @Nullable Reply afterFailedLook(Key source, Reply error) {
         return asked.member() == null ? Pop.super.afterFailedLook(source, error) : explained(error, source);
@@ -79,7 +82,10 @@ final class StreamRead implements Pop {
         return new Scope(sources.stream().map(Key::bytes).toList(), true, isOfGroup());
     }
 
-    /** What a group has delivered to a client that has gone stays pending. */
+    /**
+     * Nothing is pushed back. Entries that were delivered to a client that has gone stay pending in their consumer
+     * group.
+     */
     @Override
     public List<Command> undo(Reply reply) {
         return List.of();
@@ -98,7 +104,7 @@ final class StreamRead implements Pop {
         } else if (ids.size() == 1) {
             return deliver(keyspace, member);
         }
-        // A stream without the group must not leave entries of the other streams pending.
+        // Check all streams first: if one lacks the consumer group, no entries of the others may become pending.
         return keyspace.run(places().map(at -> Command.of(Verbs.XREADY, keyAt(at), member.group(), ids.get(at)))
                         .toList())
                 .thenCompose(checks -> {
@@ -121,7 +127,10 @@ final class StreamRead implements Pop {
                 });
     }
 
-    /** Reads stream by stream, so that no full reply or {@code TRYAGAIN} hides entries that count as delivered. */
+    /**
+     * Reads one stream after the other. Entries count as delivered once they are read, so they must not be lost when a
+     * later stream exceeds the size of a reply or fails with {@code TRYAGAIN}.
+     */
     private CompletionStage<Reply> deliver(Keyspace keyspace, StreamRequest.Member member) {
         Found found = new Found();
         Iterator<Integer> rest = places().iterator();
@@ -136,7 +145,8 @@ final class StreamRead implements Pop {
                     return keyspace.run(new Command(
                                     Verbs.XREADGROUP, keyAt(at), member.acknowledges() ? words.subList(0, 4) : words))
                             .thenApply(reply -> {
-                                // After another error the client finds the entries as pending, but not with NOACK.
+                                // Any other error may replace the entries read so far, since the client can still find
+                                // them as pending. With NOACK they are not pending, so no error may replace them.
                                 boolean endsEarly = member.acknowledges()
                                         ? reply.hasCause(Reply.Cause.NOT_APPLIED)
                                         : reply instanceof Reply.Failed;
@@ -170,7 +180,7 @@ final class StreamRead implements Pop {
         return ((Reply.Items) reply).items();
     }
 
-    /** Keys and their entries. */
+    /** The streams that were read so far, as keys and their entries for the reply. */
     private static final class Found {
         final List<Reply> items = new ArrayList<>();
         long bytes;

@@ -17,14 +17,17 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A blocking command until it is answered. Its attempts and its end follow each other, so an element that is being
- * popped when the time is over is still delivered.
+ * A blocking command that has not been answered yet. Its attempts to pop and its time-out run one after the other, so
+ * an element that is being popped when the time is over is still delivered.
  *
- * <p>On the session's scheduler, but for {@link #offer}.
+ * <p>On the session's scheduler, except for {@link #offer}.
  */
 final class Waiter {
 
-    /** The pause between polls, which find what came without a wake-up: by gRPC, or across a cut. */
+    /**
+     * The pause between polls. Polls find elements for which no wake-up came, as when they were added by gRPC or during
+     * a cut.
+     */
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Session session;
@@ -42,7 +45,7 @@ final class Waiter {
     /** Whether the command's reply is decided. The answer completes later if elements still have to be removed. */
     private boolean hasReply;
 
-    /** What the last attempt has claimed, if anything. */
+    /** The elements that the last attempt to pop has claimed; null if there are none. */
     private Pop.@Nullable Claimed claimed;
 
     Waiter(Session session, WaitingLines lines, Pop pop, String name, Delivery delivery) {
@@ -113,10 +116,12 @@ final class Waiter {
     }
 
     /**
-     * Tries one key, and gives whether the next waiter with an equal {@link #look} should try it too. Any thread.
+     * Tries to pop from one key. The stage tells whether the next waiter with an equal {@link #look} should try that
+     * key too. Any thread.
      *
-     * @param isTurn tells whether this waiter may pop from a key with so many elements
-     * @param caused gets a stage that ends when the waiters for the target of a move are served
+     * @param isTurn tells whether this waiter may pop from a key that has the given number of elements
+     * @param caused if the pop moves an element to another key, gets a stage that completes when the waiters for that
+     *     key are served
      */
     CompletionStage<Boolean> offer(Key key, LongPredicate isTurn, Consumer<CompletionStage<?>> caused) {
         return CompletableFuture.completedFuture(key)
@@ -129,7 +134,10 @@ final class Waiter {
                         session.scheduler()::execute);
     }
 
-    /** An attempt reads first: the pop of an idle waiter could otherwise have an unknown outcome at each fault. */
+    /**
+     * Reads the size of the key before it pops. A pop is a write, so each fault could otherwise give an unknown outcome
+     * to a client that only waits at an empty key.
+     */
     private CompletionStage<Boolean> attempt(Key key, LongPredicate isTurn, Consumer<CompletionStage<?>> caused) {
         if (hasReply || session.isClosed()) {
             return CompletableFuture.completedFuture(true);
@@ -144,7 +152,10 @@ final class Waiter {
                         : looked(key, size));
     }
 
-    /** A key of another kind may be what a later waiter wants. */
+    /**
+     * Handles a read of the key that leads to no pop, and tells whether the next waiter should try the key. It should
+     * if the key has the wrong type, because a later waiter may want that type.
+     */
     private CompletionStage<Boolean> looked(Key key, Reply size) {
         if (size instanceof Reply.Int || size.hasCause(Reply.Cause.NOT_APPLIED)) {
             return CompletableFuture.completedFuture(session.isClosed());
@@ -156,7 +167,10 @@ final class Waiter {
         return CompletableFuture.completedFuture(true);
     }
 
-    /** After the last element the next waiter need not look, since a further element causes a further round. */
+    /**
+     * Handles the reply of a pop, and tells whether the next waiter should try the key. After the last element it need
+     * not, since any new element is offered to the waiters anew.
+     */
     private CompletionStage<Boolean> ended(Reply reply, boolean wasLast, Consumer<CompletionStage<?>> caused) {
         if (reply instanceof Reply.Nil || reply.hasCause(Reply.Cause.NOT_APPLIED)) {
             return CompletableFuture.completedFuture(false);
@@ -173,7 +187,10 @@ final class Waiter {
         return pop.offerFrom(session, source, keyspace, made -> claimed = made);
     }
 
-    /** Ends when no other command can see the elements. A claim hides them, so a push need not wait for the removal. */
+    /**
+     * Sends the reply to the client. The stage completes when no other command can see the popped elements. Claimed
+     * elements are hidden already, so the push that woke this waiter need not wait for their removal.
+     */
     private CompletionStage<Void> deliver(Reply reply) {
         List<Command> undo = reply instanceof Reply.Items ? pop.undo(reply) : List.of();
         if (undo.isEmpty()) {

@@ -48,7 +48,7 @@ record ClientCommand(RedisPort port) {
         });
         all.add("REPLY (ON|OFF|SKIP)", 1, 1, ClientCommand::reply);
         all.add("CAPA <capability> ...", 1, MAX_FILTER_WORDS, ClientCommand::capabilities);
-        // The limit of a cache never closes a connection, and nothing pauses one.
+        // These subcommands do nothing: a node never closes a connection to evict data, and never pauses one.
         all.add("NO-EVICT (ON|OFF)", 1, 1, (_, words) -> {
             var _ = isOn(words.getFirst());
             return Reply.OK;
@@ -63,7 +63,7 @@ record ClientCommand(RedisPort port) {
         return all;
     }
 
-    /** A word that can stand in the line of a connection. */
+    /** Returns a word as text, and refuses it unless it can appear in a line of {@code CLIENT LIST}. */
     static String label(String what, Bytes word) {
         String label = text(word);
         if (!label.chars().allMatch(each -> each >= '!' && each <= '~')) {
@@ -163,7 +163,7 @@ record ClientCommand(RedisPort port) {
                 .thenApply(unblocked -> Reply.of(unblocked.size()));
     }
 
-    /** What an admin does to connections is audited. */
+    /** Applies an action to the matching connections. If the caller is an admin, the call is audited. */
     private <T> CompletionStage<List<T>> interfere(
             ClientConnection caller, Predicate<ClientConnection> filter, Function<ClientConnection, T> action) {
         List<Access> needed = caller.login().isAdmin() ? List.of(Access.Role.ADMIN.anywhere()) : List.of();

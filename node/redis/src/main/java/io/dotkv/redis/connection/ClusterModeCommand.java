@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code CLUSTER} and {@code MOVED} of a node in cluster mode. They name the nodes that its sentinel knows. Any thread.
+ * {@code CLUSTER} and {@code MOVED} of a node in cluster mode. The replies name the nodes that the
+ * {@link LocalSentinel} knows. Any thread.
  */
 public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) implements Redirection {
 
@@ -83,7 +84,10 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) impleme
                         .map(primary -> answer.addressFor(client.localAddress(), primary.address()));
     }
 
-    /** After an error, libraries ask their next node. Some would take an empty list for the truth. */
+    /**
+     * Fails if no serving node is known, so that client libraries ask their next node. Some libraries would believe an
+     * empty list of nodes.
+     */
     private ShardReplies replies(ClientConnection client) {
         Answer answer = sentinel.ask(List.of());
         CommandException.unless(!answer.candidates().isEmpty(), "CLUSTERDOWN This node knows of no node that serves.");

@@ -43,7 +43,8 @@ public final class ConnectionCommands {
     private static final String NO_CLUSTER = "ERR This instance has cluster support disabled";
 
     /**
-     * The subcommands of {@code CLUSTER} that clients probe with. Some compare the exact error, so it has no advice.
+     * The subcommands of {@code CLUSTER} that clients probe with. Some clients compare the exact text of the error, so
+     * no advice is appended to it.
      */
     private static final Set<String> PROBES = Set.of("info", "keyslot", "myid", "nodes", "shards", "slots");
 
@@ -176,7 +177,7 @@ public final class ConnectionCommands {
                 Reply.text(Long.toString(now.getEpochSecond())), Reply.text(Integer.toString(now.getNano() / 1000)))));
     }
 
-    /** {@code NO ONE} asks for what a node is already. */
+    /** Only {@code REPLICAOF NO ONE} succeeds, because a node never is the replica of a Redis server. */
     private static Reply replicaOf(Request request) {
         return request.after(0).stream().map(Argument::option).toList().equals(List.of("no", "one"))
                 ? Reply.OK

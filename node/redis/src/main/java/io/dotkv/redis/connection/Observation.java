@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the commands of a node's Redis port to all that count, log or show them. Any thread. */
+/** Passes the commands of a node's Redis port to the statistics, the slow log and the monitors. Any thread. */
 public final class Observation implements CommandObserver {
 
     /** As in Redis, monitors do not see what administrators do. */
@@ -48,8 +48,9 @@ public final class Observation implements CommandObserver {
     }
 
     /**
-     * Takes note of the cluster. A replica that gives its partition away may never get a write that it still lacked
-     * when a client read from it, so each new layout invalidates all copies.
+     * Takes a new view of the cluster. Each new layout invalidates all that tracking clients have cached. A client may
+     * have read from a replica that lacked a write, and a replica that gives its partition away may never get that
+     * write, and so never report it.
      */
     public void follow(ClusterView newest) {
         ClusterView former = view;
@@ -64,7 +65,10 @@ public final class Observation implements CommandObserver {
         }
     }
 
-    /** A storage in a process of its own has no bus, so nobody hears of its changes. */
+    /**
+     * Whether a live member runs its storage in a process of its own. That storage is not on the bus between the nodes,
+     * so tracking clients would not hear of its changes.
+     */
     boolean hasSplitMember() {
         ClusterView now = view;
         return now != null
@@ -159,7 +163,10 @@ public final class Observation implements CommandObserver {
         statistics.refused(command, refusal);
     }
 
-    /** A script stands before its commands, and a blocking command may never end. */
+    /**
+     * Whether monitors see a command when it begins instead of when it ends. A script must appear before the commands
+     * that it calls, and a blocking command may never end.
+     */
     private static boolean isShownAtOnce(CommandSpec command) {
         return command.has(Flag.SCRIPT) || command.has(Flag.BLOCKING);
     }

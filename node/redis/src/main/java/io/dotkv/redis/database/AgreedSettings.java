@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 /** What a node knows of its cluster's settings. Any thread. */
 @FunctionalInterface
 public interface AgreedSettings {
-    /** The settings of a cluster in which nobody sets any. */
+    /** The settings of a cluster in which nobody has changed the defaults. */
     AgreedSettings DEFAULT = () -> KeyspaceSettings.DEFAULT;
 
     KeyspaceSettings current();
 
-    /** Whether this node's option is about to move the strict database. */
+    /** Whether this node's {@code --redis-strict-database} is about to give the strict database another number. */
     default boolean isMoving() {
         return false;
     }

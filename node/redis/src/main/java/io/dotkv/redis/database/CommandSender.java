@@ -22,14 +22,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends commands of an available database to the client API, and turns failures into error replies. Here names become
- * {@linkplain DatabaseKeys stored keys}, so no verb may have a key in its arguments or its reply.
+ * Sends commands of an available database to the client API, and turns failures into error replies. The names of keys
+ * are turned here into {@linkplain DatabaseKeys stored keys}, so no verb may have a key in its arguments or its reply.
  *
- * @param holder of the latches; 0 outside of programs
+ * @param holder the number that identifies the program's latches; 0 outside of programs
  */
 record CommandSender(Databases databases, int database, Requester caller, long holder) {
 
-    /** Gives what the first commands have done, at least one. The arguments are those of {@link RunCommands}. */
+    /**
+     * Runs the requests in order, and gives their results. It may stop early, but runs at least the first request. The
+     * arguments are those of {@link RunCommands}.
+     */
     CompletionStage<List<Executed>> send(
             List<? extends KeyRequest> requests, long instantMillis, @Nullable StagedWrites staged) {
         return caller.execute(operation(requests, instantMillis, staged))
@@ -53,7 +56,10 @@ record CommandSender(Databases databases, int database, Requester caller, long h
         });
     }
 
-    /** Tells a commit's result on any thread. Changes that are not atomic can take effect even after a refusal. */
+    /**
+     * Commits staged changes, and passes the result to {@code onEnd} on any thread. Changes that are not atomic can
+     * take effect even after a refusal, so their failure is reported as an unknown outcome.
+     */
     void commit(StagedWrites staged, long instantMillis, Consumer<Result<Integer>> onEnd) {
         caller.start(
                 new CommitCommands(
@@ -97,7 +103,7 @@ record CommandSender(Databases databases, int database, Requester caller, long h
         };
     }
 
-    /** Gives the replies to any number of requests on latches. */
+    /** Sends any number of latch requests, in as many calls as they need, and gives the reply to each. */
     CompletionStage<List<Reply>> sendAll(List<LatchRequest> requests) {
         List<Reply> replies = new ArrayList<>(requests.size());
         return Requester.repeat(() -> {

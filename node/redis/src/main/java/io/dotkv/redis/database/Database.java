@@ -8,7 +8,9 @@ import io.dotkv.replication.api.RunCommands;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** One key space. It is called on the caller's scheduler. Failures are error replies, so no stage fails. */
+/**
+ * One numbered Redis database. It is called on the caller's scheduler. Failures are error replies, so no stage fails.
+ */
 public interface Database {
     int number();
 
@@ -16,10 +18,10 @@ public interface Database {
     boolean isStrict();
 
     /**
-     * Runs commands in order, each by itself.
+     * Runs commands in order, without isolating them as a whole. It may stop before the end of the list.
      *
      * @param commands 1 to {@value RunCommands#MAX_COMMANDS}
-     * @return what the first of them have done, at least one. The rest have not begun
+     * @return the results of the commands that have run, at least one. The other commands have not begun
      */
     CompletionStage<List<Executed>> run(Requester caller, List<Command> commands);
 
@@ -30,7 +32,7 @@ public interface Database {
         return false;
     }
 
-    /** Whether so many commands with so many bytes leave room for another in one call. */
+    /** Whether a call that has this number of commands and bytes has room for another command. */
     static boolean hasRoom(int commands, long bytes) {
         return commands < RunCommands.MAX_COMMANDS && bytes < 1 << 20;
     }

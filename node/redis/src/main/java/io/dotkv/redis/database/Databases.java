@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The databases of a node, and who hears of their changes. Any thread. */
+/** The databases of a node, and the listeners to their changes. Any thread. */
 public final class Databases {
 
     private static final Failure MOVED = new Failure(
@@ -57,12 +57,18 @@ public final class Databases {
         @Nullable
         CompletionStage<?> arrived(int database, Bytes key);
 
-        /** Ends when the elements that waiters here have been given so far are out of their keys. */
+        /**
+         * The stage completes when all elements that this node's blocked clients have got so far are removed from their
+         * keys.
+         */
         default CompletionStage<?> removed() {
             return CompletableFuture.completedFuture(null);
         }
 
-        /** For how many keys clients wait here: any clients, or only consumers of a group. */
+        /**
+         * The number of keys for which clients of this node wait. With {@code isOfGroups}, only clients that read
+         * through a consumer group count.
+         */
         default long awaitedKeys(boolean isOfGroups) {
             return 0;
         }
@@ -137,7 +143,7 @@ public final class Databases {
         return new MemoryValue().run(command, clock.wallMillis(), new CommandId(1, 1), settings.maxValueBytes());
     }
 
-    /** Sets who knows whether commands have a home. Until that is set, they have none. */
+    /** Sets the source that tells whether commands have a home. Until it is set, they have none. */
     public void home(CommandHome known) {
         home = known;
     }
@@ -165,7 +171,7 @@ public final class Databases {
         return clock.monotonicNanos() + settings.timeoutNanos();
     }
 
-    /** The memory of running transactions and of intermediate results. */
+    /** The memory budget for running transactions and intermediate results. */
     public ByteBudget room() {
         return room;
     }
@@ -190,7 +196,12 @@ public final class Databases {
         return all;
     }
 
-    /** @param origin the client's command of which this command is a step; null if the client has sent this one */
+    /**
+     * Tells the caller and the listeners of the change that a command has made, if any.
+     *
+     * @param origin the name of the client's command of which {@code command} is a step; null if the client has sent
+     *     {@code command} itself
+     */
     void executed(Requester caller, int database, Command command, Executed executed, @Nullable String origin) {
         if (executed.effect() == Executed.Effect.NONE) {
             return;

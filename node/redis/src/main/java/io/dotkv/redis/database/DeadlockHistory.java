@@ -6,8 +6,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scripts that have lately written and then waited for a program that was waiting itself, and when a program last
- * gave way in a deadlock. Any thread.
+ * Remembers the scripts that have lately risked a deadlock: they had written, and then waited for a program that was
+ * waiting itself. It also remembers when a program last gave way, that is, released its latches to end a deadlock. Any
+ * thread.
  */
 final class DeadlockHistory {
 

@@ -20,7 +20,7 @@ class DirectKeyspace implements Keyspace {
     private @Nullable Instant time;
     private boolean mayHaveChanged;
 
-    /** Runs the first of some commands, as {@link Database#run(Requester, List)} does. */
+    /** Runs commands in order, and may stop after any of them, as {@link Database#run(Requester, List)} does. */
     @FunctionalInterface
     interface Sender {
         CompletionStage<List<Executed>> send(List<Command> commands, @Nullable String origin);
@@ -32,13 +32,16 @@ class DirectKeyspace implements Keyspace {
         this.sender = sender;
     }
 
-    /** Runs a program. Its reply does not say that nothing was applied if something was. */
+    /**
+     * Runs a program. If the program may have changed something, an error that says "not applied" becomes an unknown
+     * outcome.
+     */
     CompletionStage<Reply> carryOut(Requester caller, KeyProgram program) {
         return caller.guard(() -> program.run(this))
                 .thenApply(reply -> mayHaveChanged && !isUndoable() ? Errors.partly(reply) : reply);
     }
 
-    /** Whether a fault takes back all that the commands of the program have done. */
+    /** Whether a fault would undo all that the commands of the program have done. */
     boolean isUndoable() {
         return false;
     }
@@ -61,7 +64,7 @@ class DirectKeyspace implements Keyspace {
                         .thenApply(some -> Replies.bounded(replyOf(some.getFirst()), databases));
     }
 
-    /** Runs the first of some commands. The stage may complete on any thread. */
+    /** Runs commands in order, and may stop after any of them. The stage may complete on any thread. */
     CompletionStage<List<Executed>> start(List<Command> commands, @Nullable String ofCommand) {
         return sender.send(commands, ofCommand);
     }

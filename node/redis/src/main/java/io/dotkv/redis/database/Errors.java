@@ -49,12 +49,15 @@ public final class Errors {
         return of(new Result.Unknown<>(defect(thrown)));
     }
 
-    /** Whether a reply is an error of Redis with this code. A fault is told by its {@link Reply.Cause}. */
+    /**
+     * Whether a reply is an error of Redis with this code. To recognize a fault, use the reply's {@link Reply.Cause}
+     * instead.
+     */
     public static boolean hasCode(Reply reply, String code) {
         return reply instanceof Reply.Failed(String text, var _) && text.startsWith(code);
     }
 
-    /** Logs what should not have been thrown. */
+    /** Logs an unexpected exception, and returns the failure to report for it. */
     public static Failure defect(@Nullable Throwable thrown) {
         LOG.error("A Redis command failed", thrown);
         return Failure.INTERNAL;
@@ -76,7 +79,10 @@ public final class Errors {
         return result.orElseThrow();
     }
 
-    /** The reply of a command of which some steps have taken effect. An error must not say that nothing was applied. */
+    /**
+     * Adapts the reply of a command of which some steps have taken effect: an error that says "not applied" becomes an
+     * unknown outcome.
+     */
     public static Reply partly(Reply reply) {
         return reply instanceof Reply.Failed error && error.cause() == Reply.Cause.NOT_APPLIED
                 ? Reply.Failed.unknown("The command was applied in part. " + error.sentence())
@@ -90,7 +96,8 @@ public final class Errors {
     }
 
     /**
-     * The error of a command that gets no memory for its work. To try again only helps if the command fits by itself.
+     * The error of a command that gets no memory for its work. The error invites a retry only if the command would fit
+     * into an otherwise unused budget.
      *
      * @param neededBytes all that the command would hold, with its request
      */

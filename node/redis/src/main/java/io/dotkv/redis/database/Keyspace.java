@@ -28,7 +28,9 @@ public interface Keyspace {
         return run(List.of(command)).thenApply(List::getFirst);
     }
 
-    /** Runs a command for a caller that can continue on any thread, and spares it the way through the scheduler. */
+    /**
+     * Runs a command for a caller that can continue on any thread, which saves the switch to the caller's scheduler.
+     */
     default CompletionStage<Reply> call(Command command) {
         return run(command);
     }
@@ -46,15 +48,15 @@ public interface Keyspace {
     }
 
     /**
-     * Is called before and while the program lists the keys of a database, which takes time by their number.
+     * Is called before and while the program lists the keys of a database, which takes long if there are many.
      *
-     * @throws CommandException if the program may not hold its keys any longer
+     * @throws CommandException if the program may not hold its latches any longer
      */
     default void requireTimeToList() {}
 
     /**
-     * Undoes the changes of a program that the node has cut short, if that is possible. The run then ends with the
-     * error.
+     * Undoes the changes of a program that the node has stopped before its end, if that is possible. The run then ends
+     * with the error.
      */
     default void undoIfPossible(String error) {}
 
@@ -76,25 +78,31 @@ public interface Keyspace {
         return commitSoFar();
     }
 
-    /** A {@link #barrier} only for the next command, which removes an element just copied to another key. */
+    /**
+     * A {@link #barrier} that applies only to {@code removal}, the next command. That command removes an element which
+     * was just copied to another key.
+     */
     default CompletionStage<Void> barrierBefore(Command removal) {
         return barrier();
     }
 
     /**
-     * Keeps an effect until the changes so far are durable. If this returns false, {@link #commitSoFar} and then run
-     * the effect.
+     * Postpones an effect, such as publishing a message, until the changes so far are durable. If this returns false,
+     * {@link #commitSoFar} and then run the effect.
      */
     default boolean holdBack(Supplier<CompletionStage<?>> effect, long sizeBytes) {
         return false;
     }
 
-    /** Runs an effect once the changes so far are certain: at once, or after the commit, or never. */
+    /**
+     * Runs an effect once the changes so far can no longer be dropped. A tentative run does so after its commit, or
+     * never if it does not commit. Any other run does so at once.
+     */
     void afterCommit(Runnable effect, long sizeBytes);
 
     /**
-     * Names the client's command of which the next commands are steps, for {@link ChangeListener listeners}; null for
-     * none.
+     * Tells {@link ChangeListener listeners} that the next commands are steps of the client's command with this name.
+     * Null means that they are not steps of another command.
      */
     void stepsOf(@Nullable String origin);
 }

@@ -28,9 +28,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shell of one {@link ProgramRun}. Events come on any thread, and the run goes on there, so that no switch of
- * threads prolongs the time for which it holds its latches. Only the decision is made under the lock, and effects are
- * carried out outside of the lock. The alarm rings on the caller's scheduler.
+ * Drives one {@link ProgramRun}: passes events to it, and carries out the effects that it returns. Events come on any
+ * thread, and the run goes on in that thread, so that no switch of threads prolongs the time for which it holds its
+ * latches. The run is called under this object's lock, and its effects are carried out outside of the lock. Timers fire
+ * on the caller's scheduler.
  */
 final class LatchedRun {
 
@@ -86,7 +87,10 @@ final class LatchedRun {
         return new StepRun(command, sender.databases(), step -> runStep(step, named)).run(caller);
     }
 
-    /** Each change is committed by itself, because a commit of many would hold up the shards of all replicas. */
+    /**
+     * Runs one step of a long command, and commits its change at once. One commit of many steps would hold up the
+     * shards of all replicas.
+     */
     private CompletionStage<Executed> runStep(Command step, String origin) {
         return ask(new ProgramStep.Run(List.of(step), origin)).thenCompose(one -> {
             Executed executed = one.getFirst();
@@ -225,7 +229,10 @@ final class LatchedRun {
                 .thenRun(() -> decide(run::announced));
     }
 
-    /** Gives what the next announcement has to wait for, if anything. The changes are durable even if this fails. */
+    /**
+     * Passes an announcement to its receivers. Returns the stage that the next announcement has to wait for, or null.
+     * An exception is only logged, because the changes are already durable.
+     */
     private @Nullable CompletionStage<?> giveOut(Announcement announcement, int copies) {
         try {
             return switch (announcement) {

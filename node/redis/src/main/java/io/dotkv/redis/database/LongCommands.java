@@ -12,17 +12,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Tells the commands that run at once from those that need {@link Steps}. Most commands are sent as they are,
- * because only their replica knows how many elements they concern. The replica refuses a long command without a change.
+ * Runs each command either in one piece or, if it is a long command, in {@link Steps}. Most commands are sent as they
+ * are, because only their replica knows how many elements they concern. The replica refuses a long command without a
+ * change.
  *
- * @param atOnce runs the first of some commands, at least one
+ * @param atOnce runs commands in order, each in one piece. It may stop after any of them
  * @param inSteps runs a command that has steps, under the latch of its key
  */
 record LongCommands(
         Function<List<Command>, CompletionStage<List<Executed>>> atOnce,
         Function<Command, CompletionStage<Reply>> inSteps) {
 
-    /** Gives what the first commands have done, at least one. */
+    /** Runs commands in order, and gives their results. It may stop early, but runs at least the first command. */
     CompletionStage<List<Executed>> run(List<Command> commands) {
         int count = 0;
         while (count < commands.size() && !Steps.areNeededFor(commands.get(count))) {
@@ -44,7 +45,10 @@ record LongCommands(
         return false;
     }
 
-    /** Without a home, the commands on other keys may have gone on behind a refused command. */
+    /**
+     * Runs again the commands that the replica has refused or postponed, and keeps the other results. Without a home,
+     * later commands on other keys may already have run.
+     */
     private CompletionStage<List<Executed>> runRefused(List<Command> commands, List<Executed> first) {
         List<Executed> all = new ArrayList<>(first.size());
         return Requester.repeat(() -> runIfRefused(commands.get(all.size()), first.get(all.size()))
@@ -61,7 +65,10 @@ record LongCommands(
                 : done(first);
     }
 
-    /** The steps have announced their own changes. The effect here only tells that the key may have changed. */
+    /**
+     * Runs a long command. Its steps tell the listeners of their own changes, so the effect in the result only says
+     * whether the key may have changed.
+     */
     private CompletionStage<Executed> runInSteps(Command command) {
         return inSteps.apply(command).thenApply(reply -> {
             boolean mayHaveChanged = command.verb().writes() && !reply.hasCause(Reply.Cause.NOT_APPLIED);

@@ -5,8 +5,8 @@ import io.dotkv.kernel.Bytes;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Takes the messages of a program that was forwarded here to the bus of its client's node. So they keep their order
- * among the other messages of that client. Any thread.
+ * Passes the messages that a forwarded program publishes to the node of its client. That node publishes them, so they
+ * keep their order among the other messages of that client. Any thread.
  */
 public interface MessageRelay {
 

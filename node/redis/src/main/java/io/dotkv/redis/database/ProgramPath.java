@@ -10,10 +10,16 @@ import io.dotkv.replication.api.StagedWrites;
  * @param hasHome whether one node runs the commands of all partitions
  */
 record ProgramPath(Scope scope, boolean hasHome) {
-    /** The most groups whose latches a program acquires if commands have no home. With more it has no isolation. */
+    /**
+     * The most groups of keys (keys with the same tag) that a program latches if commands have no home. A program with
+     * more groups runs without isolation.
+     */
     static final int MAX_LATCHED_GROUPS = 256;
 
-    /** Whether a program over so many groups of keys acquires latches. If not, each of its commands stands alone. */
+    /**
+     * Whether a program with this number of groups of keys acquires latches. If not, its commands are not isolated as a
+     * whole.
+     */
     boolean isLatched(int groups) {
         return scope.isSeparable() ? groups <= 1 && scope.keys().size() != 1 : groups <= maxGroups();
     }

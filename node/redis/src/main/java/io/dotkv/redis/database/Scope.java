@@ -8,12 +8,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The keys that a program is known to use. It may use more. Within one group of keys, a program is isolated.
+ * The keys that a program is known to use. It may use more. Within one group (the keys that share a tag), a program is
+ * isolated.
  *
- * @param isSeparable whether the program's commands may stand alone if the keys are of several groups. Otherwise an
- *     available database acquires the latches of all groups, and the strict database refuses the program
+ * @param isSeparable whether the program's commands may run without common isolation if the keys are of several groups.
+ *     Otherwise an available database acquires the latches of all groups, and the strict database refuses the program
  * @param writes false if the program changes nothing
- * @param instantMillis the wall time of the transaction of which the program is a step; 0 if it stands alone
+ * @param instantMillis the wall time of the transaction of which the program is a step; 0 if it is not part of a
+ *     transaction
  * @param commit how the program commits where commands have no home
  * @param script the text or SHA-1 of a script; empty for any other program
  */
@@ -30,7 +32,7 @@ public record Scope(
         }
     }
 
-    /** The scope of a program that stands alone. */
+    /** The scope of a program that is not a script or part of a transaction. */
     public Scope(List<Bytes> keys, boolean isSeparable, boolean writes) {
         this(keys, isSeparable, writes, 0, CommitMode.EACH_STEP, Bytes.EMPTY);
     }

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the settings in the cluster register, and changes them by compare-and-set. It also tells the register this
- * node's options for the strict database and for caches, once for each start. Any thread.
+ * Follows the settings in the cluster register, and changes them by compare-and-set. Once after each start, it also
+ * applies this node's options for the strict database and for caches to the settings. Any thread.
  */
 public final class SettingsRegister implements AgreedSettings {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsRegister.class);
@@ -94,7 +94,10 @@ public final class SettingsRegister implements AgreedSettings {
         }
     }
 
-    /** A revision that this node has missed may have had any policy. */
+    /**
+     * Whether the next settings may replace an eviction policy. That is assumed if this node has missed a revision,
+     * which may have had any policy.
+     */
     private boolean mayEndPolicy(SettingsRecord next) {
         return next.revision() > newest.revision() + 1
                 || IntStream.range(0, DatabaseKeys.COUNT).anyMatch(database -> {
@@ -128,8 +131,9 @@ public final class SettingsRegister implements AgreedSettings {
     }
 
     /**
-     * Tells the register this node's options. Even unchanged settings get a first revision. A node with caches always
-     * asks the register, because it may have missed a change of the caches while it was down.
+     * Applies this node's options to the agreed settings. Settings without a revision are stored even if the options
+     * change nothing. A node with caches always asks the register, because it may have missed a change of the caches
+     * while it was down.
      */
     private void tellOption() {
         KeyspaceSettings known = current();
@@ -146,7 +150,10 @@ public final class SettingsRegister implements AgreedSettings {
         });
     }
 
-    /** A node that is still joining has no number. It proposes nothing, and 0 stands in for its number. */
+    /**
+     * The settings after this node's option for the strict database is applied. A node that is still joining has no
+     * node number, so 0 stands in for it. That node does not propose the result.
+     */
     private KeyspaceSettings withOption(KeyspaceSettings before) {
         ClusterView known = Objects.requireNonNull(view);
         Agreement agreed = known.agreement().orElseThrow();
@@ -172,7 +179,8 @@ public final class SettingsRegister implements AgreedSettings {
     }
 
     /**
-     * A node with an empty folder begins with the cluster's first state, which lacks both the settings and its boot.
+     * Whether this node knows the agreed settings. A node with an empty data folder begins with the cluster's first
+     * state, which has neither the settings nor this node's boot.
      */
     private boolean isKnown() {
         ClusterView known = view;

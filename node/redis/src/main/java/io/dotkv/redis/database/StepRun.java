@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The shell of the {@link Steps} of one long command. Each step is a task of its own on the caller's scheduler, so the
- * other clients of that scheduler are served in between.
+ * Runs the {@link Steps} of one long command. Each step is a task of its own on the caller's scheduler, so the other
+ * clients of that scheduler are served in between.
  */
 final class StepRun {
 
@@ -67,7 +67,7 @@ final class StepRun {
         }
     }
 
-    /** An error must not look as if the command had changed nothing. */
+    /** The reply of the whole command. If earlier steps have changed the key, an error says so. */
     private Reply reply() {
         Reply reply = Objects.requireNonNull(steps.reply());
         if (!hasChanged || !(reply instanceof Reply.Failed(String text, var _))) {

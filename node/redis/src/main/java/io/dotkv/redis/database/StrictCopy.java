@@ -9,14 +9,14 @@ import io.dotkv.storage.api.strict.Transaction;
 import java.util.Optional;
 
 /**
- * A strict key in the memory of a run.
+ * The copy of a strict key on which a {@link StrictRun} works.
  *
- * @param version as it was read; 0 if it was absent
- * @param expiresMillis as it was read
+ * @param version the key's version when it was read; 0 if the key was absent
+ * @param expiresMillis the key's expiry when it was read
  */
 record StrictCopy(Bytes key, long version, long expiresMillis, MemoryValue value) {
 
-    /** Over 4,000 years. Replicas take 48 bits. */
+    /** The longest time to live, over 4,000 years. Replicas accept at most 48 bits. */
     private static final long MAX_TTL_MILLIS = 1L << 47;
 
     static StrictCopy of(StrictOperation.Entry read, long nowMillis) {
@@ -33,14 +33,17 @@ record StrictCopy(Bytes key, long version, long expiresMillis, MemoryValue value
         return new Transaction.HasVersion(key, version);
     }
 
-    /** A time to live that was read is left to the proposer: written back, it would grow by the time of the commit. */
+    /**
+     * The change to commit, if the value was changed. An unchanged expiry is sent as {@code KEEP_TTL}: writing the
+     * remaining time back would extend it by the duration of the commit.
+     */
     Optional<Transaction.Change> change(long nowMillis) {
         if (!value.isChanged()) {
             return Optional.empty();
         }
         Bytes encoded = value.encode();
         if (encoded == null) {
-            // Also if this run has created it: those who watch the key learn of that.
+            // Delete even a key that this run has created, so that clients that watch the key notice a change.
             return Optional.of(new Transaction.Delete(key));
         }
         long expires = value.endMillis();

@@ -30,13 +30,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a program in the strict database, on copies of the keys of one group. Its time stands still. After a read
- * has failed, or it has grown too large, all its commands fail and it cannot commit.
+ * One run of a program in the strict database, on copies of the keys of one group. All its commands see the same wall
+ * time. After a read has failed, or the run has grown too large, all further commands fail and the run cannot commit.
  */
 final class StrictRun implements Keyspace {
 
     private static final long MAX_BYTES = 32 << 20;
-    /** Commands run on an event loop. A pipeline yields the loop after a hundredth of this time. */
+    /**
+     * How long the commands of a run may compute, since they block an event loop. A pipeline yields the loop after a
+     * hundredth of this time.
+     */
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final Failure TOO_SLOW = new Failure(
@@ -93,7 +96,7 @@ final class StrictRun implements Keyspace {
         });
     }
 
-    /** Takes keys that were read at one instant. */
+    /** Makes copies of keys that were read at one instant. */
     void take(List<StrictOperation.Entry> entries) {
         if (reads++ == 0) {
             nowMillis = databases.clock().wallMillis();
@@ -141,7 +144,10 @@ final class StrictRun implements Keyspace {
         });
     }
 
-    /** An absent key has no version. If its version is asked for, the key's stamp stands for it. */
+    /**
+     * Reads the stamps of the absent keys whose version a command asks for. An absent key has no version, so its stamp,
+     * a number that differs after each change of the key, takes that place.
+     */
     private CompletionStage<?> stamp(List<Command> commands) {
         List<Bytes> absent = commands.stream()
                 .filter(each -> each.verb().equals(Verbs.VERSION))
@@ -213,7 +219,10 @@ final class StrictRun implements Keyspace {
         return executed;
     }
 
-    /** Ends the run. A verdict other than applied has the present values of the run's keys. */
+    /**
+     * Ends the run, and commits its changes. If they were not applied, the verdict has the present values of the run's
+     * keys.
+     */
     CompletionStage<Result<StrictOperation.Verdict>> commit() {
         isOver = true;
         if (failure != null) {

@@ -10,9 +10,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program with all that it needs of its client and of that client's node.
+ * A program, with all that the home needs to know about its client and that client's node.
  *
- * @param scripts the texts that its requests name by their SHA-1; empty unless the home has asked for them
+ * @param scripts the texts of the scripts that the requests name by their SHA-1; empty unless the home has asked for
+ *     them
  */
 public record ForwardedProgram(ClientProgram program, Terms terms, Client client, List<Bytes> scripts) {
 

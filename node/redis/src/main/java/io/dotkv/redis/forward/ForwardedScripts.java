@@ -18,7 +18,10 @@ public interface ForwardedScripts {
     /** For scripts that are built into every node and cannot be killed. Nothing has to be done for them. */
     ForwardedScripts BUILT_IN = new ForwardedScripts() {};
 
-    /** The texts that the requests name by their SHA-1. Null if this node would refuse one of the requests. */
+    /**
+     * The texts of the scripts that the requests name by their SHA-1. Null if this node would refuse one of the
+     * requests.
+     */
     default @Nullable List<Bytes> textsOf(Session session, List<Request> scripts) {
         return List.of();
     }
@@ -26,7 +29,7 @@ public interface ForwardedScripts {
     /**
      * Lists a program that was forwarded to the home among the running scripts of this node.
      *
-     * @param atHome runs the {@code KILL} of a session at that home
+     * @param atHome sends a session's {@code SCRIPT KILL} or {@code FUNCTION KILL} to that home
      * @return an action that takes the program off the list
      */
     default Runnable left(

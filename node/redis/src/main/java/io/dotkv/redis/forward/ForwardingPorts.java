@@ -8,9 +8,9 @@ import io.dotkv.security.Vouchers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What forwarded programs use of their node.
+ * The services of a node that are needed to forward programs and to run forwarded ones.
  *
- * @param timers watches the streams to homes
+ * @param timers runs the periodic checks of the streams to homes
  * @param bus null for a node on which nothing can be published
  */
 public record ForwardingPorts(

@@ -24,7 +24,10 @@ final class ForwardingRules {
 
     private ForwardingRules() {}
 
-    /** Whether a connection's programs must stay at its node, because it gets their messages or tracks their keys. */
+    /**
+     * Whether a connection's programs must run at its own node, because the connection subscribes, monitors, or tracks
+     * the keys that they use.
+     */
     static boolean holdsPrograms(Session session) {
         ReadListener reads = session.reads();
         return session.isSubscribed() || session.isMonitor() || (reads != null && reads.followsCalls());

@@ -11,10 +11,10 @@ public sealed interface FromHome {
     /** @param homeNanos the home's monotonic clock */
     record Pong(long homeNanos) implements FromHome {}
 
-    /** A message of a program, for the bus of the client's node. */
+    /** A message that a program has published, for the client's node to pass on to the subscribers. */
     record Relayed(long id, Topic topic, Bytes payload, Kind kind) implements FromHome {
 
-        /** Who waits for a message. */
+        /** What waits until the client's node has room for further messages. */
         public enum Kind {
             /** The message is from {@code PUBLISH}. The program's reply waits until the bus has room again. */
             PUBLISHED,

@@ -40,7 +40,7 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
     /** After this many ticks without an answer, the stream is given up, even if the home's storage responds. */
     private static final int LOST_TICKS = 30;
 
-    /** The time for which a broken stream is not replaced. */
+    /** How long after a break no new stream to the home is opened. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final NodeId home;
@@ -68,7 +68,10 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
         final Consumer<EndedCall> onCall;
         final CompletableFuture<ProgramOutcome> outcome = new CompletableFuture<>();
 
-        /** Ends when the bus has room after the program's messages. Null if it has published none. */
+        /**
+         * Completes when the bus has room again after the messages that the program has published. Null if it has
+         * published none.
+         */
         @Nullable
         CompletableFuture<?> room;
 

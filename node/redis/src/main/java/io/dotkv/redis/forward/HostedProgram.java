@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One program of another node's client at the home, and the way back to that node. A message that cannot wait for room
- * on the stream is dropped. Any thread.
+ * A program that the home runs for a client of another node. This class sends the program's messages and outcome back
+ * to that node. If the stream is congested, messages whose sender cannot wait are dropped. Any thread.
  */
 final class HostedProgram implements RemoteClient {
 
@@ -25,8 +25,8 @@ final class HostedProgram implements RemoteClient {
     private static final long MESSAGE_OVERHEAD_BYTES = 128;
 
     /**
-     * How long the program waits for room, while it holds its latches. If the stream is still behind after that time,
-     * the program's further messages are dropped.
+     * How long the program waits for room, while it holds its latches. If the stream is still congested after that
+     * time, the program's further messages are dropped.
      */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -93,7 +93,7 @@ final class HostedProgram implements RemoteClient {
         room.complete(isThereRoom);
     }
 
-    /** Drops the message if the stream is behind. An empty line then tells clients of {@code MONITOR} of the gap. */
+    /** Drops the message if the stream is congested. An empty line then tells clients of {@code MONITOR} of the gap. */
     @Override
     public void offer(Topic topic, Bytes payload) {
         if (!stream.isBehind()) {

@@ -61,7 +61,10 @@ public final class ProgramForwarder implements ProgramRoute {
         return ports.self().equals(home) ? null : home;
     }
 
-    /** Null if this node cannot vouch for the client. */
+    /**
+     * Adds to a program what the home needs to run it. Null if this node cannot vouch for the client's user at the
+     * home.
+     */
     private @Nullable ForwardedProgram pack(Session session, ClientProgram program) {
         Voucher user = ports.users().vouchFor(session.context().caller());
         if (user == null) {

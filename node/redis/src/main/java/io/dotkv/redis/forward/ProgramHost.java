@@ -102,7 +102,7 @@ public final class ProgramHost {
 
         private volatile boolean isBroken;
 
-        /** Whether this node served at the last ping. A ping comes shortly before each program. */
+        /** Whether this node was serving requests at the last ping. A ping comes shortly before each program. */
         private volatile boolean wasServing = isServing.getAsBoolean();
 
         IncomingStream(String node, Principal peer, Scheduler scheduler, Sender<FromHome> answers) {
@@ -167,7 +167,10 @@ public final class ProgramHost {
             });
         }
 
-        /** Null if this node cannot run a program as the node of its client would. */
+        /**
+         * Opens the session for a forwarded program. Null if this node cannot run the program as the node of its client
+         * would.
+         */
         private @Nullable Session sessionFor(ForwardedProgram forwarded, HostedProgram hostedProgram) {
             int database = forwarded.program().database();
             if (isBroken

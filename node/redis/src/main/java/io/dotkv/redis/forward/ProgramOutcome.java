@@ -4,7 +4,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.redis.database.Footprint;
 import java.util.List;
 
-/** What has become of a program that was given to a stream. */
+/** What has become of a program that was to be forwarded to the home. */
 public sealed interface ProgramOutcome {
 
     /** @param compiled the SHA-1 of each text of {@code EVAL} that has compiled */

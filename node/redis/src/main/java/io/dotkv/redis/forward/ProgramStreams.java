@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface ProgramStreams {
 
-    /** Null if the member takes no programs of this node, as when it is in another region. Any thread. */
+    /**
+     * Opens a stream to a home. Null if that member takes no programs of this node, as when it is in another region.
+     * Any thread.
+     */
     @Nullable
     Sender<ToHome> open(NodeId home, Receiver<FromHome> answers);
 

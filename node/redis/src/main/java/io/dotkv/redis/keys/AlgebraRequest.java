@@ -88,7 +88,10 @@ final class AlgebraRequest {
                 use == Use.STORE ? Flag.WRITE : Flag.READONLY);
     }
 
-    /** To give Valkey's errors, a run reads the options of sets before the kinds of keys, and of sorted sets after. */
+    /**
+     * Checks the options before the types of the keys for sets, and after them for sorted sets. A request with both
+     * mistakes then gets the same error as in Valkey.
+     */
     private CompletionStage<Reply> run(Request request, List<Bytes> words, Keyspace keyspace, ByteBudget room) {
         boolean isCounted = kind == Kind.SORTED_SET || use == Use.CARD;
         sources = isCounted ? words.subList(1, 1 + countOf(request.name(), words)) : words;

@@ -60,7 +60,10 @@ final class BitOperation {
                 .whenComplete((_, _) -> budget.release());
     }
 
-    /** Stores the result. If it is too large for a value, which {@code SET} refuses, it is written like a copy. */
+    /**
+     * Stores the result. {@code SET} would refuse a result above the limit for values, so that one is written through a
+     * {@link Destination}, as {@code COPY} does.
+     */
     private static CompletionStage<Reply> store(Bytes result, Key target, Session session, Keyspace keyspace) {
         if (result.length() > session.databases().settings().maxValueBytes()) {
             return new Destination(keyspace, target, Kind.STRING, 0)

@@ -26,7 +26,7 @@ final class CommonSubsequence {
     private boolean wantsMatchLengths;
     private long leastMatch;
 
-    /** Consecutive bytes that both have, and where they begin. */
+    /** A run of bytes that both strings have, with its start in the first string and in the second. */
     private record Match(int first, int second, int length) {}
 
     private CommonSubsequence() {}
@@ -78,7 +78,7 @@ final class CommonSubsequence {
                 List.of(Reply.text("matches"), places, Reply.text("len"), Reply.of(common.capacity())));
     }
 
-    /** The last first. */
+    /** The matches that form the longest common subsequence, from the end of the strings to their start. */
     private static List<Match> matchesOf(byte[] first, byte[] second) {
         int width = second.length + 1;
         short[] lengths = new short[(first.length + 1) * width];

@@ -115,8 +115,8 @@ final class CopyCommands {
     }
 
     /**
-     * Fails if concurrent writes have left several kinds under the source. Only one kind is copied, and the delete
-     * would remove all kinds.
+     * Fails if concurrent writes have left values of several types under the source key. Only one type is copied, and
+     * the delete would remove all of them.
      */
     static CompletionStage<Void> requireOneKind(Described source, Keyspace keyspace) {
         Bytes kind = Bytes.utf8(Objects.requireNonNull(source.kind()).name());
@@ -186,8 +186,8 @@ final class CopyCommands {
     }
 
     /**
-     * Copies a key, and gives the command that deletes the source. A fault can end the latch of the source, so that
-     * command spares what was written after the copy.
+     * Copies a key, and gives the command that deletes the source. That command spares whatever was written to the
+     * source after the copy, because a fault can end the latch and let other writes in.
      */
     static CompletionStage<Command> copyToMove(Described source, Keyspace from, Key target, Keyspace keyspace) {
         Destination destination =
@@ -215,7 +215,10 @@ final class CopyCommands {
         });
     }
 
-    /** The range is read as one reply, within its limits. Scores are read afterwards, since BYLEX gives none. */
+    /**
+     * Carries out {@code ZRANGESTORE}. The range is read as one reply, so the limits of a reply apply. Scores are read
+     * afterwards, since {@code BYLEX} gives none.
+     */
     private static CompletionStage<Reply> storeRange(Request request, Keyspace keyspace) {
         if (request.after(4).stream().map(Argument::option).anyMatch("withscores"::equals)) {
             throw CommandException.syntax();

@@ -30,8 +30,8 @@ import java.util.function.Predicate;
  * {@code SCAN}. A cursor is a hash of the last key that was listed, with 53 bits so that it survives as a double. The
  * node remembers the keys of recent cursors, and asks the other nodes for a cursor that it does not know.
  *
- * <p>If none of them knows it, the node searches the keys for one with that hash: from where it has last stopped
- * with this prefix, and then from the start. A call searches a bounded part, and returns the same cursor without keys
+ * <p>If no node knows the cursor, the node searches for a key with that hash: from where the last scan with the same
+ * prefix has stopped, and then from the start. A call searches a bounded part, and returns the same cursor without keys
  * if it has to go on. If the key has been deleted the scan begins again. So keys can come twice, but none is missed.
  */
 final class CursorScan {
@@ -39,7 +39,7 @@ final class CursorScan {
     private static final long BOOKMARK_BYTES = 4 << 20;
     private static final int SEARCHED_PAGES = 20;
 
-    /** Under this cursor is the last stop of any scan with a prefix. */
+    /** A reserved cursor. Its bookmark is the key at which the latest scan with the same prefix has stopped. */
     private static final long LAST_STOP = 0;
 
     private enum State {

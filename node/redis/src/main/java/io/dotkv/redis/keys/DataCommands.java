@@ -25,14 +25,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Adds all commands on data that are no verbs. */
+/** Adds the commands on data that are more than one verb on one key. */
 public final class DataCommands {
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private DataCommands() {}
 
-    /** Adds the commands for a node at which the reply to a pop counts as arrived when it has left. */
+    /**
+     * Adds the commands for a node that does not wait for clients to confirm their blocking pops: a reply counts as
+     * delivered once it has left the node.
+     */
     public static void addTo(Sessions sessions, WaitingLines lines, PeerBookmarks bookmarks, IntSupplier replicas) {
         addTo(sessions, lines, null, bookmarks, replicas);
     }
@@ -69,7 +72,10 @@ public final class DataCommands {
         CommonSubsequence.addTo(table);
     }
 
-    /** A node that has just started may be moving the strict database. The client's commands wait for that here. */
+    /**
+     * Carries out {@code SELECT}. A node that has just started may be giving the strict database another number. The
+     * reply waits for that change, so that the client's next commands are not refused.
+     */
     private static CompletionStage<Reply> select(Session session, Request request) {
         session.select(session.databases().numberIn(request.words().get(1)));
         Databases databases = session.databases();

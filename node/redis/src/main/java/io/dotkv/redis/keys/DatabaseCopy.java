@@ -19,10 +19,11 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@code COPY} or {@code MOVE} between two databases, as a program within a program. The outer program latches its
- * key in an available database. If both are available, that database has the lower number, so two moves never wait for
- * each other in a cycle. The inner program can be strict, and then runs again after a conflict, while the latch hides
- * what it has copied.
+ * One {@code COPY} or {@code MOVE} between two databases, as a program in one database that runs within a program in
+ * the other. The outer program is always in an available database, where it latches its key. If both databases are
+ * available, it is in the one with the lower number, so two moves never wait for each other in a cycle. If the inner
+ * program is in the strict database, it runs again after a conflict. Meanwhile the outer latch hides what the earlier
+ * run has copied.
  *
  * <p>The copy is durable before the source is deleted, so a fault can leave both keys, but cannot lose both.
  */

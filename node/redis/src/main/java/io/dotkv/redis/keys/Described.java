@@ -24,13 +24,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a key holds.
+ * The type, size and expiry of a key.
  *
- * @param kind null if it is absent
+ * @param kind null if the key is absent
  */
 record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
 
-    /** Of a page that is read or written, and of one lookup. */
+    /** The most elements in a page that is read or written, and in one lookup of scores. */
     static final int PAGE_ELEMENTS = 1_000;
 
     static CompletionStage<List<Described>> all(List<Bytes> names, Keyspace keyspace) {
@@ -45,12 +45,14 @@ record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
         return new Described(key, kind, ReplyParts.number(parts.get(1)), ReplyParts.number(parts.get(2)));
     }
 
-    /** @throws CommandException if it holds another kind */
+    /** @throws CommandException if the key exists and has none of these types */
     void requireOneOf(Kind... kinds) {
         CommandException.unless(kind == null || List.of(kinds).contains(kind), CommandException.WRONG_TYPE);
     }
 
-    /** Hands out the elements page by page, until the reader gives false. A string is one element. */
+    /**
+     * Passes the key's elements to the reader page by page, until the reader returns false. A string is one element.
+     */
     CompletionStage<Void> read(Keyspace keyspace, Function<List<Element>, CompletionStage<Boolean>> reader) {
         if (kind == null) {
             return CompletableFuture.completedFuture(null);
@@ -58,7 +60,7 @@ record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
         return readPages(cursor -> keyspace.require(Page.at(key, kind, cursor, PAGE_ELEMENTS, false)), reader);
     }
 
-    /** Hands out all elements of a key that exists, and gives the command that deletes only what was handed out. */
+    /** Passes all elements of an existing key to the reader, and gives the command that deletes only those elements. */
     CompletionStage<Command> readToMove(Keyspace keyspace, Function<List<Element>, CompletionStage<Boolean>> reader) {
         Bytes name = Bytes.utf8(Objects.requireNonNull(kind).name());
         Bytes[] context = {Bytes.EMPTY};
@@ -82,8 +84,8 @@ record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
     }
 
     /**
-     * All elements of a key that exists, if one command gets them, which needs no latch. There are none if the key is
-     * too large for that, has changed its kind, or cannot be read.
+     * Reads all elements of an existing key with one command, which needs no latch. The list is empty if the key is too
+     * large for one command, has changed its type, or cannot be read.
      */
     CompletionStage<List<Element>> readAtOnce(Keyspace keyspace) {
         if (kind != Kind.STRING && size > PAGE_ELEMENTS) {
@@ -96,7 +98,7 @@ record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
                 });
     }
 
-    /** The scores of some names in a set or sorted set: 1 in a set, and NaN for one that is absent. */
+    /** The scores of the named members. A member of a plain set has the score 1, and an absent member has NaN. */
     CompletionStage<double[]> scoresOf(List<Bytes> names, Keyspace keyspace) {
         Verb verb = kind == Kind.SET ? Verbs.SMISMEMBER : Verbs.ZMSCORE;
         return keyspace.require(Lists.partition(names, PAGE_ELEMENTS).stream()

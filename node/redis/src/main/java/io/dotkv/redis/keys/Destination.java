@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A key that is replaced by a collection, which is written in parts. The first part deletes what it held. */
+/** A key that is overwritten with a collection, part by part. Writing the first part deletes the key's old content. */
 final class Destination {
 
     private static final long PART_BYTES = 1 << 20;
@@ -44,7 +44,10 @@ final class Destination {
         return new Described(key, kind, size, expiresMillis);
     }
 
-    /** Gives true. Nothing follows a part that has failed. */
+    /**
+     * Writes the elements in parts, and stops at a part that fails. The stage gives true, so that the method can serve
+     * as the reader of {@link Described#read}.
+     */
     CompletionStage<Boolean> write(List<Element> elements) {
         Iterator<Element> left = elements.iterator();
         return Requester.repeat(() -> left.hasNext() ? writePart(left) : CompletableFuture.completedFuture(false))
@@ -66,7 +69,10 @@ final class Destination {
         });
     }
 
-    /** Writes the last elements, and replies with the size. Without any the key is deleted. */
+    /**
+     * Writes the last elements, and replies with the size of the collection. If no element was written at all, the key
+     * is deleted.
+     */
     CompletionStage<Reply> finish(List<Element> last) {
         return write(last)
                 .thenCompose(_ -> isBegun

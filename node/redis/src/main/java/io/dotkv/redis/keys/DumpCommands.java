@@ -38,7 +38,7 @@ import java.util.function.Supplier;
 /** {@code DUMP} and {@code RESTORE}. A payload is checked whole before the first part of it is written. */
 final class DumpCommands {
 
-    /** No payload is a status. */
+    /** An internal reply that says that the key must be dumped under a latch. A real dump is never a status reply. */
     private static final Reply NEEDS_LATCH = new Reply.Status("latch");
 
     private DumpCommands() {}
@@ -57,7 +57,10 @@ final class DumpCommands {
         return Described.all(KeyPositions.FIRST.in(request), keyspace).thenApply(List::getFirst);
     }
 
-    /** Tools that copy a database dump its keys one after the other, so a small key does without a latch. */
+    /**
+     * Carries out {@code DUMP} outside of a program. A small key is read without a latch, which speeds up tools that
+     * dump the keys of a database one after the other.
+     */
     private static CompletionStage<Reply> dumpAlone(Session session, Request request) {
         Database database = session.databases().get(session.database());
         List<Bytes> keys = KeyPositions.FIRST.in(request);
@@ -114,7 +117,7 @@ final class DumpCommands {
         long token = session.caller().random().nextLong();
         return session.caller()
                 .require(Access.Role.WRITE, KeyPositions.FIRST.in(request))
-                // A cluster that cannot set the use yet refuses here, before the key is replaced.
+                // If the cluster cannot store IDLETIME or FREQ yet, it refuses here, before the key is replaced.
                 .thenCompose(_ -> keyspace.require(asked.setUse(key, -1, -1)))
                 .thenCompose(_ -> describe(request, keyspace))
                 .thenCompose(old -> {
@@ -132,9 +135,12 @@ final class DumpCommands {
                 .whenComplete((_, _) -> budget.release());
     }
 
-    /** Fields that expire come first: a cluster that cannot take them yet then refuses before the key is replaced. */
+    /**
+     * Checks the sizes of the elements, and orders them for writing. Hash fields that expire come first, so that a
+     * cluster that does not support them yet refuses before the key is replaced.
+     */
     private static List<Element> writable(DumpedValue value, int maxValueBytes) {
-        // A string is one part, which its replica takes or refuses whole.
+        // A string needs no check: it is written in one part, which its replica accepts or refuses as a whole.
         if (value.kind() != Kind.STRING) {
             value.elements().forEach(element -> Slot.checkSizes(value.kind(), element, maxValueBytes));
         }
@@ -166,7 +172,7 @@ final class DumpCommands {
             return new RestoreWords(replaces, isAbsolute, idleSeconds, frequency);
         }
 
-        /** @param alternative the number of the option that excludes this one */
+        /** @param alternative the value of the other option, which excludes this one; -1 if it was not given */
         private static long number(Iterator<Bytes> rest, long alternative, long most, String rule) {
             if (alternative >= 0) {
                 throw CommandException.syntax();
@@ -176,7 +182,10 @@ final class DumpCommands {
             return number;
         }
 
-        /** No command unless an option asks for one. */
+        /**
+         * The command that sets the key's idle time and frequency of use; none unless {@code IDLETIME} or {@code FREQ}
+         * was given.
+         */
         List<Command> setUse(Key key, long seconds, long count) {
             return idleSeconds < 0 && frequency < 0
                     ? List.of()

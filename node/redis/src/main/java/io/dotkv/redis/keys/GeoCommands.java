@@ -27,7 +27,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The searches for places that can store their result. The search itself is a verb on the source. */
+/** The geo searches that can store their result in a key. The search itself is a verb on the source key. */
 final class GeoCommands {
 
     private GeoCommands() {}
@@ -62,7 +62,9 @@ final class GeoCommands {
                                 ReplyParts.bytes(pair.getFirst()), ReplyParts.bytes(pair.getLast()), Bytes.EMPTY))));
     }
 
-    /** A command that only reads, unless an option names a destination. Only then does it hold its keys. */
+    /**
+     * A command that only reads, unless an option names a destination. Only with a destination does it latch its keys.
+     */
     private record RadiusCommand(Verb reading, Verb storing) {
 
         void addTo(CommandTable table, String name) {
@@ -107,7 +109,7 @@ final class GeoCommands {
                 return keyspace.run(commandOf(reading, request.after(0)));
             }
             List<Bytes> words = new ArrayList<>(request.after(0));
-            // The arguments of a verb name no keys.
+            // The arguments of a verb must not contain keys, so the names of the destinations are blanked.
             targets.forEach(at -> words.set(at - 1, Bytes.EMPTY));
             return store(commandOf(storing, words), request.words().get(targets.getLast()), keyspace);
         }

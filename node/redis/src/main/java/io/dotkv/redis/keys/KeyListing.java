@@ -41,7 +41,7 @@ record KeyListing(Session session, int database, Bytes prefix) {
 
     static final int MAX_PAGE_KEYS = 1_000;
 
-    /** A pattern and a key are matched in at most the product of their lengths. */
+    /** Patterns are limited, because the time to match a key can grow with the product of both lengths. */
     private static final int MAX_PATTERN_BYTES = 1_024;
 
     /** How long one command may list keys. */
@@ -70,7 +70,7 @@ record KeyListing(Session session, int database, Bytes prefix) {
         return new KeyListing(session, database, Bytes.EMPTY);
     }
 
-    /** The keys that begin as all do that match a pattern. */
+    /** Lists the keys that begin with the literal prefix of a pattern. They include all keys that match the pattern. */
     static KeyListing around(Session session, Bytes pattern) {
         CommandException.unless(pattern.length() <= MAX_PATTERN_BYTES, "ERR a pattern of keys has at most 1024 bytes");
         byte[] glob = pattern.array();
@@ -82,7 +82,7 @@ record KeyListing(Session session, int database, Bytes prefix) {
                 session, session.database(), Bytes.wrap(Arrays.copyOf(literal.array(), literal.position())));
     }
 
-    /** Hands out all pages, one after the other. */
+    /** Passes all pages to the reader, one after the other. */
     CompletionStage<Void> forEach(Function<KeyPage, CompletionStage<?>> reader) {
         Clock clock = session.databases().clock();
         long startNanos = clock.monotonicNanos();
@@ -97,7 +97,8 @@ record KeyListing(Session session, int database, Bytes prefix) {
     }
 
     /**
-     * About so many keys. The strict database gives whole groups, and goes on after the group of the key.
+     * Reads a page of about {@code count} keys. The strict database lists whole groups, and continues behind the group
+     * of {@code after}.
      *
      * @param after the last key of an earlier page; empty for the first
      */
@@ -112,7 +113,10 @@ record KeyListing(Session session, int database, Bytes prefix) {
                 .thenApply(_ -> new KeyPage(reading.keys, reading.token.isEmpty()));
     }
 
-    /** A page of the client API can be empty although more follow. */
+    /**
+     * The reading of one page. It may take several scans, because the client API can return an empty page although more
+     * keys follow.
+     */
     private static final class Reading {
         private final Session session;
         private final Bytes prefix;

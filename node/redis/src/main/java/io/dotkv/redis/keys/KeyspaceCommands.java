@@ -33,14 +33,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The commands on all keys of a database. Each lists them, so it takes time by their number and is not atomic. */
+/**
+ * The commands on all keys of a database. Each command lists the keys, so its time grows with their number and it is
+ * not atomic.
+ */
 final class KeyspaceCommands {
 
     /** A command that reads all pages of keys. */
     @FunctionalInterface
     private interface Lister {
 
-        /** @param eachPage throws to end the command */
+        /** @param eachPage is called for each page, and throws to end the command */
         CompletionStage<Reply> run(Session session, Request request, Runnable eachPage);
     }
 
@@ -70,7 +73,10 @@ final class KeyspaceCommands {
                 name, arity, Set.of(Flag.READONLY), KeyPositions.NONE, new Handler.TwoWays(alone, nested));
     }
 
-    /** A listing does not ask for claims, so it would show a key whose last element a blocked client has got. */
+    /**
+     * Delays a handler until the elements that blocked clients have popped are removed. A listing ignores claims, so it
+     * would otherwise show a key whose last element a client has already got.
+     */
     private static Handler.Local afterPops(Handler.Local handler) {
         return (session, request) -> {
             CompletionStage<?> removed = session.databases().arrivals().removed();
@@ -117,7 +123,10 @@ final class KeyspaceCommands {
                 .thenApply(_ -> Reply.of(keys.get()));
     }
 
-    /** Beyond one page of keys, also looks at a random place near a key of the first page, which is not uniform. */
+    /**
+     * Picks a random key. If there is more than one page of keys, it picks from a second page, which begins at a random
+     * place near a key of the first. The choice is then not uniform.
+     */
     private static CompletionStage<Reply> randomKey(Session session) {
         RandomSource random = session.caller().random();
         KeyListing all = KeyListing.all(session, session.database());

@@ -134,7 +134,10 @@ final class SetAlgebra {
         return drain(destination).thenCompose(destination::write);
     }
 
-    /** Hands out the held members, combined with the scores that earlier parts have stored for these members. */
+    /**
+     * Returns and forgets the members that are in memory. Their scores are combined with those that earlier parts have
+     * stored for the same members.
+     */
     private CompletionStage<List<Element>> drain(Destination written) {
         boolean overlaps = written.isBegun() && asked.operator == Operator.UNION && asked.kind == Kind.SORTED_SET;
         List<Bytes> names = overlaps ? List.copyOf(held.sequencedKeySet()) : List.of();

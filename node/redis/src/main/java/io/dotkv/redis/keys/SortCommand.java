@@ -34,7 +34,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** {@code SORT} and {@code SORT_RO}, of as many elements as a reply may have. Text is ordered by its bytes. */
+/**
+ * {@code SORT} and {@code SORT_RO}. They sort at most as many elements as fit into a reply. Text is ordered by its
+ * bytes.
+ */
 final class SortCommand {
 
     private static final Bytes SELF = Bytes.utf8("#");
@@ -117,7 +120,7 @@ final class SortCommand {
                                         .toList()));
     }
 
-    /** A set has no order of its own, so it gets that of its members. */
+    /** Reads the elements of a key. A set has no order of its own, so its members are sorted by their bytes. */
     private CompletionStage<List<Bytes>> elementsOf(Described key) {
         key.requireOneOf(Kind.LIST, Kind.SET, Kind.SORTED_SET);
         Allowance allowance = Allowance.ofReply();
@@ -188,7 +191,10 @@ final class SortCommand {
         });
     }
 
-    /** The element takes the place of the first star. After {@code ->} follows the field of a hash. */
+    /**
+     * The command that looks up a {@code BY} or {@code GET} pattern for an element. The element replaces the first
+     * {@code *}, and the text after {@code ->} names a field of a hash.
+     */
     private static Optional<Command> commandOf(String pattern, Bytes element) {
         int star = pattern.indexOf('*');
         if (star < 0) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The calls, times and errors of commands, and how many reads have found their keys. Any thread. */
 public final class CommandStatistics {
 
-    /** Scripts can make up codes, so their number and length are bounded. */
+    /** Scripts can make up error codes, so the number and length of the counted codes are bounded. */
     private static final int MAX_CODES = 128;
 
     private static final int MAX_CODE_CHARS = 32;
@@ -116,7 +116,10 @@ public final class CommandStatistics {
         errors.computeIfAbsent(isKept ? code : "ERR", _ -> new LongAdder()).increment();
     }
 
-    /** Only the replica knows whether the key exists, so an empty reply stands for a missing key. */
+    /**
+     * Infers the hits and misses of a read from its reply. Only the replica knows whether a key exists, so an empty
+     * reply counts as a miss.
+     */
     private static Lookups lookupsOf(CommandSpec command, Request request, Reply reply) {
         if (reply instanceof Reply.Failed
                 || !command.has(CommandSpec.Flag.READONLY)
@@ -160,7 +163,7 @@ public final class CommandStatistics {
         return all;
     }
 
-    /** Error replies by their first word. */
+    /** The numbers of error replies, by their first word. */
     public SortedMap<String, LongAdder> errors() {
         return new TreeMap<>(errors);
     }

@@ -103,7 +103,10 @@ public record Monitors(Bus bus, ByteBudget inboxes) {
                             session.scheduler()::execute);
         }
 
-        /** An empty line stands for a gap. The user's role is checked anew for each line. */
+        /**
+         * Sends a line to the client. An empty line means that lines were lost, and closes the connection. The user's
+         * role is checked anew for each line.
+         */
         private void receive(Bytes line) {
             if (!session.isMonitor()) {
                 return;

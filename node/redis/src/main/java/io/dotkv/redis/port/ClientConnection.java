@@ -31,13 +31,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection between its socket and its session.
+ * One client's connection: passes requests from the socket to the session, and replies back.
  *
  * <p>When the input ends, by the client, a bad frame or the stop of the node, the requests that have arrived completely
  * are still answered. Only a blocked request is given up.
  *
  * <p>A client that cannot finish sending, since there is no room for its unread replies, gets an error for each request
- * that has not run. Libraries read a reply for each before they report an error, so one error would be lost on them.
+ * that has not run. Client libraries read a reply to every request before they report an error, so they would never
+ * report a single error.
  *
  * <p>Threading: the loop of the connection.
  */
@@ -71,7 +72,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
     private long countedBytes;
     private boolean hasRead;
 
-    /** Whether no command runs, and the next waits until the client has read. */
+    /** Whether the session is idle because its next command waits until the client has read earlier replies. */
     private boolean wasUnwritable;
 
     private enum State {
@@ -104,7 +105,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         added.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         var _ = added.channel().closeFuture().addListener(_ -> {
             state = State.CLOSED;
-            // A write that fails closes the channel inside a call of the session.
+            // Release in a later task, because a failed write closes the channel during a call of the session.
             session.scheduler().execute(this::release);
         });
     }
@@ -234,7 +235,10 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         }
     }
 
-    /** Commands wait for a client that is behind, and large reads are refused. Pushed messages allow neither. */
+    /**
+     * Whether the unsent replies take so much memory that the connection must be closed. Usually commands wait for a
+     * slow client, and large reads are refused, but pushed messages can neither wait nor be refused.
+     */
     private boolean holdsTooMuch(boolean isPush, boolean isRead) {
         if (login.isStranger()) {
             return replies.unsentBytes() > FlowControl.SMALL_BYTES;
@@ -269,7 +273,10 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         }
     }
 
-    /** The node makes room for others, or the client's certificate has expired. */
+    /**
+     * Is called when the node closes the connection to make room for others, or because the client's certificate has
+     * expired.
+     */
     @Override
     public void close(ChannelHandlerContext ignored, ChannelPromise promise) {
         var _ = finish().thenRun(promise::trySuccess);
@@ -332,7 +339,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         }
     }
 
-    /** Closes at once. What has not begun is not done, and what has not gone out is dropped. */
+    /** Closes the connection at once. Requests that have not begun are not run, and unsent replies are dropped. */
     public void abort() {
         state = State.CLOSED;
         connection.abort();

@@ -19,8 +19,9 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who the client of one connection is. A certificate logs it in at once, and so does a node that needs no credentials.
- * Otherwise it is a stranger until it sends a token. The connection ends when the credentials do.
+ * Who the client of one connection is. The client is logged in at once if it has a certificate, or if the node needs no
+ * credentials. Otherwise it is a <i>stranger</i> until it sends a token. The connection is closed when the credentials
+ * become invalid.
  *
  * <p>Threading: the loop of the connection.
  */
@@ -71,7 +72,10 @@ public final class ClientLogin {
         return address.startsWith("/") ? address.substring(1) : address;
     }
 
-    /** Forgets any token. Returns the error for a connection on which no login can succeed. */
+    /**
+     * Forgets any token, and logs the client in by its certificate or anonymously, if possible. Returns an error if no
+     * login can succeed on this connection.
+     */
     public Optional<Reply> byConnection() {
         end();
         session.authenticate(null);
@@ -143,7 +147,7 @@ public final class ClientLogin {
         var _ = lasting.thenRunAsync(onExpiry, session.scheduler()::execute);
     }
 
-    /** The session keeps its context, for a command that is still running. */
+    /** Ends the login. The session keeps its request context, because a command may still be running. */
     void end() {
         if (validity != null) {
             validity.cancel(false);

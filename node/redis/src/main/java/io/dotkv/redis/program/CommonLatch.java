@@ -20,7 +20,7 @@ final class CommonLatch {
     private boolean isHeld;
     private boolean isOver;
 
-    /** @param key any key that the script's user may use, since roles are checked for it */
+    /** @param key any key that the script's user may use, since the user's roles are checked against this key */
     CommonLatch(Key key, long nowNanos) {
         this.key = key;
         this.patienceNanos = nowNanos + PATIENCE_NANOS;
@@ -30,7 +30,7 @@ final class CommonLatch {
         return new ProgramEffect.AcquireCommonLatch(new LatchRequest(Action.ACQUIRE, Target.COMMON, key));
     }
 
-    /** When the script goes on without the common latch. */
+    /** The time at which the script stops waiting, and goes on without the common latch. */
     long alarmNanos() {
         return patienceNanos;
     }

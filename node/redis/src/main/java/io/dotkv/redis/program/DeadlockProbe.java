@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Finds out whether one wait of a program is part of a deadlock, and whether this program is the one to give way.
+ * Finds out whether one wait of a program is part of a deadlock, and whether this program is the one to give way, that
+ * is, to release its latches.
  *
  * <p>Each wait has a random rank. A waiting program leaves a note on its latches, with its own rank and all higher
  * ranks that it finds on the latches that it waits for. So in a cycle only the highest rank returns to its owner. A
- * program that has not written ranks above all that have, because it can begin again unnoticed.
+ * program that has not written ranks above all programs that have written, because it can begin again without any
+ * visible effect.
  *
  * <p>Source: Chang and Roberts, <i>An Improved Algorithm for Decentralized Extrema-Finding in Circular Configurations
  * of Processes</i>, CACM 1979.
@@ -42,12 +44,12 @@ final class DeadlockProbe {
         return notes;
     }
 
-    /** Whether the program that has left a note has written. Its own rank is the first. */
+    /** Whether the program that has left a note has written. The first rank in a note is that program's own. */
     static boolean isOfWriter(Bytes note) {
         return note.length() >= Long.BYTES && Longs.fromByteArray(note.array()) < HAS_NOT_WRITTEN;
     }
 
-    /** What the program leaves on its latches. */
+    /** The note that the program leaves on its latches: its own rank, and the higher ranks that it has found. */
     Bytes note() {
         ByteBuffer note = ByteBuffer.allocate(Math.min(ranks.size() * Long.BYTES, LatchRequest.MAX_NOTE_BYTES));
         ranks.stream().limit(note.capacity() / Long.BYTES).forEach(note::putLong);

@@ -34,8 +34,8 @@ final class HeldLatches {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /**
-     * The slower tick of a program that waits for the keys that it names. Such a program is usually just queued behind
-     * others, and frequent probes by all that wait would slow the queue down.
+     * The longer interval between the checks (ticks) of a program that waits for the keys that it names. Such a program
+     * is usually just queued behind others, and frequent probes by all waiting programs would slow the queue down.
      */
     private static final long PATIENT_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
@@ -45,7 +45,8 @@ final class HeldLatches {
     private static final int TICKS_OF_PROBE = 5;
 
     /**
-     * How long a user who may not write a key can hold its latch. It is well below the deadline of writers that wait.
+     * How long a user who may not write a key can hold its latch. This time is well below the deadline of writers that
+     * wait.
      */
     private static final long READER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -109,7 +110,7 @@ final class HeldLatches {
         this.expectsDeadlock = expectsDeadlock;
     }
 
-    /** Adds the groups of the program, which are then {@link #untaken}. */
+    /** Adds the groups of the program. The requests for their latches are then in {@link #untaken}. */
     void addGroups(SortedMap<Bytes, Bytes> keyByGroup, long nowNanos) {
         keyByGroup.forEach((group, key) -> groups.put(group, limitReader(new Key(key), nowNanos)));
         untakenGroups = groups.size();
@@ -118,9 +119,9 @@ final class HeldLatches {
     }
 
     /**
-     * Adds the keys of commands, which latch them as they run. A write that has been sent cannot be taken back. So the
-     * first write leaves keys outside the groups {@link #untaken}, and waits for them while the program can still give
-     * way.
+     * Adds the keys of commands, which latch them as they run. A write that has been sent cannot be taken back. So
+     * before the first write, the latches of its keys outside the groups become {@link #untaken}. The program then
+     * waits for these latches while it can still give way in a deadlock.
      */
     void addKeys(List<Command> commands, boolean writes, long nowNanos) {
         requireHeld();
@@ -154,7 +155,7 @@ final class HeldLatches {
         return key;
     }
 
-    /** The next requests that must run before the step goes on, as many as one call takes. */
+    /** The latch requests that must run before the step goes on, at most as many as fit into one call. */
     List<LatchRequest> untaken() {
         return untaken.size() <= RunCommands.MAX_COMMANDS ? untaken : untaken.subList(0, RunCommands.MAX_COMMANDS);
     }
@@ -171,7 +172,7 @@ final class HeldLatches {
         takenAtMillis = results.getLast().reply() instanceof Reply.Int(long millis) ? millis : 0;
     }
 
-    /** The wall time of the replica that gave the last latch; 0 if it is not known. */
+    /** The wall time of the replica that granted the last latch; 0 if it is not known. */
     long takenAtMillis() {
         return takenAtMillis;
     }
@@ -240,7 +241,10 @@ final class HeldLatches {
         return Math.min(tickNanos, limitNanos);
     }
 
-    /** Does the first thing that is due. */
+    /**
+     * Handles the timer: releases the latches at their time limit, or else renews them or probes for a deadlock if that
+     * is due.
+     */
     List<ProgramEffect> rang(long nowNanos) {
         if (nowNanos >= limitNanos) {
             return release(new Reply.Failed(limitError));
@@ -250,7 +254,7 @@ final class HeldLatches {
         tickNanos = NEVER;
         boolean hasWaitedLong = groups.size() + keys.size() > 1 && waitedTicks++ > 0 && isWaiting;
         if (whyReleased != null) {
-            // The step that is still under way acquires further latches.
+            // Release again, because the step that is still under way may acquire further latches.
             return maintain(Maintenance.PLAIN, onAll(Action.RELEASE, Bytes.EMPTY));
         }
         isProbeDue =
@@ -310,7 +314,7 @@ final class HeldLatches {
         return effects;
     }
 
-    /** One request for each latch of the program. A latch that its request does not reach ends with its lease. */
+    /** One request for each latch of the program. If a request is lost, its latch ends when its lease expires. */
     private List<LatchRequest> onAll(Action action, Bytes note) {
         List<LatchRequest> requests = new ArrayList<>(groups.size() + keys.size());
         for (Map.Entry<Bytes, Key> group : groups.sequencedEntrySet()) {

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The removals that a script has planned, and that are not carried out yet: at most one for each key. They follow the
- * script's other changes. So a fault can leave an element that the script moves in both keys, but not in none.
+ * The removals of elements, as by {@code LPOP}, whose replies a script has got but that are not carried out yet: at
+ * most one for each key. They follow the script's other changes. So if the script moves an element, a fault can leave
+ * it in both keys, but cannot lose it.
  */
 final class PostponedRemovals {
 
@@ -28,7 +29,10 @@ final class PostponedRemovals {
 
     private final LinkedHashMap<Key, Removal> byKey = new LinkedHashMap<>();
 
-    /** The removals that were taken out last. {@link #replies} has the replies to those that have ended. */
+    /**
+     * The removals that were last taken out of {@link #byKey} to be carried out. {@link #replies} has the replies to
+     * those that have ended.
+     */
     private List<Command> taken = List.of();
 
     private final List<Reply> replies = new ArrayList<>();
@@ -54,7 +58,7 @@ final class PostponedRemovals {
         return byKey.get(key) == removal;
     }
 
-    /** Takes out the removals that these commands must see, which are then {@link #due}. */
+    /** Takes out the removals that must be carried out before these commands. Those removals are then {@link #due}. */
     List<Command> takeBefore(List<Command> commands) {
         taken = byKey.isEmpty() ? List.of() : new ArrayList<>();
         for (Command command : commands) {
@@ -87,8 +91,8 @@ final class PostponedRemovals {
     }
 
     /**
-     * Takes the results of the first commands that are due, and returns whether none is left. The script has acted on
-     * the plans, so it is acknowledged only if each removal has found all its elements.
+     * Takes the results of the first commands that are due, and returns whether none is left. The script has relied on
+     * the planned replies, so it succeeds only if each removal has found all its elements.
      *
      * @throws CommandException if a removal has failed, or has missed an element
      */
@@ -110,7 +114,10 @@ final class PostponedRemovals {
         return true;
     }
 
-    /** What the first of these commands would have done if no removal were postponed. */
+    /**
+     * Adjusts the results of commands to what they would be if the postponed removals had been carried out. There may
+     * be fewer results than commands.
+     */
     List<Executed> corrected(List<Command> commands, List<Executed> results) {
         if (byKey.isEmpty()) {
             return results;

@@ -8,11 +8,14 @@ import io.dotkv.replication.api.StagedWrites;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the shell of a {@link ProgramRun} has to do. All commands are sent under the run's holder. */
+/**
+ * What a {@link ProgramRun} asks its caller to do. All requests are sent with the holder number of the run's latches.
+ */
 public sealed interface ProgramEffect {
 
     /**
-     * Runs the first of some commands or requests on latches, and tells {@link ProgramRun#executed}.
+     * Runs commands or latch requests in order, and passes the results to {@link ProgramRun#executed}. It may stop
+     * after any of them.
      *
      * @param instantMillis 0 for requests on latches
      * @param staged takes the changes of the commands; null if each command waits until its change is durable
@@ -22,20 +25,23 @@ public sealed interface ProgramEffect {
             long instantMillis,
             @Nullable StagedWrites staged) implements ProgramEffect {}
 
-    /** Makes staged changes durable, and tells {@link ProgramRun#committed} or {@link ProgramRun#failed}. */
+    /** Makes staged changes durable, and then calls {@link ProgramRun#committed} or {@link ProgramRun#failed}. */
     record Commit(StagedWrites staged, long instantMillis) implements ProgramEffect {}
 
     /**
-     * Gives out announcements in order, and tells {@link ProgramRun#announced}.
+     * Passes announcements to their receivers in order, and then calls {@link ProgramRun#announced}.
      *
      * @param copies the least number of replicas that have confirmed one of the changes
      */
     record Announce(List<Announcement> announcements, int copies) implements ProgramEffect {}
 
-    /** Asks for the common latch, and tells {@link ProgramRun#commonLatchAcquired} whatever the reply is. */
+    /** Asks for the common latch, and then calls {@link ProgramRun#commonLatchAcquired} whatever the reply is. */
     record AcquireCommonLatch(LatchRequest acquire) implements ProgramEffect {}
 
-    /** Sends all these requests on latches beside the present step, and tells {@link ProgramRun#maintained}. */
+    /**
+     * Sends all these latch requests while the present step goes on, and passes the replies to
+     * {@link ProgramRun#maintained}.
+     */
     record Maintain(List<LatchRequest> requests) implements ProgramEffect {}
 
     /** Sends all these releases. Nobody waits for their replies. */

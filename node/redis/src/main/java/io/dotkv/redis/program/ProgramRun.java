@@ -17,14 +17,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * One run of a program in an available database, under its {@link HeldLatches}. The commands of a script only stage
  * their changes. The run waits for disks and other replicas once, at its end, and keeps its latches until then. The
- * {@linkplain PostponedRemovals removals} of a script come after that, with a wait of their own.
+ * {@linkplain PostponedRemovals removals} of a script are carried out after that commit, and need a second commit.
  *
- * <p>An {@linkplain CommitMode#ATOMIC atomic} run postpones nothing. Its first fault fails all further steps, and it
- * ends without a commit, which undoes its changes. So until it commits, it can give way as if it had not written.
+ * <p>An {@linkplain CommitMode#ATOMIC atomic} run postpones nothing. After a fault, all its further steps fail and it
+ * ends without a commit, so its changes are undone. Until it commits, it can therefore give way in a deadlock (release
+ * its latches and run again) as if it had not written.
  *
  * <p>The run takes one {@link ProgramStep} at a time, and turns it into an agenda of tasks. It does the tasks in order
- * until a task has an effect, and goes on when the shell tells the result. The step ends when its agenda is empty, or
- * at the first error. After each event the shell sets its alarm to {@link #alarmNanos}.
+ * until a task has an effect, and goes on when its caller reports the result. The step ends when its agenda is empty,
+ * or at the first error. After each event the caller sets a timer for {@link #alarmNanos}.
  *
  * <p>One thread at a time.
  */
@@ -33,7 +34,7 @@ public final class ProgramRun {
     /** The time of an alarm that is not set. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** The error of a step after the last. */
+    /** The error for a step that is asked for after the run has ended. */
     public static final String ENDED = "ERR the script or transaction has ended";
 
     /** A program that lists keys gets the time limit of a script. Outside a program, a listing may take much longer. */
@@ -44,7 +45,7 @@ public final class ProgramRun {
         ADD_GROUPS,
         /** Commits if too many changes or announcements wait in memory. */
         MAKE_ROOM,
-        /** Makes those postponed removals due that the commands of the step must see. */
+        /** Picks the postponed removals that must be carried out before the commands of the step. */
         TAKE_SEEN_REMOVALS,
         ADD_KEYS,
         /** Acquires the latches that the step needs before it sends its commands. */
@@ -157,7 +158,10 @@ public final class ProgramRun {
         return terms.mode() == CommitMode.ATOMIC;
     }
 
-    /** Stages these removals next. Changes that a fault could lose while the removals stay are committed first. */
+    /**
+     * Stages these removals next. If the removals could survive a fault that loses earlier changes, those changes are
+     * committed first.
+     */
     private void removeNext(List<Command> due) {
         if (!due.isEmpty()) {
             doNext(Task.REMOVE);
@@ -182,7 +186,7 @@ public final class ProgramRun {
         return endStep(new ProgramEffect.Answer(results));
     }
 
-    /** Null if the task is done at once. */
+    /** Begins a task, and returns the effect that it waits for. Null if the task is done at once. */
     private @Nullable ProgramEffect begin(Task next, long nowNanos) {
         return switch (next) {
             case ACQUIRE_COMMON_LATCH -> acquireCommonLatch(nowNanos);
@@ -276,7 +280,10 @@ public final class ProgramRun {
                 && facts.mayPlanRemoval(command.key());
     }
 
-    /** All commands of a program share one instant, if possible by the replica's clock, which single commands use. */
+    /**
+     * Sends commands. All commands of a program run at one wall time. If possible, that time comes from the replica's
+     * clock, because commands outside of programs use that clock too.
+     */
     private ProgramEffect stage(List<Command> commands, boolean writes) {
         if (writes && !isAtomic()) {
             latches.written();
@@ -293,7 +300,10 @@ public final class ProgramRun {
         return send;
     }
 
-    /** The first commands of a {@link ProgramEffect.Send} have ended. The step fails if they were not isolated. */
+    /**
+     * Takes the results of a {@link ProgramEffect.Send}, which may have stopped early. The step fails if the latches
+     * were released meanwhile.
+     */
     public List<ProgramEffect> executed(List<Executed> some, long nowNanos) {
         latches.endWait();
         try {
@@ -326,7 +336,10 @@ public final class ProgramRun {
         }
     }
 
-    /** A write with an unknown outcome is undone with the others. The error keeps the reason at its end. */
+    /**
+     * The error of an atomic run that has met a fault. A write with an unknown outcome is undone with the others, so
+     * the error says "not applied". It keeps the reason in parentheses at its end.
+     */
     private static Reply.Failed undone(Reply.Failed fault) {
         return fault.cause() == Reply.Cause.UNKNOWN
                 ? Reply.Failed.notApplied("A replica has not answered a write, so the writes were undone. "
@@ -334,7 +347,10 @@ public final class ProgramRun {
                 : fault;
     }
 
-    /** A removal that is too large for a plan runs as any other command. */
+    /**
+     * Takes the reply that says what a command would remove, and postpones that removal. If the removal is too large to
+     * be postponed, the command runs at once.
+     */
     private void planned(ProgramStep.Run run, List<Executed> plan) {
         Command command = run.commands().getFirst();
         Reply reply = plan.getFirst().reply();
@@ -414,7 +430,7 @@ public final class ProgramRun {
     }
 
     /**
-     * The program lists the keys of a database, which limits its time.
+     * Notes that the program lists the keys of a database, and limits how long it may hold its latches.
      *
      * @throws CommandException if its latches have been released
      */
@@ -431,13 +447,14 @@ public final class ProgramRun {
     }
 
     /**
-     * The node has ended a script part way. If the run can be undone, its further steps fail, so it is not committed.
+     * Notes that the node has stopped a script before its end. If the run can be undone, its further steps fail, so it
+     * is not committed.
      */
     public void cutShort(String error) {
         fatalError = fatalError == null && isUndoable() ? new Reply.Failed(error) : fatalError;
     }
 
-    /** Whether a fault takes back all that the commands have done so far. */
+    /** Whether a fault would undo all that the commands have done so far. */
     public boolean isUndoable() {
         return isAtomic() && !hasCommitted;
     }

@@ -10,17 +10,17 @@ import org.jspecify.annotations.Nullable;
 /** What a program asks of its {@link ProgramRun}. */
 public sealed interface ProgramStep {
 
-    /** The first step. It latches the groups of the keys that the program names. The map has one key of each. */
+    /** The first step. It latches the groups of the keys that the program names. The map has one key of each group. */
     record Begin(SortedMap<Bytes, Bytes> keyByGroup) implements ProgramStep {}
 
     /**
-     * Runs the first of some commands, at least one.
+     * Runs commands in order. The step may stop early, but runs at least the first command.
      *
      * @param origin the client's command of which they are steps; null for none
      */
     record Run(List<Command> commands, @Nullable String origin) implements ProgramStep {}
 
-    /** Makes all changes so far durable, and gives out their announcements. */
+    /** Makes all changes so far durable, and then passes their announcements to listeners and subscribers. */
     record CommitSoFar() implements ProgramStep {}
 
     /** Makes sure that no later change survives a fault without the changes so far. */
@@ -29,7 +29,7 @@ public sealed interface ProgramStep {
     /**
      * The last step. It commits, and releases the latches even if it fails.
      *
-     * @param reply of the program. A {@linkplain Reply#isFault fault} undoes an atomic program
+     * @param reply the program's reply. A {@linkplain Reply#isFault fault} undoes an atomic program
      */
     record Finish(Reply reply) implements ProgramStep {}
 }

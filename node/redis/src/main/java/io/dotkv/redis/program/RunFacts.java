@@ -2,7 +2,7 @@ package io.dotkv.redis.program;
 
 import io.dotkv.kernel.Key;
 
-/** What a {@link ProgramRun} asks about its user and its node. No answer has an effect, or waits. */
+/** What a {@link ProgramRun} asks about its user and its node. No method has a side effect or waits. */
 public interface RunFacts {
 
     boolean mayWrite(Key key);

@@ -7,6 +7,7 @@ import io.dotkv.replication.api.CommitMode;
  *
  * @param takesCommonLatch whether the program waits for the {@link CommonLatch} before its first latch
  * @param expectsDeadlock whether the program looks for a deadlock at once while it waits for its groups of keys
- * @param instantMillis the wall time of the transaction of which the program is a step; 0 if it stands alone
+ * @param instantMillis the wall time of the transaction of which the program is a step; 0 if it is not part of a
+ *     transaction
  */
 public record RunTerms(CommitMode mode, boolean takesCommonLatch, boolean expectsDeadlock, long instantMillis) {}

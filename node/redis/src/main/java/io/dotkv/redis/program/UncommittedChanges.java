@@ -45,7 +45,7 @@ final class UncommittedChanges {
         return heldBytes < (staged.isAtomic() ? StagedWrites.MAX_ATOMIC_BYTES : MAX_HELD_BYTES);
     }
 
-    /** Whether a change of one of these keys could survive a fault without the staged change of another key. */
+    /** Whether a change by one of these commands could survive a fault that loses the staged change of another key. */
     boolean canBeOvertakenBy(List<Command> commands) {
         if (!staged.isOrdered()) {
             for (Command command : commands) {
@@ -66,7 +66,7 @@ final class UncommittedChanges {
     void executed(Command command, Executed executed, @Nullable String origin) {
         if (executed.effect() != Executed.Effect.NONE) {
             written.add(command.key());
-            // A change that was not staged has its copies already.
+            // A change that was not staged already knows how many replicas have confirmed it.
             copies = executed.copies() == 0 ? copies : Math.min(copies, executed.copies());
             holdBack(command, executed, origin);
         }
@@ -84,7 +84,10 @@ final class UncommittedChanges {
                 command.sizeBytes() + Reply.weightBytes(executed.reply()));
     }
 
-    /** Takes out the staged changes, and keeps their announcements. Null if there are no changes. */
+    /**
+     * Takes out the staged changes, and returns the effect that commits them. Their announcements stay here. Null if
+     * there are no changes.
+     */
     @Nullable
     ProgramEffect commit(long instantMillis) {
         written.clear();
@@ -101,9 +104,9 @@ final class UncommittedChanges {
     }
 
     /**
-     * Takes out the announcements, after the commit. Null if there are none.
+     * Takes out the announcements after the commit, and returns the effect that sends them. Null if there are none.
      *
-     * @param givenUp the removals that were not carried out, of which nobody hears
+     * @param givenUp the removals that were not carried out; their announcements are dropped
      */
     @Nullable
     ProgramEffect announce(PostponedRemovals givenUp) {

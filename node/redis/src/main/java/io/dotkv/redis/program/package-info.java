@@ -1,11 +1,12 @@
 /**
- * The run of a program in an available database, as a core without threads, calls or clocks. The program asks for one
- * {@link io.dotkv.redis.program.ProgramStep} after the other, and {@link io.dotkv.redis.program.ProgramRun} answers
- * each event with {@link io.dotkv.redis.program.ProgramEffect effects}. Its shell is {@code LatchedRun}.
+ * The run of a program in an available database, as a state machine without threads, calls or clocks. The program asks
+ * for one {@link io.dotkv.redis.program.ProgramStep} after the other, and {@link io.dotkv.redis.program.ProgramRun}
+ * answers each event with {@link io.dotkv.redis.program.ProgramEffect effects}. {@code LatchedRun} carries those
+ * effects out.
  *
  * <p>A run may first wait for its {@link CommonLatch}. It then acquires its {@link HeldLatches}, which look for
  * deadlocks with a {@link DeadlockProbe}. The commands of a script leave {@link UncommittedChanges} and
- * {@link PostponedRemovals}, which the run commits at its end. Only then does anybody get its
+ * {@link PostponedRemovals}, which the run commits at its end. Only then do listeners and subscribers get the run's
  * {@link io.dotkv.redis.program.Announcement announcements}.
  *
  * <p>All times of this package are in nanoseconds since the run began.

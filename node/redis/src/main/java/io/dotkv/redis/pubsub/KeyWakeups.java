@@ -18,28 +18,32 @@ public record KeyWakeups(Bus bus, Scheduler scheduler) implements WakeUps {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
     private static final long LAST_PAUSE_NANOS = 8 * FIRST_PAUSE_NANOS;
 
-    /** The tasks are never called if the bus has no room. */
+    /** If the bus has no room for another subscription, {@code woken} and {@code moved} are never called. */
     @Override
     public Watch watch(int database, Key key, Runnable woken, Runnable moved) {
         Bus.Listening listening = bus.subscribe(topicOf(database, key), new KeyListener(scheduler, woken, moved));
         return listening != null ? new OnBus(listening) : Watch.NONE;
     }
 
-    /** Ends when the other nodes of the region know of the watches so far. A later addition there causes a wake-up. */
+    /**
+     * The stage completes when the other nodes of the region know of all watches so far. Elements that are added at
+     * those nodes afterwards cause a wake-up.
+     */
     @Override
     public CompletionStage<Void> settled() {
         return bus.settled();
     }
 
-    /** Costs a lookup for each node that has ever listened. */
+    /** This is cheap: it costs one lookup for each node that has ever listened. */
     @Override
     public void wake(int database, Key key) {
         bus.signal(topicOf(database, key));
     }
 
     /**
-     * A wake-up from another region can overtake its elements, so it is repeated after growing pauses. The first pause
-     * also lets the news arrive that a client in that region has popped them.
+     * Listens to the wake-ups for one key. A wake-up from another region can arrive before the new elements, so it is
+     * repeated after growing pauses. If a client in that region has popped the elements, the first pause also gives
+     * that pop time to arrive.
      */
     private static final class KeyListener implements BusListener {
 
@@ -107,7 +111,10 @@ public record KeyWakeups(Bus bus, Scheduler scheduler) implements WakeUps {
         }
     }
 
-    /** On the wire, database 1 has a space of its own, whichever database is strict. */
+    /**
+     * The topic of a key's wake-ups. Between nodes, database 1 always uses {@code STRICT_KEY}, whichever database is
+     * strict.
+     */
     private static Topic topicOf(int database, Key key) {
         return database == 1
                 ? new Topic(Space.STRICT_KEY, key.bytes())

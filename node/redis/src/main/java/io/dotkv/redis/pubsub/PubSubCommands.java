@@ -29,7 +29,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that subscribe, publish, and tell who listens. Each passes the client API before it acts. */
+/**
+ * The commands that subscribe, publish, and tell who listens. The client API checks each command's roles and quota
+ * before the command acts.
+ */
 public final class PubSubCommands {
 
     private static final Flag[] SUBSCRIBING = {Flag.WHILE_SUBSCRIBED, Flag.NO_MULTI, Flag.NO_SCRIPT};
@@ -128,7 +131,8 @@ public final class PubSubCommands {
     }
 
     /**
-     * @param program whose earlier changes must be durable before anybody gets the message; null outside of programs
+     * @param program the running program, whose earlier changes must be durable before anybody gets the message; null
+     *     outside of programs
      */
     private CompletionStage<Reply> publish(
             Session session, Flavor flavor, Request request, @Nullable Keyspace program) {

@@ -19,8 +19,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subscriptions of one connection. A change is confirmed when the other nodes know of it. So the client gets all
- * that {@code PUBLISH} has counted for it, after the confirmation of the subscription and before that of its end.
+ * The subscriptions of one connection. A change is confirmed when the other nodes know of it. So the client gets every
+ * message for which {@code PUBLISH} has counted it as a receiver, and gets it between the confirmations of
+ * {@code SUBSCRIBE} and {@code UNSUBSCRIBE}.
  *
  * <p>On the session's scheduler.
  */

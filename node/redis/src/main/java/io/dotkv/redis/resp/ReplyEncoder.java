@@ -10,7 +10,7 @@ import java.util.List;
 /** Writes replies in RESP2 or RESP3. One thread at a time. */
 public final class ReplyEncoder {
 
-    /** A type, the longest number and CRLF. */
+    /** The size of a header: the type byte, the longest number and CRLF. */
     private static final int HEAD_BYTES = 24;
 
     private static final short CRLF = '\r' << 8 | '\n';
@@ -23,7 +23,7 @@ public final class ReplyEncoder {
         /** The most room that is asked for at once. */
         int PIECE_BYTES = 16 << 10;
 
-        /** The buffer for the next bytes, with room for so many. */
+        /** The buffer to write to next, with room for at least this number of bytes. */
         ByteBuf room(int bytes);
     }
 
@@ -68,7 +68,7 @@ public final class ReplyEncoder {
         body(bytes);
     }
 
-    /** The text can quote a client, and must not end its line. */
+    /** Writes a reply of one line. The text can quote a client's input, so its line breaks are replaced by spaces. */
     private void line(char type, String text) {
         sink.room(1).writeByte(type);
         body(text.replace('\r', ' ').replace('\n', ' ').getBytes(StandardCharsets.UTF_8));

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lua scripts that run at the home. Only the cache of the client's node decides on {@code NOSCRIPT}. The home keeps the
- * texts that other nodes send in a cache of their own, which its clients neither see nor flush. Any thread.
+ * texts that other nodes send in a separate cache, which the home's own clients neither see nor flush. Any thread.
  */
 final class ForwardedLua implements ForwardedScripts {
 
@@ -29,7 +29,7 @@ final class ForwardedLua implements ForwardedScripts {
     private final ScriptCache ofOtherNodes = new ScriptCache();
     private final ScriptRunner runner;
 
-    /** The scripts of one forwarded program, by their SHA-1. They are found before the program begins. */
+    /** The scripts of one forwarded program, by their SHA-1. They are looked up before the program begins. */
     static final class Brought {
         final Map<String, LuaScript> named = new HashMap<>();
         final Set<String> compiled = ConcurrentHashMap.newKeySet();

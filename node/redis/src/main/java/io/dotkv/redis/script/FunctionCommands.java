@@ -52,7 +52,7 @@ final class FunctionCommands {
         table.add(CommandSpec.program("fcall", -3, keys, this::call, Flag.SCRIPT, Flag.NO_SCRIPT));
         table.add(CommandSpec.program("fcall_ro", -3, keys, this::call, Flag.SCRIPT, Flag.NO_SCRIPT, Flag.READONLY));
         Handler function = new Handler.TwoWays(this::function, (session, request, _) -> {
-            // A transaction can be dropped or run again, which a change of the catalog cannot.
+            // A transaction can be dropped or run again, but a change of the libraries cannot be taken back.
             CommandException.unless(
                     !CHANGES.contains(Argument.option(request.words().get(1))),
                     "ERR libraries cannot be changed inside a transaction");

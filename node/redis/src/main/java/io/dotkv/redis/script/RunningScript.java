@@ -10,7 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A run as {@code KILL} and {@code FUNCTION STATS} see it. It either writes or is killed, never both. Any thread. */
+/**
+ * A running script or function, as {@code KILL} and {@code FUNCTION STATS} see it. It either writes or is killed, never
+ * both. Any thread.
+ */
 final class RunningScript {
 
     private final String user;
@@ -73,7 +76,7 @@ final class RunningScript {
         return killedBy;
     }
 
-    /** Notes whether a call of the script has met a fault, and returns the call's reply. */
+    /** Notes whether a command that the script has called has met a fault, and returns that command's reply. */
     Reply noteReply(Reply reply) {
         if (reply.isFault()) {
             hasMetFault = true;
@@ -82,20 +85,20 @@ final class RunningScript {
     }
 
     /**
-     * The reply of the script, with the cause that an error has lost in Lua. Unless a call has met a fault, the script
-     * has made the error up, whatever its code is.
+     * Restores the cause of a script's error reply, since Lua keeps only the text. If none of the script's commands has
+     * met a fault, the script has made the error up, and it gets no cause whatever its code is.
      */
     Reply withCause(Reply reply) {
         return hasMetFault && reply instanceof Reply.Failed error ? Reply.Failed.decode(error.text()) : reply;
     }
 
-    /** False if the run has been killed. */
+    /** Notes that the script writes, so that it can no longer be killed. False if it has been killed already. */
     synchronized boolean beginWrite() {
         hasWritten = killedBy == null;
         return hasWritten;
     }
 
-    /** False if the run has written. */
+    /** Marks the script as killed. False if that is impossible because it has written. */
     synchronized boolean kill() {
         if (!hasWritten) {
             killedBy = isFunction() ? "FUNCTION KILL" : "SCRIPT KILL";

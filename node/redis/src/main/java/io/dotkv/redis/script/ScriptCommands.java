@@ -47,7 +47,7 @@ public final class ScriptCommands {
     /**
      * Adds these commands and those of functions.
      *
-     * @param isOn false if all that would compile or run a script is refused
+     * @param isOn false to refuse every command that would compile or run a script
      */
     public static ScriptCommands addTo(CommandTable table, ScriptLimits limits, RunningScripts running, boolean isOn) {
         ScriptRunner runner = new ScriptRunner(limits, running, isOn);
@@ -64,7 +64,7 @@ public final class ScriptCommands {
         return scripts;
     }
 
-    /** What the scripts hold at present. */
+    /** The memory that the interpreters hold at present, and the number of cached scripts. */
     public ScriptMemory memory() {
         return new ScriptMemory(runner.heldBytes(), cache.size());
     }

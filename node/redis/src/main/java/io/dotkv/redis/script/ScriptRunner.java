@@ -56,7 +56,7 @@ final class ScriptRunner {
         return isOn;
     }
 
-    /** Lists a run that is at the home, and gives the action that takes it off the list. */
+    /** Adds a script that was forwarded to the home to the running scripts, and returns the action that removes it. */
     Runnable list(RunningScript run) {
         running.add(run);
         return () -> running.remove(run);
@@ -66,7 +66,10 @@ final class ScriptRunner {
         CommandException.unless(isOn, "ERR scripts are switched off on this node by --redis-no-scripts");
     }
 
-    /** A script may name no key, so it passes the roles, quotas and the audit log by itself, before all else. */
+    /**
+     * Checks the user's roles and quota, and audits the request, before a script runs. The checks of its commands are
+     * not enough, because a script may use no key at all.
+     */
     CompletionStage<Void> admit(Session session) {
         requireOn();
         return require(session, roleOf(session));
@@ -86,7 +89,9 @@ final class ScriptRunner {
         return session.context().caller().name();
     }
 
-    /** Replies OK for a script, and the declarations for a library. */
+    /**
+     * Compiles a script or library. The reply is OK for a script, and the declarations of its functions for a library.
+     */
     CompletionStage<Reply> compile(Session session, LuaScript script) {
         requireOn();
         return interpreters.run(userOf(session), script, null, session.scheduler());
@@ -115,7 +120,7 @@ final class ScriptRunner {
         return result.whenComplete((_, _) -> running.remove(run)).thenApply(run::withCause);
     }
 
-    /** The oldest run of the session's user. An administrator sees those of all users. */
+    /** The oldest running script or function of the session's user. An administrator sees those of all users. */
     Optional<RunningScript> oldest(Session session, boolean isFunction) {
         boolean seesAll = session.context().caller().has(Access.Role.ADMIN.anywhere());
         return running.stream()

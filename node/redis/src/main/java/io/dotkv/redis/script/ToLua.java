@@ -41,11 +41,13 @@ record ToLua(LuaStack stack, boolean isResp3) {
         }
     }
 
-    /** An entry of one item has the value true. */
+    /**
+     * Pushes a table for a map or a set. The members of a set, which have one item for each entry, get the value true.
+     */
     private void pushFields(List<Reply> items, int itemsPerEntry) {
         stack.pushTable(0);
         for (List<Reply> entry : Lists.partition(items, itemsPerEntry)) {
-            // Lua refuses nil as a key, and RESP2 has none.
+            // Lua refuses nil as a key, so keys follow the rules of RESP2, which turn nil into false.
             new ToLua(stack, false).push(entry.getFirst());
             if (itemsPerEntry == 1) {
                 stack.pushTrue();

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * A command that clients can send.
  *
  * @param name in lower case
- * @param arity the number of words with the name; negative for at least so many
- * @param subcommandsWhileBusy in lower case, those that are served as if they had {@link Flag#WHILE_BUSY}
+ * @param arity the number of words, including the name; -n means at least n
+ * @param subcommandsWhileBusy in lower case, the subcommands that are served as if they had {@link Flag#WHILE_BUSY}
  */
 public record CommandSpec(
         String name, int arity, Set<Flag> flags, KeyPositions keys, Handler handler, Set<String> subcommandsWhileBusy) {
@@ -45,7 +45,7 @@ public record CommandSpec(
         EFFECT,
         /** Runs the script that its first argument is or names. */
         SCRIPT,
-        /** Treats each key by itself, so it takes keys of any groups, and is atomic only over one. */
+        /** Treats each key by itself, so its keys may have different tags. It is atomic only if they share one tag. */
         SEPARABLE
     }
 
@@ -76,7 +76,7 @@ public record CommandSpec(
         return flags.contains(flag);
     }
 
-    /** The same command, of which these subcommands never get {@code BUSY}. */
+    /** A copy of this command in which these subcommands never get {@code BUSY}. */
     public CommandSpec servingWhileBusy(String... subcommands) {
         return new CommandSpec(name, arity, flags, keys, handler, Set.of(subcommands));
     }
@@ -90,12 +90,12 @@ public record CommandSpec(
                         && subcommandsWhileBusy.contains(Argument.option(words.get(1))));
     }
 
-    /** Whether it takes so many words, with the name. */
+    /** Whether the command accepts this number of words, including its name. */
     public boolean takes(int words) {
         return arity < 0 ? words >= -arity : words == arity;
     }
 
-    /** The request as one command on a valid key; null if it is none. */
+    /** The request as one verb on one valid key; null if it cannot run that way. */
     public @Nullable Command onOneKey(Request request) {
         List<Bytes> words = request.words();
         Verb verb = handler instanceof Handler.OnKey(Verb own)

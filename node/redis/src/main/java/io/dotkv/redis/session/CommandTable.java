@@ -36,23 +36,23 @@ public final class CommandTable {
         slots[slotOf(Bytes.utf8(command.name()).array())] = command;
     }
 
-    /** Adds a command whose events are not those of its steps. */
+    /** Adds a command whose keyspace notifications differ from those of the verbs that it runs as steps. */
     public void add(CommandSpec command, StepEvents ofSteps) {
         add(command);
         events.put(command.name(), ofSteps);
     }
 
-    /** The events of the command with a name in lower case. */
+    /** The keyspace notifications of a command, by its name in lower case. */
     public StepEvents eventsOf(String name) {
         return events.getOrDefault(name, StepEvents.OF_VERBS);
     }
 
-    /** The command with a name in any case, if there is one. */
+    /** Finds a command by its name, in upper or lower case. Null if there is none. */
     public @Nullable CommandSpec find(Bytes name) {
         return name.length() > MAX_NAME_BYTES ? null : slots[slotOf(name.array())];
     }
 
-    /** In the order of their names. */
+    /** All commands, in the order of their names. */
     public List<CommandSpec> all() {
         return List.copyOf(byName.values());
     }

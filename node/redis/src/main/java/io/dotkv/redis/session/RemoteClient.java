@@ -8,9 +8,9 @@ public interface RemoteClient extends MessageRelay {
     /** The name of the client's node. */
     String node();
 
-    /** Whether that node logs a command of so many microseconds as slow. */
+    /** Whether the client's node logs a command of this duration as slow. */
     boolean isSlow(long micros);
 
-    /** Tells that node of a command of the program. */
+    /** Tells the client's node that a command of the program has ended. */
     void ended(EndedCall call);
 }

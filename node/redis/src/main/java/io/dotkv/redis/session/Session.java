@@ -78,7 +78,7 @@ public final class Session {
         }
     }
 
-    /** Begins what can begin, and flushes the connection. */
+    /** Begins the waiting requests that can run now, and flushes the connection. */
     public void dispatch() {
         dispatcher.dispatch();
     }
@@ -110,7 +110,9 @@ public final class Session {
         dispatcher.quit();
     }
 
-    /** The connection is gone. What has begun goes on to its end; nothing else begins. */
+    /**
+     * Ends the session because its connection is gone. Commands that have begun run to their end, and no others begin.
+     */
     public void close() {
         if (!isClosed) {
             isClosed = true;
@@ -154,7 +156,7 @@ public final class Session {
         protocol = 2;
     }
 
-    /** Runs at each {@link #reset}, and when the session closes. */
+    /** Adds an action that runs at each {@link #reset}, and when the session closes. */
     public void onReset(Runnable action) {
         resets.add(action);
     }
@@ -325,7 +327,10 @@ public final class Session {
         return blocked != null;
     }
 
-    /** Ends a blocking command with a reply, or for null as its time-out does. False if there is none. */
+    /**
+     * Ends a blocking command with a reply. With null, the command ends as at its time-out. False if no command is
+     * blocked.
+     */
     public boolean unblock(@Nullable Reply reply) {
         Consumer<@Nullable Reply> unblock = blocked;
         if (unblock != null) {
@@ -335,9 +340,9 @@ public final class Session {
     }
 
     /**
-     * Runs a request of a script. Any thread. A {@link WorkerThread} runs a command of an available database itself,
-     * and its stage is often complete, and else completes on any thread. Otherwise the stage completes on the
-     * scheduler. It never fails.
+     * Runs a command that a script has called. Any thread. The stage never fails. On a {@link WorkerThread}, a command
+     * of an available database begins in that thread, and the stage is complete on return or completes on any thread.
+     * In all other cases the stage completes on the scheduler.
      */
     public CompletionStage<Reply> call(Keyspace keyspace, Request request) {
         CommandSpec command = commands().find(request.words().getFirst());
@@ -360,7 +365,10 @@ public final class Session {
         });
     }
 
-    /** Runs a request as a step of a program. An effect of a tentative run replies 0. */
+    /**
+     * Runs a request as a step of a program. If the run is tentative, a command with the flag {@code EFFECT}, such as
+     * {@code PUBLISH}, is put off until the commit and replies 0.
+     */
     public CompletionStage<Reply> runInside(Keyspace keyspace, CommandSpec command, Request request) {
         return caller.guard(() -> startInside(keyspace, command, request));
     }

@@ -28,7 +28,10 @@ import java.util.stream.Stream;
  */
 public final class StreamCommands {
 
-    /** Ends a removal with which other clients keep pace. That many steps remove 800 million records. */
+    /**
+     * Ends a removal that would never finish because other clients keep adding. This many steps remove 800 million
+     * records.
+     */
     private static final int MAX_STEPS = 100_000;
 
     private static final List<Subcommand> XGROUP = List.of(
@@ -62,7 +65,10 @@ public final class StreamCommands {
         table.add(container("xinfo", XINFO, Flag.READONLY));
     }
 
-    /** The verb of a claim adds a second item to its reply, for the keyspace events. */
+    /**
+     * A command on pending entries. The verbs of {@code XCLAIM} and {@code XAUTOCLAIM} add a second item to their reply
+     * for keyspace notifications, which the client does not get.
+     */
     private static CommandSpec onPending(String name) {
         Verb verb = Verbs.named("." + name);
         Handler.OnKeys handler = (_, request, keyspace) -> {
@@ -135,7 +141,8 @@ public final class StreamCommands {
     }
 
     /**
-     * Repeats a verb that takes the total so far as its first argument, and replies with the total and a flag for more.
+     * Repeats a verb until it has finished. The verb takes the total so far as its first argument, and replies with the
+     * new total and whether more steps are needed.
      */
     private static CompletionStage<Reply> inSteps(Keyspace keyspace, Command command) {
         var progress = new Object() {

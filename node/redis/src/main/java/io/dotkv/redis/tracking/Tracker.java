@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The tracking of one connection, from {@code CLIENT TRACKING ON} to its end.
  *
- * <p>A key enters the table before it is read, and leaves it when its invalidation is sent. Invalidations wait while a
- * command runs: one that overtook the reply with the old value would leave that value in the client for ever.
+ * <p>A key enters the {@link TrackingTable} before it is read, and leaves it when its invalidation is sent.
+ * Invalidations wait while a command runs: one that overtook the reply with the old value would leave that value in the
+ * client for ever.
  *
  * <p>On the session's scheduler, unless a method says otherwise.
  */
@@ -33,7 +34,7 @@ public final class Tracker implements ReadListener {
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** So many bytes of invalidations may always wait for the end of a command. */
+    /** This many bytes of invalidations may wait for the end of a command, even if their memory budget is exceeded. */
     private static final long SMALL_BYTES = 16 << 10;
 
     private static final Reply UNSERVED =
@@ -61,14 +62,15 @@ public final class Tracker implements ReadListener {
      * A key of which the client may have an outdated copy.
      *
      * @param change null if the table has dropped the key for lack of room
-     * @param prefix by which the key was found; null if the client has read it
+     * @param prefix the {@code BCAST} prefix that matches the key; null if the key is tracked because the client has
+     *     read it
      */
     record Stale(
             Bytes name, @Nullable Notice change, @Nullable Bytes prefix) {
         static final Stale EVERYTHING = new Stale(Bytes.EMPTY, null, null);
     }
 
-    /** Marks a session whose tracking ends with its reset. */
+    /** Marks a session that already has the action which stops tracking at a reset. */
     private record EndsAtReset() {}
 
     private Tracker(Session session, TrackingTable table, TrackingMode mode, Recipient recipient) {
@@ -112,7 +114,10 @@ public final class Tracker implements ReadListener {
         return reply;
     }
 
-    /** A node that has just died counts as live for some seconds, which is when clients connect again. */
+    /**
+     * Waits until all live members send their changes to this node, and tries again until the deadline. A node that has
+     * just died counts as live for some seconds, and its clients connect to other nodes in just those seconds.
+     */
     private void awaitMembers(long deadlineNanos, CompletableFuture<Reply> reply) {
         isLost = false;
         var _ = table.isServed()
@@ -242,7 +247,10 @@ public final class Tracker implements ReadListener {
         }
     }
 
-    /** A blocked command may never end. Its keys stay in the table, since its reply is still to come. */
+    /**
+     * Checks again whether the waiting invalidations can be sent. A blocked command may never end, so they are sent
+     * without waiting for it. Their keys stay in the table, since the command's reply is still to come.
+     */
     private void lookAgain() {
         isLookDue = false;
         if (session.isBlocked()) {

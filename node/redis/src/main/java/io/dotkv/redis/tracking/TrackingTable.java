@@ -25,8 +25,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which connections of a node hear of which keys. As in Redis, a name stands for the keys of all databases. The table
- * listens on the bus while it has trackers. When it is full, it invalidates the keys that it has had longest.
+ * Records which connections of a node get invalidations for which keys. As in Redis, a name stands for the keys of that
+ * name in all databases. The table listens on the bus while it has trackers. When it is full, it invalidates the keys
+ * that it has had longest.
  *
  * <p>Any thread. Under its lock it only queues messages.
  */
@@ -55,7 +56,10 @@ public final class TrackingTable implements BusListener {
     /** @param items the pairs of a key and a connection that has read it */
     public record Size(int clients, int keys, int items, int prefixes) {}
 
-    /** @param bytes five eighths for keys, and an eighth each for prefixes, waiting messages and own writes */
+    /**
+     * @param bytes the memory of the table: five eighths for keys, and an eighth each for prefixes, waiting
+     *     invalidations, and the writes that are remembered for {@code NOLOOP}
+     */
     public TrackingTable(Bus bus, long bytes) {
         this.bus = bus;
         this.keyRoom = new ByteBudget(bytes / 8 * 5);
@@ -110,7 +114,9 @@ public final class TrackingTable implements BusListener {
         }
     }
 
-    /** Is called before the key is read, so that no change falls between the two. */
+    /**
+     * Tracks a key for a connection. It is called before the key is read, so that no change after the read is missed.
+     */
     synchronized void remember(Tracker tracker, Bytes name) {
         Interest interest = trackers.get(tracker);
         if (interest != null && interest.keys.add(name)) {
@@ -195,7 +201,7 @@ public final class TrackingTable implements BusListener {
                 byPrefix.keySet().size());
     }
 
-    /** 0 if only the memory limits the keys. */
+    /** The most keys that are tracked; 0 if only the memory limits them. */
     public synchronized long maxKeys() {
         return maxKeys;
     }

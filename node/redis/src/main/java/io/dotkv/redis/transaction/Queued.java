@@ -12,15 +12,15 @@ import java.util.stream.IntStream;
 /**
  * A request of a transaction.
  *
- * @param database the one that is selected when the request runs
- * @param target the one that a {@code SELECT}, {@code MOVE} or {@code COPY} names; otherwise {@link #NONE}
+ * @param database the database that is selected when the request runs
+ * @param target the database that a {@code SELECT}, {@code MOVE} or {@code COPY} names; otherwise {@link #NONE}
  */
 record Queued(CommandSpec command, Request request, int database, int target) {
     private static final int NONE = -1;
 
     /**
-     * A word that is not the number of a database names none. As in Valkey, the request then fails by itself when it
-     * runs.
+     * Notes which database a request names. If the word is not a valid number of a database, the request has no target.
+     * As in Valkey, only that request then fails, when it runs.
      */
     static Queued of(CommandSpec command, Request request, int database, Databases databases) {
         List<Bytes> words = request.words();
@@ -52,12 +52,12 @@ record Queued(CommandSpec command, Request request, int database, int target) {
         return target != NONE && target != database;
     }
 
-    /** Whether it is a valid {@code SELECT}. */
+    /** Whether the request is a valid {@code SELECT}. */
     boolean selects() {
         return target != NONE && !usesKeys();
     }
 
-    /** The database that is selected after it. */
+    /** The database that is selected after the request. */
     int selectedAfter() {
         return selects() ? target : database;
     }
@@ -67,7 +67,7 @@ record Queued(CommandSpec command, Request request, int database, int target) {
         return command.has(Flag.WRITE) || command.has(Flag.READONLY) || command.has(Flag.SCRIPT);
     }
 
-    /** The databases whose keys it uses. */
+    /** The databases whose keys the request uses. */
     IntStream databases() {
         if (!usesKeys()) {
             return IntStream.empty();

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 
 /**
  * One {@code EXEC}. A transaction is one program in the database of its keys. Without watched keys, a transaction over
- * several available databases runs as a pipeline instead. So does a transaction over several groups, unless it writes
- * and commands have a home. On the session's scheduler.
+ * several available databases runs as a pipeline instead. So does a transaction whose keys have different tags, unless
+ * it writes and commands have a home. On the session's scheduler.
  */
 final class TransactionRun {
     private static final String DISCARDED = "EXECABORT Transaction discarded because ";
@@ -64,7 +64,10 @@ final class TransactionRun {
         }
     }
 
-    /** A {@code SELECT} lasts only if the transaction replies the results of its requests. */
+    /**
+     * Runs the transaction. A {@code SELECT} in it stays in effect only if {@code EXEC} replies with the results of the
+     * requests.
+     */
     CompletionStage<Reply> start() {
         return session.caller().guard(this::run).thenApply(reply -> {
             session.select(
@@ -118,7 +121,7 @@ final class TransactionRun {
         return session.runInside(keyspace, each.command(), each.request());
     }
 
-    /** Runs commands on one key in the selected database, without latches. */
+    /** Runs commands that have one key each, in the selected database and without latches. */
     private CompletionStage<List<Reply>> runApart(List<Command> commands, long millis) {
         Scope unlatched = new Scope(List.of(commands.getFirst().key().bytes()), true, true).at(millis);
         return session.databases()
@@ -131,7 +134,10 @@ final class TransactionRun {
                         reply instanceof Reply.Items each ? each.items() : Collections.nCopies(commands.size(), reply));
     }
 
-    /** The request is only as isolated as it is by itself. */
+    /**
+     * Runs one request of a transaction that is not isolated. The request has the same isolation as outside of a
+     * transaction.
+     */
     private CompletionStage<Reply> runApart(Queued each, long millis) {
         Database own = each.usesKeys() ? session.databases().get(each.database()) : database;
         return session.caller()
@@ -143,7 +149,10 @@ final class TransactionRun {
                                 keyspace -> runInside(keyspace, each)));
     }
 
-    /** Consecutive commands on one key run together. Between steps, the loop serves others. */
+    /**
+     * Runs the requests in order. Consecutive commands that have one key each are sent together. Between steps, the
+     * event loop serves other clients.
+     */
     private CompletionStage<Reply> inOrder(
             Function<List<Command>, CompletionStage<List<Reply>>> runCommands,
             Function<Queued, CompletionStage<Reply>> runOther) {

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletionStage;
 
-/** The keys that a session watches, with the versions that they had then. */
+/** The keys that a session watches, with the versions that they had at {@code WATCH}. */
 final class WatchedKeys {
 
     private static final int MAX_KEYS = 1_024;
@@ -25,7 +25,10 @@ final class WatchedKeys {
     private final LinkedHashMap<Key, Reply> versions = new LinkedHashMap<>();
     private int database;
 
-    /** A watch has failed, or was for another database. A client that goes on must not commit unguarded. */
+    /**
+     * Whether a {@code WATCH} has failed, or was for another database. {@code EXEC} must then fail, since the keys are
+     * not guarded.
+     */
     private boolean isBroken;
 
     static WatchedKeys of(Session session) {

@@ -73,7 +73,10 @@ public final class PolicyRegister {
         return view().policy;
     }
 
-    /** Whether all members know the databases of a grant. An older member would apply the grant to database 0. */
+    /**
+     * Whether all members understand that a grant can name databases. An older member would apply the grant to database
+     * 0.
+     */
     public boolean areDatabasesKnown() {
         return isUpgraded;
     }
@@ -95,8 +98,8 @@ public final class PolicyRegister {
     }
 
     /**
-     * Applies a function to the newest policy. A refusal or an unchanged policy is confirmed by the register too, since
-     * this node may lag.
+     * Applies a function to the newest policy. Even if the function throws or changes nothing, the register must
+     * confirm the policy that the function saw, since this node's copy may be outdated.
      *
      * @return the agreed revision; fails with {@link DeniedException} or {@link NotAgreedException}
      */

@@ -25,7 +25,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
-/** Counts the reads and writes of clients, and how long they took. It also counts without metrics. Any thread. */
+/**
+ * Counts the reads and writes of clients, and how long they took. It counts even if metrics are switched off. Any
+ * thread.
+ */
 public final class RequestTally {
     private static final int[] BOUNDS = {
         100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000, 1_000_000, 2_000_000,
@@ -63,7 +66,10 @@ public final class RequestTally {
         };
     }
 
-    /** What a console asks by itself is left out, so that an idle cluster looks idle. */
+    /**
+     * Whether an operation is counted. Those that a console sends without a user's action are left out, so that an idle
+     * cluster looks idle.
+     */
     private static boolean counts(Operation<?> operation) {
         return switch (operation) {
             case Operation.Write _, Operation.Read _, RunCommands _, Operation.ReadContent _, Operation.Scan _ -> true;
@@ -87,7 +93,7 @@ public final class RequestTally {
     private void ended(Operation<?> operation, Result<?> result, long beginNanos) {
         int requests = 1;
         if (operation instanceof RunCommands run) {
-            // Commands without a result have not begun, and come again.
+            // Commands without a result have not begun. They are counted when they are sent again.
             List<?> results = result instanceof Result.Done<?>(List<?> parts) ? parts : List.of(result);
             requests = results.size();
             for (int index = 0; index < requests; index++) {

@@ -37,7 +37,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One request on its way to a command. It checks the fields that have the same name in all requests. One thread. */
+/**
+ * Turns one gRPC request on a collection into a command. It checks the fields that have the same name in all requests.
+ * One thread.
+ */
 final class CollectionRequest {
 
     static final int MAX_ELEMENTS = 1_000;
@@ -74,7 +77,7 @@ final class CollectionRequest {
                 io.dotkv.proto.replication.v1.Consistency.UNRECOGNIZED);
     }
 
-    /** The request id, given or made. */
+    /** The request id that the client has given, or else a generated one. */
     String id() {
         return id;
     }
@@ -121,7 +124,10 @@ final class CollectionRequest {
         }
     }
 
-    /** Whether a field is set, which it must be exactly if the kind needs it. */
+    /**
+     * Returns whether a field is set. The request is refused if the field is missing although the kind needs it, or is
+     * set although the kind does not.
+     */
     boolean has(String field, boolean isSet, boolean isNeeded, Kind kind) {
         refuse(isSet && !isNeeded, field, kind);
         if (isNeeded && !isSet) {
@@ -130,7 +136,7 @@ final class CollectionRequest {
         return isSet;
     }
 
-    /** @param sequence of an id that has only milliseconds */
+    /** @param sequence the sequence number to use if the text has only milliseconds */
     StreamId entryId(String field, String text, long sequence) {
         Optional<StreamId> parsed = StreamId.parse(text, sequence);
         if (parsed.isEmpty()) {
@@ -147,10 +153,13 @@ final class CollectionRequest {
         return score;
     }
 
-    /** The request as a command whose reply is no error when it is encoded. */
+    /**
+     * Makes the operation that runs the request as a command. An error reply becomes a failure, so {@code encode} never
+     * sees one.
+     */
     <T> Decoded<?, T> run(Verb verb, List<Bytes> arguments, Decoded.Encode<Reply, T> encode) {
         Command command = new Command(verb, key, arguments);
-        // An id that is made here is told to the client, which may repeat the write under it.
+        // A generated id is returned to the client, which may retry the write with that id.
         boolean writes = command.verb().writes();
         RunCommands run = new RunCommands(List.of(command), level, idOf(verb.name()), 0, writes, deadlineNanos)
                 .retry(field("retry") != null);
@@ -165,14 +174,17 @@ final class CollectionRequest {
                 id);
     }
 
-    /** A read that fails for a reason of its own. */
+    /** Makes the operation that refuses a read with this failure. */
     <T> Decoded<?, T> refused(Failure failure) {
         return Decoded.<T, T>read(
                 check.passed(new Operation.Invalid<>(failure, List.of(Access.Role.READ.onStored(key.bytes())))),
                 value -> value);
     }
 
-    /** An id that a client uses again for another key or verb names another command. */
+    /**
+     * Derives the command's id from the request id, the verb and the key. So a request id that is used again with
+     * another key or verb does not count as a retry.
+     */
     private CommandId idOf(String verb) {
         ByteBuffer digest = ByteBuffer.wrap(Hashing.sha256()
                 .hashBytes(

@@ -58,7 +58,10 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
         });
     }
 
-    /** Those of score, member and value that the kind has, which is the order of each verb. */
+    /**
+     * The arguments for one element: its score, member and value, as far as the kind has them. All verbs take them in
+     * this order.
+     */
     private List<Bytes> wordsOf(Element element, Kind kind, String path, CollectionRequest request) {
         List<Bytes> words = new ArrayList<>();
         request.refuse(element.hasEntry(), path + "entry", kind);

@@ -19,11 +19,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One write in the history. It is the only leaf of a row of its own, which is replicated, moved and expired like any
- * other. The row's key is its dot, and that dot directly precedes the write's: a replica that has all events of an
- * actor up to a write has its record too.
+ * One write in the history of changes. The record is the only leaf of a row of its own, which is replicated, moved and
+ * expired like any other row. The row's key contains the record's dot, which directly precedes the dot of the write. So
+ * a replica that has all events of an actor up to a write also has the record of that write.
  *
- * @param past the events that the writer had
+ * @param past the events that the writing replica had
  */
 public record HistoryRecord(KeyChange change, DotSet past) {
     private static final Bytes PREFIX = Key.RESERVED.concat(Bytes.utf8("h"));
@@ -77,7 +77,7 @@ public record HistoryRecord(KeyChange change, DotSet past) {
         return new Delta(key(partition, dot.actor(), dot.counter()), List.of(leaf), DotSet.of(dot), List.of(dot));
     }
 
-    /** A record is never joined, so it needs no renewals. */
+    /** The row in a record is never joined with another row, so it needs no renewals. */
     private static Row withoutRenewals(Row row) {
         return new Row(
                 row.leaves().stream()

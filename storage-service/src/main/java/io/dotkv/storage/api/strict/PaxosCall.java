@@ -21,14 +21,14 @@ public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step st
     public record Prepare() implements Step {}
 
     /**
-     * A read that first waits for a proposal above a version of the group, for about half of its time. The replica may
-     * also answer at once.
+     * A read that first waits for a proposal above a version of the group, for about half of the time until its
+     * deadline. The replica may also answer at once.
      */
     public record Await(long version) implements Step {}
 
     /**
-     * Applies a transaction and proposes the result. The replica takes a ballot of its own if it has none, unless it
-     * knows a ballot of another node that the caller does not know.
+     * Applies a transaction and proposes the result. If the replica has no ballot of its own, it takes one. It rejects
+     * the call instead if it knows a ballot of another node that the caller does not know.
      *
      * @param epoch the version of the agreed state that the caller has
      * @param partitionPlacement the version of the partition's placement in that state
@@ -45,19 +45,22 @@ public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step st
     /**
      * Stores a proposal durably, and confirms the ballot afterwards.
      *
-     * @param row empty for the proposer, which has it
+     * @param row the row with the proposal; empty in a call to the proposer, which already has that row
      * @param deletedVersion the version of the group if it has no keys, else 0
      */
     public record Accept(Row row, long deletedVersion) implements Step {}
 
-    /** Answers all events of the replica, also the staged ones. A former replica answers once it has no data. */
+    /**
+     * Asks for all events of the replica, including the staged ones. A former replica answers once it has deleted its
+     * data.
+     */
     public record Drain() implements Step {}
 
     /**
      * Removes the row of an empty group.
      *
-     * @param version of the group, which was chosen under the ballot
-     * @param drained contains every proposal of a lower ballot that any replica can ever get
+     * @param version the version of the group that was chosen under the call's ballot
+     * @param drained dots that cover every proposal of a lower ballot that any replica can ever get
      */
     public record Remove(long version, DotSet drained) implements Step {}
 

@@ -15,7 +15,7 @@ public sealed interface PaxosReply {
     }
 
     /**
-     * The answer to a prepare. The ballot was read after the row.
+     * The answer to a prepare. The replica has read its promised ballot after the row.
      *
      * @param clock covers all proposals that the replica has confirmed; empty for a read
      * @param deletedVersion the highest version of a group without keys that the replica has accepted
@@ -36,15 +36,15 @@ public sealed interface PaxosReply {
      * The state that a majority has to accept. It may not be durable at the proposer yet.
      *
      * @param ageMillis how long ago the proposal in the row was made
-     * @param stamps for a read, one for the key of each condition. A stamp differs after each change of the key, and
-     *     under another ballot
+     * @param stamps for a read, one number for the key of each condition. The number differs after each change of the
+     *     key, and under another ballot
      */
     record Proposed(PartitionBallot ballot, Row row, long ageMillis, List<Long> stamps) implements PaxosReply {}
 
     /** The accept or the removal is durable, and no higher ballot was promised before that. */
     record Accepted(PartitionBallot ballot) implements PaxosReply {}
 
-    /** The answer to a drain, by a process with this boot. */
+    /** The answer to a {@link PaxosCall.Drain}, with the boot of the process that has answered. */
     record Drained(PartitionBallot ballot, DotSet clock, int boot) implements PaxosReply {}
 
     /** The replica refuses the step under the caller's ballot. */

@@ -34,7 +34,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins the calls of commands that coordinators send, and the calls to the home. Requests on latches, and reads of
+ * Begins the calls in which coordinators send commands, and the calls to the home. Requests on latches, and reads of
  * small keys in memory, are answered on the caller's thread, unless they could overtake a write or a waiting task. All
  * other requests go to the shard. Any thread; never blocks.
  */
@@ -97,7 +97,10 @@ public final class CommandCalls {
         };
     }
 
-    /** The reads before a write go to the shard with it, so that they cost no call of their own. */
+    /**
+     * Whether any request of a call writes. The whole call then goes to the shard, so that the reads before the write
+     * need no call of their own.
+     */
     private static boolean writes(Requests.Execute request) {
         for (int at = 0; at < request.requests().size(); at++) {
             if (request.requests().get(at).writes()) {
@@ -107,7 +110,7 @@ public final class CommandCalls {
         return false;
     }
 
-    /** Runs the first requests on this thread, as far as they need no shard. */
+    /** Runs the requests of a call in order on this thread, and stops before the first one that needs a shard. */
     private List<Execution> runAtOnce(StorageState state, Requests.Execute request) {
         List<Execution> done = new ArrayList<>();
         long bytes = 0;
@@ -134,7 +137,10 @@ public final class CommandCalls {
         return done;
     }
 
-    /** A latch is not acquired here while tasks wait for one, because they could starve. */
+    /**
+     * Runs a request on a latch; null if it has to go to the shard. No latch is acquired here while tasks wait for
+     * latches, because those tasks could starve.
+     */
     private static @Nullable Reply latchAtOnce(StorageState.Found found, long holder, LatchRequest latch) {
         try {
             return found.state().actor() == null
@@ -152,9 +158,9 @@ public final class CommandCalls {
     }
 
     /**
-     * Reads a small key from memory without a lock; null if the command has to go to the shard. That is so if a write
-     * of its key waits there, because other replicas may have acknowledged that write. A holder announces its write to
-     * the shard before it releases the key, so the holders are asked first.
+     * Reads a small key from memory without a lock; null if the command has to go to the shard. The command must go
+     * there if a write of its key waits at the shard, because other replicas may have acknowledged that write. A holder
+     * announces its write to the shard before it releases the key, so this method checks the holders before the shard.
      */
     private @Nullable Reply readAtOnce(
             StorageState.Found found, Requests.Execute request, Command command, CommandId id) {

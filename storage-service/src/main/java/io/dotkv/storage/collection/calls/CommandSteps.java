@@ -29,7 +29,10 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the requests of one {@link CommandTask} at their replicas, one at a time. The thread that runs the task. */
+/**
+ * Runs the requests of one {@link CommandTask} at their replicas, one at a time. Only the thread that runs the task
+ * uses this class.
+ */
 final class CommandSteps {
     private final StorageState.Found first;
     private final Requests.Execute request;
@@ -74,8 +77,9 @@ final class CommandSteps {
     }
 
     /**
-     * When the commands take place. Expired values are kept for a grace period, and as long as their key is latched. A
-     * sender whose clock is wrong by more than that period must not end any value.
+     * The wall time at which the commands take place. The sender's instant counts only if it is near the own wall time,
+     * so that a sender with a wrong clock ends no value. It may be ahead by the grace period for which expired values
+     * are kept. It may be behind by that period plus the time for which the key has been latched.
      */
     static long instantOf(Requests.Execute request, long wallMillis, long latchedMillis) {
         long wanted = request.instantMillis();
@@ -90,8 +94,8 @@ final class CommandSteps {
     }
 
     /**
-     * Confirms a write only if this process has made it. For an earlier process the clock proves nothing, because it
-     * also covers the lost events of a retired actor.
+     * Confirms a write only if this process has made it. For a write of an earlier process the clock proves nothing,
+     * because the clock also covers the lost events of a retired actor.
      */
     private Execution confirm(Dot dot, Replica replica, Actor own) {
         if (!dot.actor().equals(own) || !replica.has(dot)) {
@@ -154,7 +158,7 @@ final class CommandSteps {
         Replica replica = found.replica();
         Shard shard = found.shard();
         CommandRunner runner = replica.commands();
-        // Only a client that chooses ids can use one twice, so other commands are spared the hashing.
+        // Only a client that chooses its ids can use one for two commands, so other commands need no hash.
         boolean mayBeRetry = request.mode().mayBeRetry();
         long digest = mayBeRetry ? ArgumentDigest.of(command) : ArgumentDigest.NONE;
         Execution earlier = mayBeRetry ? earlierAttempt(id, command, digest, replica) : null;

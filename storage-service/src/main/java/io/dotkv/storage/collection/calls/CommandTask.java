@@ -37,16 +37,17 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shard task for a call of commands. It runs the first requests of the call, up to one that cannot run. If they
- * belong to several shards, the task runs in a {@linkplain JointRounds joint round}, so they take effect together. If
- * the very first request has to wait for a holder of its key, the task is queued again when that may have gone.
+ * The shard task for a call that brings commands. It runs the requests of the call in order, and stops before the first
+ * one that cannot run. If the requests belong to several shards, the task runs in a
+ * {@linkplain JointRounds joint round}, so that they take effect together. If the very first request has to wait for a
+ * holder of its key, the task is queued again when the holder may have gone.
  *
- * <p>The task answers when all that the commands have seen and done is durable. A deferred request does not wait for
- * the changes of its own holder.
+ * <p>The task answers when all that the commands have seen and done is durable. If the call's durability is deferred,
+ * the task does not wait for the changes of its own holder.
  */
 final class CommandTask implements Task {
 
-    /** No further command is begun after so many bytes of replies and changes. */
+    /** No further command begins once the replies and changes have this many bytes. */
     static final long ANSWER_BYTES = 1 << 20;
 
     private final StorageState.Found first;
@@ -73,12 +74,15 @@ final class CommandTask implements Task {
         this.shards = shardsOfCommands();
     }
 
-    /** The replica of a key, if it has the vote that a call of commands needs. */
+    /** The replica of a key, if the replica votes. For a local call it is enough that it votes in its own region. */
     static StorageState.Lookup find(StorageState state, Requests.Execute request, Key key) {
         return state.find(key, request.placement(), Vote.needed(request.mode().has(Requests.Execute.Option.LOCAL)));
     }
 
-    /** A long command stays with its own shard, where it lets other tasks pass. */
+    /**
+     * The shards that the task needs. A call with a command of many arguments runs only at the shard of its first key,
+     * where it lets other tasks pass.
+     */
     private Collection<Shard> shardsOfCommands() {
         if (request.requests().size() == 1 || first.state().shardCount() == 1 || isLong()) {
             return List.of(first.shard());
@@ -99,7 +103,7 @@ final class CommandTask implements Task {
         shared.programs.rounds().submit(this, shards);
     }
 
-    /** A task that has waited is not refused for a stalled engine. */
+    /** Queues the task again after a wait. At a single shard, it is then not refused because the engine is stalled. */
     private void resume() {
         if (shards.size() == 1) {
             first.shard().submit(this);
@@ -119,7 +123,7 @@ final class CommandTask implements Task {
                 .toList();
     }
 
-    /** Earlier writes of the holder may be deferred, and must not become durable after these. */
+    /** Earlier writes of the same holder may be deferred, and must not become durable after the writes of this task. */
     @Override
     public boolean mayOvertake() {
         return request.holder() == 0 && !request.mode().isDeferred();
@@ -174,7 +178,7 @@ final class CommandTask implements Task {
                 break;
             }
             if (done.getLast().reply().hasCause(Reply.Cause.TOO_LONG)) {
-                // The Redis port runs that command in steps, and the next commands must not overtake it.
+                // The Redis port runs a long command in steps, and the next commands must not overtake it.
                 break;
             }
             bytes += done.getLast().weightBytes();
@@ -230,8 +234,9 @@ final class CommandTask implements Task {
     }
 
     /**
-     * A change that carries other leaves or a share is sent only when it is durable. Such leaves may hold additions
-     * whose write ids a crash would lose, so that their retries would count twice.
+     * Whether the change may be sent to other replicas before it is durable. It may not if it carries a share or leaves
+     * of earlier writes. Such leaves may hold additions whose write ids a crash would lose, so that their retries would
+     * count twice.
      */
     @Override
     public boolean tellsWhenStaged() {
@@ -264,7 +269,8 @@ final class CommandTask implements Task {
     }
 
     /**
-     * A fence counts only if it is read when the change is durable, so a deferred change gets it with its confirmation.
+     * Answers with the executions and their fences. A fence is valid only if it is read when the change is durable, so
+     * a deferred change gets its fence later, with its {@link ConfirmRequest}.
      */
     private void answerDone() {
         for (int index = 0; index < done.size() && !request.mode().isDeferred(); index++) {

@@ -20,10 +20,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stops the commands of a storage whose node is about to stop being the home. At first, only the programs that hold
  * latches and the pops that have claims go on. When these programs and pops have ended, the storage is drained, and
- * nothing goes on.
+ * runs no command at all.
  *
- * <p>A drain concerns the commands that were sent under its layout or an earlier one. It ends with its lease, unless
- * the storage has got a newer layout: then the senders of such commands have missed the move.
+ * <p>A drain concerns the commands that were sent under its layout or an earlier one. The drain ends with its lease.
+ * But once the storage has a newer layout, it keeps refusing these commands, because their senders have missed the
+ * move.
  *
  * <p>Any thread.
  */
@@ -88,7 +89,7 @@ final class HomeDrain {
                 return CompletableFuture.completedFuture(false);
             }
             lease(placement, true);
-            // The last program may have written and released since the shards were passed.
+            // The last program may have written and released its keys after the first wait for the shards.
             return afterAllShards(state);
         });
     }

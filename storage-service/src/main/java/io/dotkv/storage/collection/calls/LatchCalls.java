@@ -8,7 +8,7 @@ import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.hold.Latches;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out the requests on latches. They read no row, so any thread may do that. */
+/** Carries out the requests on latches. These requests read no row, so any thread may run them. */
 final class LatchCalls {
     private LatchCalls() {}
 

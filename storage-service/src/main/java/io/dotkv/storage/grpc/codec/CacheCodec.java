@@ -22,7 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Converts the limits and sizes of caches, and their victims, to messages and back. */
+/** Converts the limits and sizes of caches, and the keys to evict, to messages and back. */
 public final class CacheCodec {
     private static final String PREFIX = "EVICTION_ORDER_";
 

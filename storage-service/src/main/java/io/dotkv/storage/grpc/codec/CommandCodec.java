@@ -150,7 +150,10 @@ public final class CommandCodec {
         return request instanceof Command command ? command.arguments() : List.of();
     }
 
-    /** @param known the requests, from whose arguments their sender takes payloads; empty for a home call */
+    /**
+     * @param known the requests that were executed. A payload that equals an argument is left out, because the caller
+     *     has it. Empty for a call to the home
+     */
     public static ExecuteResponse encode(List<Execution> executions, List<? extends KeyRequest> known) {
         ExecuteResponse.Builder message = ExecuteResponse.newBuilder();
         for (Execution execution : executions) {

@@ -33,7 +33,7 @@ public final class HomeCallCodec {
     private static final String REPORT_LOAD = ".reportload";
     private static final Bytes HOLD_BACK = Bytes.utf8("hold");
 
-    /** A command on the wire needs a key. This one stands in for the calls that concern none. */
+    /** A command on the wire needs a key. This key stands in for the calls that concern no key. */
     private static final Key NO_KEY = Key.of("home");
 
     private HomeCallCodec() {}
@@ -56,7 +56,7 @@ public final class HomeCallCodec {
         }
     }
 
-    /** The side of the client. The transport adds the timeout. */
+    /** Encodes and sends a call, at the client. The transport adds the timeout. */
     public static <R> CompletionStage<Outcome<R>> send(HomeCall<R> call, Transport transport) {
         return switch (call) {
             case HomeCall.Commit it -> {
@@ -119,7 +119,10 @@ public final class HomeCallCodec {
                 each -> PackedWrites.decode(each instanceof Reply.Bulk(Bytes writes) ? writes : Bytes.EMPTY));
     }
 
-    /** The side of the server: gives the call in a request to a storage. Null if the request has ordinary commands. */
+    /**
+     * Decodes the call in a request and gives it to a storage, at the server. Null if the request has ordinary
+     * commands.
+     */
     public static @Nullable CompletionStage<Outcome<Execution>> serve(
             ExecuteRequest request, long deadlineNanos, Storage storage) throws MalformedException {
         if (request.getCommandsCount() != 1) {

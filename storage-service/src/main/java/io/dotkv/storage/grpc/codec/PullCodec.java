@@ -164,8 +164,8 @@ public final class PullCodec {
     }
 
     /**
-     * @param sharesBase whether rows go without what their contexts have in common, and without the events of their
-     * leaves
+     * @param sharesBase whether the base that the contexts have in common is sent once for all rows. The events of a
+     *     row's leaves are then left out too
      */
     public static PullResponse encode(PullMessage message, boolean sharesBase) {
         PullResponse.Builder response = PullResponse.newBuilder();
@@ -207,7 +207,7 @@ public final class PullCodec {
         return message.build();
     }
 
-    /** The message of a delta, with a mark on each of its bare leaves. */
+    /** The message of a delta, with a flag on each leaf that is sent without its payload. */
     private static io.dotkv.proto.storage.v1.Delta marked(
             io.dotkv.proto.storage.v1.Delta encoded, Delta delta, DotSet bare) {
         var message = encoded.toBuilder();
@@ -296,7 +296,8 @@ public final class PullCodec {
                 }
             }
         }
-        // With its range, a row that is left out would count as deleted, and its events as seen.
+        // If a row is unreadable, the range of keys is dropped. Otherwise the row would count as deleted, and its
+        // events as seen.
         Optional<PullMessage.KeyRange> whole =
                 rows.hasWhole() && unreadable.isEmpty() ? Optional.of(decode(rows.getWhole())) : Optional.empty();
         if (whole.isPresent() && !deltas.isEmpty()) {

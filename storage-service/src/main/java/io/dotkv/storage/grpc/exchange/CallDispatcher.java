@@ -29,8 +29,8 @@ import java.util.concurrent.TimeUnit;
 /** Decodes the calls of one stream and gives them to the storage. Each call gets a last answer, even if malformed. */
 final class CallDispatcher {
     /**
-     * A mutation that is later than this is not begun. Its sender may have given it up since, in a message that is not
-     * read yet.
+     * A mutation that arrives later than this is not begun. Its sender may have given it up meanwhile, in a message
+     * that has not been read yet.
      */
     private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -137,7 +137,7 @@ final class CallDispatcher {
                 .whenComplete((outcome, failure) -> answer.ofExecute(execute.requests(), outcome, failure));
     }
 
-    /** Nobody waits for this mutation any more. */
+    /** Notes that nobody waits for this mutation any more. */
     void giveUp(long id) {
         ExchangeReply.OfMutation mutation = mutations.get(id);
         if (mutation != null) {

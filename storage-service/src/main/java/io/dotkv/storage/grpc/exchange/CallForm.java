@@ -66,7 +66,7 @@ record CallForm<Q, T>(
             (call, paxos, now) -> call.setPaxos(PaxosCodec.encode(paxos, now)),
             Reply.AnswerCase.PAXOS,
             (reply, _) -> PaxosCodec.decode(reply.getPaxos()),
-            // The refusal of a second copy would hide that the first was proposed.
+            // A proposal is not sent twice: a refusal of the second copy would hide that the first was proposed.
             paxos -> !(paxos.step() instanceof PaxosCall.Propose),
             null);
 
@@ -74,7 +74,10 @@ record CallForm<Q, T>(
         return apply.delta().parts().isEmpty() ? PackedCodec.encode(id, apply, nowNanos) : null;
     }
 
-    /** A packed call is answered either by a row or by a confirmation. */
+    /**
+     * The compact encoding of a kind of call, without protobuf. A packed call is answered either by a row or by a
+     * confirmation.
+     */
     record Packing<Q, T>(
             Packer<Q> packer,
             @Nullable Decoder<PackedRecord, Q, T> row,

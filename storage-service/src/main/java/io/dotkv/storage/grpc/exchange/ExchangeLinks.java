@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The streams to one storage. All calls of a partition are sent on the same stream, so they arrive in the order in
- * which they were sent: deltas in the order of their dots, and a read behind the write before it. The storage counts as
- * reachable only while all streams stand.
+ * which they were sent: deltas in the order of their dots, and a read after the write that preceded it. The storage
+ * counts as reachable only while all streams are established.
  *
  * <p>Commands on several keys take the stream of the first key. They read only this replica, so they must not overtake
- * a delta for another of their keys, which the other replicas may have acknowledged. They wait for the answers to such
- * deltas.
+ * a delta for another of their keys, which the other replicas may have acknowledged. So the commands wait for the
+ * answers to such deltas.
  *
  * <p>Any thread.
  */
@@ -31,7 +31,8 @@ public final class ExchangeLinks {
     private final Supplier<Partitioning> partitioning;
     private final ExchangePorts ports;
     /**
-     * For each stream and slot, the last delta while it is unanswered. Its answer shows that all earlier ones arrived.
+     * For each stream and slot, the answer to the last delta, until that answer comes. It shows that all earlier deltas
+     * of the stream have arrived too.
      */
     private final AtomicReferenceArray<@Nullable CompletableFuture<?>> unanswered;
 
@@ -80,7 +81,7 @@ public final class ExchangeLinks {
             return call;
         }
         CompletableFuture<?> free = CompletableFuture.allOf(ahead.toArray(CompletableFuture<?>[]::new));
-        // At its deadline, the link refuses the call.
+        // At its deadline, the call stops waiting and goes to the link, which refuses it.
         var timer = ports.scheduler()
                 .schedule(
                         () -> free.cancel(false),

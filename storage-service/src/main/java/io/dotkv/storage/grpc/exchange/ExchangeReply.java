@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Converts the outcome of one call of the data path to its replies. */
+/** Converts the outcome of one call on a stream to the replies that are sent for it. */
 final class ExchangeReply {
     private static final Logger LOG = LoggerFactory.getLogger(ExchangeReply.class);
 
@@ -106,7 +106,7 @@ final class ExchangeReply {
         refused(new Refusal(Refusal.Reason.NOT_UNDERSTOOD, 0, String.valueOf(e.getMessage())));
     }
 
-    /** The call came so late that it is not begun; another storage may be asked. */
+    /** Refuses a call that came too late to be begun. The caller may ask another storage. */
     void late(long lateNanos) {
         refused(new Refusal(
                 Refusal.Reason.UNREACHABLE,
@@ -172,7 +172,7 @@ final class ExchangeReply {
         stream.lastReply(reply, sizeOfCall);
     }
 
-    /** The two answers of a mutation. */
+    /** Sends the two answers of a mutation: first the write with its dots, and then the outcome. */
     final class OfMutation implements MutationListener {
         private final Requests.Mutate request;
         private final Runnable onEnd;
@@ -184,7 +184,7 @@ final class ExchangeReply {
             this.onEnd = onEnd;
         }
 
-        /** Nobody waits for the mutation any more. */
+        /** Notes that nobody waits for the mutation any more. */
         void giveUp() {
             givenUp = true;
         }

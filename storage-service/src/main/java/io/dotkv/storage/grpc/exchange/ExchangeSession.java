@@ -30,12 +30,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream to a storage, seen from the client: opened, established by the server's first message, or broken. Calls of
- * any thread queue up, and one drain at a time puts all that wait into as few messages as possible, as long as the
- * transport takes them. Reads and applies are packed if the server's first message on this stream allows it.
+ * One stream to a storage, seen from the client. The stream is first opened, then established by the server's first
+ * message, and finally broken. Any thread can queue calls. One task at a time puts all queued calls into as few
+ * messages as possible, as long as the transport takes them. Reads and deltas use the compact, packed encoding if the
+ * server's first message on this stream allows it.
  */
 public final class ExchangeSession implements ClientResponseObserver<ExchangeRequest, ExchangeResponse> {
-    /** Learns of the two changes in the life of a stream, on a thread of the transport; each happens at most once. */
+    /** Is told when a stream is established and when it breaks, each at most once, on a thread of the transport. */
     public interface Owner {
         void established(ExchangeSession session);
 
@@ -59,7 +60,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
     private volatile int format;
     private volatile boolean someEndedUnsent;
     private volatile @Nullable ClientCallStreamObserver<ExchangeRequest> stream;
-    /** Set when the call has been started: one may not cancel it before. */
+    /** Set when the gRPC call of the stream has been started. It must not be cancelled earlier. */
     private volatile boolean opened;
 
     public ExchangeSession(String peer, ExchangePorts ports, ExchangeSettings settings, Owner owner) {
@@ -73,7 +74,10 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
         drain = new SerialTask(ports.sender(), this::sendWhatWaits);
     }
 
-    /** Opens the stream in the root context. In the context of a handler, it would be cancelled with that call. */
+    /**
+     * Opens the stream in the root context of gRPC. In the context of a handler, the stream would be cancelled together
+     * with the handler's call.
+     */
     public void open(StorageServiceGrpc.StorageServiceStub stub) {
         Context.ROOT.run(() -> stub.withWaitForReady()
                 .withOnReadyThreshold(settings.batches().sendAheadBytes())
@@ -103,7 +107,10 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
         return isEstablished() && silence.isAnswering();
     }
 
-    /** Whether calls wait for a drain that is due. Waits for the transport or a silent peer do not count. */
+    /**
+     * Whether queued calls are about to be sent, so that a further call would share their message. False if the calls
+     * wait for the transport or for a silent peer.
+     */
     boolean isBatching() {
         return drain.isDue() && !unsent.isEmpty() && silence.isAlive();
     }
@@ -145,9 +152,9 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
     }
 
     /**
-     * Ends the calls whose time is over, tells the peer of calls that were given up, and asks it for a sign of life. A
-     * silent peer is sent nothing else, so a waiting call may still move to another stream, and surely was not done
-     * when its time is over.
+     * Ends the calls whose time is over, tells the peer of calls that were given up, and asks the peer for a sign of
+     * life. A silent peer is sent nothing else. So a queued call can still move to another stream, and if its time runs
+     * out, it surely was not executed.
      */
     public void sweep(long nowNanos, long idleProbeNanos) {
         boolean wasSilent = !silence.isAlive();
@@ -167,19 +174,22 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
         }
     }
 
-    /** After a sweep: whether the next one may wait for the next probe, because no call waits and the peer answers. */
+    /**
+     * Called after {@link #sweep}. Returns whether the next sweep may wait until the next probe, because no call waits
+     * and the peer answers.
+     */
     boolean tryRest() {
         return !isWaiting() && silence.tryRest();
     }
 
     /**
-     * Sends the calls that the peer has not got, and those that may be done twice, on another stream, the oldest first,
-     * and waits for them no longer on this one.
+     * Moves calls from this stream to another one, the oldest first. A call moves if the peer has not got it, or if it
+     * may be executed twice.
      */
     public void moveTo(ExchangeSession other, long nowNanos) {
         SortedMap<Long, PendingCall> moving = new TreeMap<>();
         pending.takeIf(PendingCall::mayMove, call -> {
-            // Each call is copied at once: the sender takes an ended call for sent.
+            // Each call is copied at once, because the sending task may still mark the old call as sent.
             PendingCall moved = call.moved();
             if (moved == null) {
                 call.unknown("the stream to the storage at " + peer + " became silent when it was sent");
@@ -237,7 +247,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
                 current.onNext(batch);
             }
         } catch (RuntimeException e) {
-            // A transport that throws is as good as broken; the calls it was given are of unknown outcome.
+            // A transport that throws counts as broken. The outcome of the calls that it was given is unknown.
             abort("sending to the storage at " + peer + " failed: " + e);
         }
     }
@@ -287,7 +297,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
 
     @Override
     public void beforeStart(ClientCallStreamObserver<ExchangeRequest> requests) {
-        // Answers are taken as fast as they come, and there are no more of them than calls: no need to ask for each.
+        // Answers are handled as they come, and their number is bounded by the calls, so no flow control is needed.
         requests.disableAutoRequestWithInitial(Integer.MAX_VALUE);
         requests.setOnReadyHandler(drain::wake);
         stream = requests;

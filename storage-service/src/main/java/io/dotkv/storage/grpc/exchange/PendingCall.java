@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A call of the data path without an answer yet. Whoever takes it out of {@link PendingCalls} ends it, and so it ends
- * exactly once.
+ * A call on a stream that has no answer yet. Only the thread that takes the call out of {@link PendingCalls} ends it,
+ * so it ends exactly once.
  */
 public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutate {
     private static final Logger LOG = LoggerFactory.getLogger(PendingCall.class);
@@ -42,8 +42,9 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
     private @Nullable Call message;
     private @Nullable PackedRecord packed;
     /**
-     * Whether the call was given to the stream, so that the peer may get it. The sender sets this before it checks that
-     * the call is pending, and whoever ends the call reads it afterwards. So one of the two sees the other.
+     * Whether the call was given to the stream, so that the peer may get it. The sender sets this flag before it checks
+     * that the call is still pending. A thread that ends the call reads the flag after it has taken the call out. So
+     * either the sender skips the call, or the ending thread sees the flag.
      */
     private volatile boolean handedOver;
 
@@ -82,7 +83,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         return new SingleCall<>(CallForm.EXECUTE, request, request.deadlineNanos());
     }
 
-    /** A {@link HomeCall}, which its codec has given the form of a call of commands. */
+    /** A {@link HomeCall}, which its codec has encoded like a call that brings commands. */
     public static <T> SingleCall<?, T> home(
             ExecuteRequest request, HomeCallCodec.Answer<T> answer, long deadlineNanos) {
         CallForm<ExecuteRequest, T> form = new CallForm<>(
@@ -103,7 +104,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         return id;
     }
 
-    /** Only before the call is visible to other threads. */
+    /** Sets the id. Allowed only before the call is visible to other threads. */
     final void numbered(long newId) {
         id = newId;
     }
@@ -111,7 +112,8 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
     /**
      * Encodes the call, once it has its id.
      *
-     * @param mayPack whether its stream takes packed calls. Those have no room for a trace
+     * @param mayPack whether the stream takes calls in the compact, packed encoding. A traced call is never packed,
+     *     because that encoding has no room for a trace
      */
     final void prepare(long nowNanos, boolean mayPack) {
         preparedNanos = nowNanos;
@@ -131,7 +133,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         return preparedNanos;
     }
 
-    /** Whether the peer is to be told, now and not again, that nobody waits for the call any more. */
+    /** Whether the peer is to be told now that nobody waits for the call any more. True at most once. */
     boolean turnsGivenUp() {
         return false;
     }
@@ -141,7 +143,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         return size;
     }
 
-    /** The call is about to be sent; from now on the outcome is unknown until the answer comes. */
+    /** Notes that the call is about to be sent. From now on its outcome is unknown until the answer comes. */
     final void handOver() {
         handedOver = true;
     }
@@ -170,7 +172,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         }
     }
 
-    /** Takes an answer: the first of two, or the one that ends the call. */
+    /** Takes an answer: the first of the two answers of a mutation, or the answer that ends the call. */
     final void answered(Reply reply) throws MalformedException {
         switch (reply.getAnswerCase()) {
             case ASSIGNED -> assigned(reply);
@@ -199,7 +201,10 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         return !handedOver;
     }
 
-    /** The same call for another stream, once it was taken out; null when it may not move any more. */
+    /**
+     * A copy of this call for another stream, after the call was taken out of {@link PendingCalls}; null if the call
+     * may not move any more.
+     */
     @Nullable
     abstract PendingCall moved();
 
@@ -225,7 +230,10 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         }
     }
 
-    /** A mutation; the lock keeps the listener from hearing of an end and an assignment out of order or at once. */
+    /**
+     * A mutation. Its lock makes sure that the listener hears of the assigned dots and of the end in this order, and
+     * never at the same time.
+     */
     public static final class OfMutate extends PendingCall {
         private final Requests.Mutate request;
         private final MutationListener listener;

@@ -24,7 +24,7 @@ public final class SingleCall<Q, T> extends PendingCall {
         answer = new CompletableFuture<>();
     }
 
-    /** A call that may have reached the peer on another stream, whose answer is that of both. */
+    /** A copy of a call for another stream. The former call may have reached the peer, and both share one answer. */
     private SingleCall(SingleCall<Q, T> former) {
         super(former);
         form = former.form;

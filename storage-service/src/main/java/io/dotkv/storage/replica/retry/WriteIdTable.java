@@ -26,15 +26,17 @@ import org.jspecify.annotations.Nullable;
  * The ids of recent writes with their events, stored in the engine in the batch of the events. So a retry is recognised
  * after any restart.
  *
- * <p>Records belong to {@link IdGenerations}, each of which is dropped as a range. A record lasts for at least
- * {@value #GENERATION_MINUTES} minutes.
+ * <p>Each record belongs to one of the {@link IdGenerations}, and an old generation is deleted as one range of keys. A
+ * record lasts for at least {@value #GENERATION_MINUTES} minutes.
  *
  * <p>One thread.
  */
 public final class WriteIdTable {
     public static final int GENERATION_MINUTES = 20;
 
-    /** A generation is large when all replicas of a node together would have so many records in theirs. */
+    /**
+     * A generation is large when it has its replica's part of this many records, which all replicas of a node divide.
+     */
     private static final int LARGE_RECORDS = 2_000_000;
 
     private static final int MOST_DUPLICATES = 10_000;
@@ -54,13 +56,18 @@ public final class WriteIdTable {
     private long periodBeganNanos;
     /** Whether the engine has any record; null if that has to be looked up. */
     private @Nullable Boolean hasRecords;
-    /** The own node, if the long keys of other nodes' writes are omitted; else 0. */
+    /** The number of the own node if records omit the long keys of other nodes' writes; otherwise 0. */
     private int omittingNode;
 
-    /** The last write id that was not found. Staging its write looks for it again, and is spared the engine. */
+    /**
+     * The last write id that was not found. The id is looked up again when its write is staged, and then needs no read
+     * of the engine.
+     */
     private @Nullable WriteId absent;
 
-    /** A write that got the events of several tries: for which key, and since which generation that is known. */
+    /**
+     * A write that has events of several attempts: its key, and the generation in which the second attempt was found.
+     */
     private record Duplicate(Key key, int generation) {}
 
     public WriteIdTable(EngineKeys keys, Engine engine) {
@@ -83,17 +90,20 @@ public final class WriteIdTable {
         unsettled.put(name, key);
     }
 
-    /** The node has so many replicas. Any thread. */
+    /** Sets how many replicas the node has, which divide the memory for records. Any thread. */
     public void shareMemory(int replicas) {
         largeRecords = LARGE_RECORDS / replicas;
     }
 
-    /** From now on only the writes that this node has taken keep a long key in their record; with 0, all do. */
+    /**
+     * From now on, the record of a write has a long key only if the write began at this node. With 0, all records have
+     * their keys.
+     */
     public void keepLongKeysOf(int ownNode) {
         omittingNode = ownNode;
     }
 
-    /** Whether a write of this key is known to have got the events of several tries. */
+    /** Whether a write of this key is known to have events of several attempts. */
     public boolean hasDuplicate(Key key) {
         return ofKey.containsKey(key);
     }
@@ -114,7 +124,10 @@ public final class WriteIdTable {
         return record == null ? WriteRecord.NONE : record;
     }
 
-    /** The record to add to. An unreadable one begins anew, because the change that it belongs to cannot stop. */
+    /**
+     * The record of a write, for adding to it. An unreadable record is replaced by an empty one, because the change
+     * that is being staged cannot stop.
+     */
     private WriteRecord toAmend(WriteId name) {
         try {
             return find(name);
@@ -128,7 +141,10 @@ public final class WriteIdTable {
         return known(name, clock, _ -> true);
     }
 
-    /** The first such attempt that passes a test. */
+    /**
+     * The first earlier attempt of a write whose events are all in this clock, and that passes a test; null if there is
+     * none.
+     */
     public WriteRecord.@Nullable Try known(WriteId name, DotSet clock, Predicate<WriteRecord.Try> test) {
         for (WriteRecord.Try each : find(name).tries()) {
             if (each.dots().stream().allMatch(clock::contains) && test.test(each)) {
@@ -152,10 +168,10 @@ public final class WriteIdTable {
     }
 
     /**
-     * An event of the write has been applied here, now or before.
+     * Notes that an event of a write has been applied here, now or before.
      *
      * @param key null if the sender has omitted it
-     * @param facts those of the attempt that begins with this event, if one does
+     * @param facts the facts of the attempt that begins with this event; null if none begins with it
      */
     public void learn(WriteId name, Dot dot, @Nullable Key key, @Nullable AttemptFacts facts) {
         WriteRecord known = toAmend(name);
@@ -185,12 +201,14 @@ public final class WriteIdTable {
         return byKey;
     }
 
-    /** Notes that a write needs no more settling until its record or its row changes. */
+    /** Notes that a write has no surplus attempts to remove or cancel, until its record or its row changes. */
     public void settled(WriteId name) {
         unsettled.remove(name);
     }
 
-    /** The row of a key changes, so its writes with several attempts have to be settled again. */
+    /**
+     * Notes that the row of a key changes, so that its writes with several attempts are checked again for surplus ones.
+     */
     public void unsettle(Key key) {
         Set<WriteId> names = ofKey.get(key);
         if (names != null) {
@@ -203,7 +221,7 @@ public final class WriteIdTable {
     }
 
     /**
-     * Lets the records age, which the next batch stores. Called now and then, with nothing staged.
+     * Advances the ages of the generations, which the next batch stores. Called now and then, with nothing staged.
      *
      * @return true when a generation begins, but at most once in {@value #GENERATION_MINUTES} minutes of this process
      */
@@ -266,7 +284,7 @@ public final class WriteIdTable {
         ofKey.values().removeIf(Set::isEmpty);
     }
 
-    /** The last batch is written. */
+    /** Notes that the last batch is written. */
     public void written() {
         staged.clear();
         newDuplicates.clear();

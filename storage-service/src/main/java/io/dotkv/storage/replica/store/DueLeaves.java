@@ -75,7 +75,7 @@ public final class DueLeaves {
     /**
      * The leaves that a sweep at a wall time must keep.
      *
-     * @param isOver whether the actor whose share a reset cancel has removed can write no later version of that share
+     * @param isOver tells for the cancel of a reset whether the removed share can get no later version from its actor
      */
     public List<Leaf> remainingAt(long wallMillis, Predicate<Leaf> isOver) {
         Row live = kept.remainingAt(wallMillis);
@@ -112,7 +112,10 @@ public final class DueLeaves {
         return seen != null && seen.expiresMillis() != leaf.expiresMillis() && !CancelLeaves.isReset(leaf);
     }
 
-    /** Stores the key's expiry in the leaves. The renewal is older than the newest setter, which so still decides. */
+    /**
+     * Stores the key's expiry in the leaves. The renewal gets a time just before the newest leaf that sets the expiry,
+     * so that this leaf still decides.
+     */
     public List<Leaf> renewed(List<Leaf> remaining, Dot event) {
         Leaf setter = KeyExpiry.setterIn(row.leaves());
         HybridTime set =

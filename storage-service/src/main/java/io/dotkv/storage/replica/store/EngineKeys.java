@@ -12,9 +12,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Where everything of a partition lies in the engine: two bytes of partition, one byte of kind, then what the kind
- * says. One prefix for each partition, so that it can be walked, sent and dropped as a whole; one key space for all
- * kinds, so that one batch changes row, log and clock together.
+ * The engine keys of a partition. Each has two bytes of partition, one byte of kind, and then the fields that the table
+ * lists for the kind. A partition has one prefix, so that it can be walked, sent and dropped as a whole. All kinds
+ * share one key space, so that one batch changes row, log and clock together.
  *
  * <pre>
  * 1  key                    row, as {@link io.dotkv.kernel.encoding.Encoding} says
@@ -28,7 +28,7 @@ import java.util.Arrays;
  * 8  node                   promise about the earlier actors of a node
  * 9                         generation and ages of what is remembered of writes
  * 10 generation, write id   events of a write, as {@link WriteRecord} says
- * 11 generation, write id   key of a write that got the events of several tries
+ * 11 generation, write id   key of a write that has events of several attempts
  * 12                        events whose write ids are to be found out
  * 13                        placement number under which the replica was made, and the newest that it knows
  * 14                        how far a full answer to a pull was applied
@@ -75,7 +75,7 @@ public final class EngineKeys extends RebuildKeys {
         return row(key.bytes());
     }
 
-    /** The place of a key, or of the first key with a prefix. */
+    /** The engine key of a row, or the start of the rows whose keys have this prefix. */
     public byte[] row(Bytes key) {
         return place(ROW, key.array());
     }
@@ -93,7 +93,7 @@ public final class EngineKeys extends RebuildKeys {
         return log(actor, counter, 0).array();
     }
 
-    /** Where the log record of an event is that has a write id. */
+    /** The engine key of the log record of an event that has a write id. */
     public byte[] namedLog(Dot dot, boolean hasFacts) {
         return log(dot.actor(), dot.counter(), 1).put((byte) (hasFacts ? 2 : 1)).array();
     }
@@ -159,7 +159,7 @@ public final class EngineKeys extends RebuildKeys {
         return named(WRITE, generation, name);
     }
 
-    /** Where the writes with several tries that were found in a generation begin. */
+    /** The start of the writes for which a second attempt was found in a generation. */
     public byte[] duplicates(int generation) {
         return place(DUPLICATE, 4).putInt(generation).array();
     }
@@ -199,7 +199,7 @@ public final class EngineKeys extends RebuildKeys {
         return place(STREAM_GROUPS, control.bytes().array());
     }
 
-    /** Where a row is kept as it was before an open program. */
+    /** The engine key under which a row is kept as it was before an open program. */
     public byte[] undo(Bytes key) {
         return place(UNDO, key.length()).put(key.array()).array();
     }
@@ -212,7 +212,7 @@ public final class EngineKeys extends RebuildKeys {
         return place(RESUME, 0).array();
     }
 
-    /** Where a row is marked in which something is due at this wall time. */
+    /** The engine key of the entry which says that something in a row is due at this wall time. */
     public byte[] due(long millis, Bytes key) {
         return place(DUE, 8 + key.length()).putLong(millis).put(key.array()).array();
     }
@@ -227,7 +227,7 @@ public final class EngineKeys extends RebuildKeys {
         return name.encodeTo(place(kind, 4 + WriteId.BYTES).putInt(generation)).array();
     }
 
-    /** The generation of a write with several tries. */
+    /** The generation in the engine key of a write with several attempts. */
     public static int generationOfDuplicate(byte[] engineKey) {
         return ByteBuffer.wrap(engineKey).getInt(HEADER);
     }

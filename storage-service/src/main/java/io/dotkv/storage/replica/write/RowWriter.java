@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Joins deltas into the rows and the clock of a replica, staged for its next batch. All changes of a replica pass here:
- * those of own clients, those of other replicas, and those of the upkeep. {@link PlainPuts} is a short cut for some.
+ * writes that begin at this replica, deltas of other replicas, and changes by background jobs. {@link PlainPuts} is a
+ * short cut for puts of plain values.
  *
  * <p>One thread.
  */
@@ -60,8 +61,9 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     private @Nullable OpenRange range;
 
     /**
-     * The range of a full answer that is being joined. Its events enter the clock together: rows come in order of key,
-     * so the clock has up to one gap for each row, and each change of it copies all gaps.
+     * The range of keys of a full answer that is being joined. The events of the range enter the clock together, to
+     * save work: rows come in order of key, so the clock has up to one gap for each row, and each change of the clock
+     * copies all gaps.
      *
      * @param present the keys that had a row before
      */
@@ -98,12 +100,15 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         return log;
     }
 
-    /** The full answers to pulls that are under way, which cover more than clock and rows say. */
+    /**
+     * The full answers to pulls that are under way. For the keys that have arrived, they cover more events than the
+     * clock and the rows show.
+     */
     public FullAnswers answers() {
         return answers;
     }
 
-    /** What holds the keys of the replica. */
+    /** The holders of the keys of the replica. */
     public Holds holds() {
         return holds;
     }
@@ -181,8 +186,8 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     /**
      * Stages a delta.
      *
-     * @return the number of events that were new; -1 when one of them is of a retired actor and is not taken any more:
-     *     then nothing is staged
+     * @return the number of events that were new; -1, with nothing staged, if a new event is of a retired actor and is
+     *     no longer accepted
      */
     @Override
     public int apply(Delta delta) throws DamagedRowException {
@@ -208,8 +213,9 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     }
 
     /**
-     * A replica that missed a renewal removes the leaf at its old expiry, without an event. No pull would tell that to
-     * the replicas that keep it. So wherever a renewed leaf meets its removal, the row is written again as an event.
+     * Joins a delta of another replica. A replica that has missed a renewal removes the leaf at its old expiry, without
+     * an event. No pull would tell that removal to the replicas that keep the leaf. So if the join drops a renewed
+     * leaf, the row is later written again as an event.
      */
     private void joinForeign(Delta delta, Row before, boolean isWrite) {
         DotSet known = clock();
@@ -255,9 +261,9 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     }
 
     /**
-     * Whether the delta is a new value that replaces the row, whatever the row holds. Values only: readers tell a batch
-     * that is being written from the row that it overwrites by the new leaf. The index of a large collection needs the
-     * old row.
+     * Whether the delta is a new value that replaces the row whatever the row holds, so that the row need not be read.
+     * A delete does not qualify, because readers need the new leaf to tell whether the engine has the batch yet. An
+     * element row does not qualify, because the index of its collection needs the old row.
      */
     private boolean overwritesUnread(Delta delta) {
         return delta.leaves().size() == 1
@@ -283,7 +289,8 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         }
         DotSet copied = answers.covered(delta.key());
         if (!copied.isEmpty()) {
-            // The row keeps why a leaf is dead: the event that replaced it may be discarded before the copy ends.
+            // The row's context keeps the dots that cover a dropped leaf, because the event that replaced the leaf may
+            // be discarded before the full answer ends.
             Row fewer = before.join(delta.leaves(), delta.context(), cover.union(copied));
             joined = fewer.leaves().size() == joined.leaves().size()
                     ? joined
@@ -307,8 +314,8 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     }
 
     /**
-     * Writes a row anew with these leaves alone, as an event that covers all that the row covers. It carries the whole
-     * row: what it takes away must not reach a replica without what has superseded it.
+     * Writes a row anew with these leaves alone, as an event that covers all that the row covers. The event carries the
+     * whole row, because the removal of a leaf must not reach a replica without the leaves that have superseded it.
      */
     @Override
     public void rewrite(Actor own, Key key, Row row, List<Leaf> leaves) {
@@ -317,11 +324,11 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     }
 
     /**
-     * Stages what the clock allows to be forgotten of residual contexts, for up to so many rows, or ten times as many
-     * that have no leaves: a pull leaves one of those for each element that a sweep has deleted. Skips damaged ones:
-     * whoever reads them is told.
+     * Strips up to {@code limit} rows that have a residual, and stages the changes. Rows without leaves may be ten
+     * times as many, because a pull leaves one such row for each element that a sweep has deleted. Damaged rows are
+     * skipped, because their readers report them.
      *
-     * @return how many rows it looked at, at most the limit
+     * @return how many rows were looked at, at most the limit
      */
     public int strip(int limit) {
         int looked = 0;
@@ -339,7 +346,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         return looked;
     }
 
-    /** Returns whether the row has no leaves. */
+    /** Strips one row, and returns whether the row has no leaves. */
     private boolean strip(Key key) {
         try {
             Row row = store.row(engine, key);
@@ -351,7 +358,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         }
     }
 
-    /** Notes the base under which the arriving rows of a pull were exported. */
+    /** Notes the base with which the peer has filled the arriving rows of a pull. */
     public void pulledUnder(DotSet base) {
         pulledUnder = base;
     }
@@ -367,10 +374,10 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     }
 
     /**
-     * The keys of the stored rows with a residual context that passes a test. Skips damaged ones. There can be millions
-     * during a pull, so they are read only if one of them may pass.
+     * The keys of the stored rows whose residual passes a test. Damaged rows are skipped. There can be millions of rows
+     * with a residual during a pull, so they are read only if one of them may pass.
      *
-     * @param test if a set passes it, so does each larger one
+     * @param test if a set of dots passes the test, each superset must pass it too
      */
     public List<Key> residuals(Predicate<DotSet> test) {
         DotSet named = staging.residualDots();
@@ -407,7 +414,8 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
 
     private void enterClock(Delta delta) {
         delta.events().forEach(event -> take(event, delta.key()));
-        // A leaf has come with its whole event, named among the events or not; outside the clock no pull would find it.
+        // The dot of each leaf enters the clock, even if the delta does not list it as an event. No pull would find a
+        // leaf whose dot is outside the clock.
         delta.leaves().forEach(leaf -> take(leaf.dot(), delta.key()));
     }
 

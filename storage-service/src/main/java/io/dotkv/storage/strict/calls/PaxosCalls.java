@@ -72,7 +72,7 @@ public final class PaxosCalls {
     public CompletionStage<Outcome<PaxosReply>> call(StorageState state, PaxosCall call) {
 
         Actor own = state.actor();
-        // The boot gives the floor for the promises of earlier processes.
+        // Without a boot, the process does not know which ballots earlier processes may have promised.
         if (own == null) {
             return CompletableFuture.completedFuture(Outcome.refused(state.withoutBoot()));
         }
@@ -174,7 +174,7 @@ public final class PaxosCalls {
             if (reply instanceof PaxosReply.Proposed) {
                 proposer.proposed(new GroupProposer.LastProposal(reply.ballot(), written));
             }
-            // The coordinator then turns to another replica.
+            // A replica that is far behind refuses the call, so that the coordinator turns to another replica.
             return reply instanceof PaxosReply.Rejected && proposer.isFarBehind(clock)
                     ? Outcome.refused(found.state().notVoting(found.replica().partition()))
                     : Outcome.done(reply);
@@ -197,8 +197,9 @@ public final class PaxosCalls {
     }
 
     /**
-     * Ends when the proposal of an accept is durable. The proposer has staged it before, after the same checks, so it
-     * only waits for the batch of its last proposal. A task would also wait for the batch after that.
+     * Completes when the proposal of an accept is durable. If this replica is the proposer, it has staged the proposal
+     * before, after the same checks, so it only waits for the batch of its last proposal. A new task at the shard would
+     * also wait for the batch after that one.
      */
     private CompletionStage<Outcome<Boolean>> store(StorageState.Found found, Actor own, PaxosCall call, Row row) {
         Replica replica = found.replica();

@@ -22,8 +22,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key in memory while a log is replayed. Nothing expires meanwhile, because a later command may have removed the
- * expiry in time. One thread.
+ * A key in memory while a log is replayed. Nothing expires meanwhile, because a later command of the log may have
+ * removed the expiry before it was due. One thread.
  */
 public final class LoggedKey {
 
@@ -39,12 +39,14 @@ public final class LoggedKey {
     private final MemoryValue value = new MemoryValue();
     private @Nullable String loss;
 
-    /** Why it is not known what the key holds, if that is so. */
+    /** The reason why the content of the key is unknown; empty if the content is known. */
     public Optional<String> loss() {
         return Optional.ofNullable(loss);
     }
 
-    /** Empties the key, and marks its content as unknown. The first reason stays. */
+    /**
+     * Empties the key, and marks its content as unknown. If the content is unknown already, the earlier reason stays.
+     */
     void lose(String why) {
         run("del");
         loss = loss == null ? why : loss;
@@ -90,7 +92,10 @@ public final class LoggedKey {
         return runAt(FROZEN_MILLIS, verb, arguments);
     }
 
-    /** For a verb that reads the clock. An expiry that has passed is set aside meanwhile. */
+    /**
+     * Runs a verb that reads the clock, at the present time. An expiry that has passed is removed for the command and
+     * put back afterwards, unless the command sets a new one.
+     */
     Reply runNow(String verb, List<Bytes> arguments) {
         long nowMillis = System.currentTimeMillis();
         long expiry = expiresMillis();

@@ -23,12 +23,16 @@ import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The databases of a Redis in memory, on which the commands of its log run. A command that cannot be run makes its keys
- * {@linkplain LoggedKey#loss lost}, and so the keys that are made of them. One thread.
+ * The databases of a Redis server, in memory, on which the commands of its log are replayed. A command that cannot be
+ * replayed marks its keys as {@linkplain LoggedKey#loss lost}. Keys that later commands compute from lost keys are lost
+ * too. One thread.
  */
 final class LoggedKeys {
 
-    /** A few damaged bytes of a payload cannot ask for more than a string has. */
+    /**
+     * Limits the buffers for a payload of {@code RESTORE}, so that a damaged length cannot ask for much more memory
+     * than the longest string has.
+     */
     static final ValueBudget PAYLOAD_BUDGET = new ValueBudget() {
         @Override
         public Element keep(Element element) {
@@ -61,7 +65,7 @@ final class LoggedKeys {
         return in(database).computeIfAbsent(name, _ -> new LoggedKey());
     }
 
-    /** @param command one of those that {@link LoggedCommand#split} gives */
+    /** @param command a command that {@link LoggedCommand#split} has returned */
     void run(LoggedCommand command) {
         List<Bytes> targets = command.targets();
         List<Bytes> sources = command.sources();
@@ -85,7 +89,10 @@ final class LoggedKeys {
         return names.stream().map(name -> key(command.database(), name)).toList();
     }
 
-    /** Runs a command that does not look into keys. Its condition has held, or it would not be in the log. */
+    /**
+     * Runs a command that does not look into the values of keys, and returns false for any other command. A condition,
+     * as that of {@code RENAMENX}, is not checked: it has held, or the command would not be in the log.
+     */
     private boolean moveKeys(LoggedCommand command) {
         Map<Bytes, LoggedKey> here = in(command.database());
         switch (command.name()) {
@@ -161,14 +168,14 @@ final class LoggedKeys {
         }
     }
 
-    /** Whether it does not depend on what the key holds. */
+    /** Whether a command is a {@code SET} that does not depend on what the key holds. */
     private static boolean isPlainSet(LoggedCommand command) {
         return command.name().equals("set")
                 && command.from(3).stream()
                         .noneMatch(word -> Argument.option(word).matches("xx|keepttl|if.*"));
     }
 
-    /** @param from the first of two keys, between which an element moves */
+    /** @param from the source key, for a command that moves an element to {@code key} */
     private static void changeInPlace(LoggedCommand command, LoggedKey from, LoggedKey key, List<LoggedKey> sources) {
         switch (command.name()) {
             case "smove" -> {
@@ -197,7 +204,9 @@ final class LoggedKeys {
         }
     }
 
-    /** Servers log instants, but a file that a program has written may have times to live. */
+    /**
+     * Servers log expiries as absolute times, but a file that another tool has written may have relative times to live.
+     */
     private static void runVerb(LoggedCommand command, LoggedKey key) {
         Verb verb = Verbs.find(command.name());
         CommandException.unless(verb != null && !verb.isInternal(), "ERR unknown command");

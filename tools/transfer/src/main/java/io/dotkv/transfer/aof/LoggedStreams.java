@@ -8,7 +8,10 @@ import io.dotkv.kernel.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs the commands on a stream that are more than one verb. They note when consumers were seen. */
+/**
+ * Runs the stream commands that need more than one verb, or an internal one. Most run at the present time, because they
+ * record when consumers were seen.
+ */
 final class LoggedStreams {
 
     private LoggedStreams() {}
@@ -57,7 +60,10 @@ final class LoggedStreams {
         }
     }
 
-    /** Such a verb takes the total so far, and replies with the new total and whether it has more to do. */
+    /**
+     * Repeats a verb that works in steps, until it is done. The verb takes the total so far, and replies with the new
+     * total and whether it has more to do.
+     */
     private static void inSteps(LoggedKey key, String verb, List<Bytes> arguments) {
         List<Bytes> words = new ArrayList<>(arguments);
         words.addFirst(Argument.of(0));

@@ -83,7 +83,10 @@ final class StrictTarget implements ImportTarget {
         counted.accept(key.kind() == StoredKind.STRING ? 0 : elements);
     }
 
-    /** A strict put takes any bytes, and an older node would show these as a string. Such a node refuses this read. */
+    /**
+     * Fails unless the nodes can read streams and fields with an expiry in strict keys. A strict put takes any bytes,
+     * and an older node would show such a value as a string. An older node refuses the read that this method makes.
+     */
     private void requireUpgrade(SourceKey key, String name) {
         try {
             var _ = collections.readRecords(name, StoredKind.STREAM, Optional.empty());

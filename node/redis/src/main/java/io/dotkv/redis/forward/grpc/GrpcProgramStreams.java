@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GrpcProgramStreams implements ProgramStreams {
 
-    /** A stream is behind while so many bytes wait to be sent. */
+    /** A stream counts as congested ({@code isBehind}) while this many bytes wait to be sent. */
     static final int BEHIND_BYTES = 8 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(GrpcProgramStreams.class);

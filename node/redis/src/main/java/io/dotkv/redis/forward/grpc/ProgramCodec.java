@@ -39,7 +39,10 @@ import java.util.TreeMap;
 /** Converts the messages of forwarded programs to protobuf messages and back. */
 final class ProgramCodec {
 
-    /** Below the largest message that a node takes, with room for the program's commands. */
+    /**
+     * The largest result of a program. It is below the largest message that a node accepts, to leave room for the
+     * statistics of the program's commands.
+     */
     private static final int MAX_RESULT_BYTES = 60 << 20;
 
     private static final Reply TOO_LARGE =
