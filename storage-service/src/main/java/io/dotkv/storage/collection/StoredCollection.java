@@ -41,6 +41,7 @@ final class StoredCollection {
     private static final int FAR = RankSamples.DISTANCE / 2;
 
     private final Kind kind;
+    private final Row ofKey;
     private final List<Leaf> inline;
     private final @Nullable LargeCollection large;
 
@@ -52,9 +53,10 @@ final class StoredCollection {
 
     private @Nullable SequencedMap<Bytes, List<Leaf>> named;
 
-    /** @param inline the live leaves of the kind in the row of the key */
-    StoredCollection(Kind kind, List<Leaf> inline, @Nullable LargeCollection large) {
+    /** @param inline the live leaves of the kind in {@code ofKey}, the row of the key */
+    StoredCollection(Kind kind, Row ofKey, List<Leaf> inline, @Nullable LargeCollection large) {
         this.kind = kind;
+        this.ofKey = ofKey;
         this.inline = inline;
         this.large = large;
     }
@@ -92,7 +94,7 @@ final class StoredCollection {
         List<Leaf> leaves = new ArrayList<>(large == null ? List.of() : large.live(row));
         int inRow = leaves.size();
         for (Leaf leaf : inline) {
-            if (leaf.path().startsWith(path) && !ElementLeaves.hasLost(leaf, row)) {
+            if (leaf.path().startsWith(path) && !hasLost(leaf, row)) {
                 leaves.add(leaf);
             }
         }
@@ -100,6 +102,12 @@ final class StoredCollection {
             return null;
         }
         return leaves.size() == inRow ? FieldExpiry.elementOfRow(kind, leaves) : ElementLeaves.element(kind, leaves);
+    }
+
+    /** Only a value with an expiry role can lose. A live leaf may have dropped its role, so the stored one decides. */
+    private boolean hasLost(Leaf live, Row ofElement) {
+        return !ofElement.leaves().isEmpty()
+                && ElementLeaves.hasLost(ofKey.leaf(live.dot()).orElse(live), ofElement);
     }
 
     boolean hasAllBefore(Bytes name) {
@@ -252,7 +260,7 @@ final class StoredCollection {
         for (Map.Entry<Bytes, List<Leaf>> element : elements.sequencedEntrySet()) {
             Row row = rows.row(element.getKey());
             List<Leaf> inRow = rows.live(row);
-            hasLosers |= element.getValue().removeIf(leaf -> ElementLeaves.hasLost(leaf, row));
+            hasLosers |= element.getValue().removeIf(leaf -> hasLost(leaf, row));
             if (!element.getValue().isEmpty() && element.getValue().addAll(inRow)) {
                 hiddenOrders.add(ElementLeaves.element(kind, inRow).order());
                 inBoth.add(Element.digestOf(element.getKey()));

@@ -126,7 +126,7 @@ public final class StoredKey implements KeyState, AutoCloseable {
                     inline.add(leaf);
                 }
             }
-            return new StoredCollection(kind, inline, isHeaded ? rows.apply(kind) : null);
+            return new StoredCollection(kind, row(), inline, isHeaded ? rows.apply(kind) : null);
         });
     }
 
