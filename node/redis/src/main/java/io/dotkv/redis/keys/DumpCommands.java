@@ -26,7 +26,6 @@ import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
 import io.dotkv.replication.api.Access;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -117,8 +116,6 @@ final class DumpCommands {
         long token = session.caller().random().nextLong();
         return session.caller()
                 .require(Access.Role.WRITE, KeyPositions.FIRST.in(request))
-                // If the cluster cannot store IDLETIME or FREQ yet, it refuses here, before the key is replaced.
-                .thenCompose(_ -> keyspace.require(asked.setUse(key, -1, -1)))
                 .thenCompose(_ -> describe(request, keyspace))
                 .thenCompose(old -> {
                     CommandException.unless(
@@ -130,25 +127,18 @@ final class DumpCommands {
                             .finish(writable(
                                     value, session.databases().settings().maxValueBytes()));
                 })
-                .thenCompose(_ -> keyspace.require(asked.setUse(key, asked.idleSeconds(), asked.frequency())))
+                .thenCompose(_ -> keyspace.require(asked.setUse(key)))
                 .thenApply(_ -> Reply.OK)
                 .whenComplete((_, _) -> budget.release());
     }
 
-    /**
-     * Checks the sizes of the elements, and orders them for writing. Hash fields that expire come first, so that a
-     * cluster that does not support them yet refuses before the key is replaced.
-     */
+    /** Checks the sizes of the elements, so that a refusal comes before the key is replaced. */
     private static List<Element> writable(DumpedValue value, int maxValueBytes) {
         // A string needs no check: it is written in one part, which its replica accepts or refuses as a whole.
         if (value.kind() != Kind.STRING) {
             value.elements().forEach(element -> Slot.checkSizes(value.kind(), element, maxValueBytes));
         }
-        return value.kind() == Kind.HASH
-                ? value.elements().stream()
-                        .sorted(Comparator.comparing(field -> field.expiresMillis() == 0))
-                        .toList()
-                : value.elements();
+        return value.elements();
     }
 
     /** The options of {@code RESTORE}. A number that is not given is -1. */
@@ -186,10 +176,10 @@ final class DumpCommands {
          * The command that sets the key's idle time and frequency of use; none unless {@code IDLETIME} or {@code FREQ}
          * was given.
          */
-        List<Command> setUse(Key key, long seconds, long count) {
+        List<Command> setUse(Key key) {
             return idleSeconds < 0 && frequency < 0
                     ? List.of()
-                    : List.of(Command.of(ObjectVerbs.SET_USE, key, Argument.of(seconds), Argument.of(count)));
+                    : List.of(Command.of(ObjectVerbs.SET_USE, key, Argument.of(idleSeconds), Argument.of(frequency)));
         }
 
         long expiry(Bytes word, long nowMillis) {
