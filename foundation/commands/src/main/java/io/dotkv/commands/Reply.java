@@ -73,14 +73,14 @@ public sealed interface Reply {
         UNKNOWN
     }
 
-    /** Whether this is an error with that cause. */
-    default boolean hasCause(Cause cause) {
-        return this instanceof Failed failed && failed.cause == cause;
+    /** Whether a reply is an error with that cause. */
+    static boolean hasCause(Reply reply, Cause cause) {
+        return reply instanceof Failed failed && failed.cause == cause;
     }
 
-    /** Whether this is an error that a fault of the cluster has caused. */
-    default boolean isFault() {
-        return hasCause(Cause.NOT_APPLIED) || hasCause(Cause.UNKNOWN);
+    /** Whether a reply is an error that a fault of the cluster has caused. */
+    static boolean isFault(Reply reply) {
+        return hasCause(reply, Cause.NOT_APPLIED) || hasCause(reply, Cause.UNKNOWN);
     }
 
     record Int(long value) implements Reply {}

@@ -476,7 +476,7 @@ final class CommandCoordination {
             int index, NodeId node, Execution answered, CommandPath.Delivery delivery, List<CommandEffect> effects) {
         Execution execution = answered;
         replyBytes += Reply.weightBytes(answered.reply());
-        if (answered.reply().hasCause(Reply.Cause.TOO_LONG)) {
+        if (Reply.hasCause(answered.reply(), Reply.Cause.TOO_LONG)) {
             keysOfLong.add(commands.get(index).key());
         }
         if (!sequence.confirmed().isEmpty()) {

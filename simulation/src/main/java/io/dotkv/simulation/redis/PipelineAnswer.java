@@ -31,7 +31,7 @@ public record PipelineAnswer(Ending ending, List<String> words) {
             return new PipelineAnswer(Ending.DONE, words);
         }
         Reply last = replies.getLast();
-        boolean isRefused = last instanceof Reply.Failed && !last.hasCause(Reply.Cause.UNKNOWN);
+        boolean isRefused = last instanceof Reply.Failed && !Reply.hasCause(last, Reply.Cause.UNKNOWN);
         return new PipelineAnswer(isRefused ? Ending.NOT_APPLIED : Ending.UNKNOWN, errors);
     }
 

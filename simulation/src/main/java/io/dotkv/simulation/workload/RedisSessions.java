@@ -159,7 +159,7 @@ final class RedisSessions {
         @Override
         public void send(Reply reply, @Nullable CommandSpec command) {
             sent.add(reply);
-            if (reply.isFault()) {
+            if (Reply.isFault(reply)) {
                 onFault.run();
             }
         }

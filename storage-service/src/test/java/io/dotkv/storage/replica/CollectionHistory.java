@@ -96,14 +96,19 @@ final class CollectionHistory {
         writes.forEach((name, all) -> {
             if (names.test(name)) {
                 all.forEach(write -> end(write, command));
-                all.forEach(write -> cancel(write, command));
-                all.stream()
-                        .filter(write -> write.competes() && command.sight.has.test(write.leaf.dot()))
-                        .forEach(write ->
-                                newestRemoved.merge(name, write.leaf, BinaryOperator.minBy(Leaf.NEWEST_FIRST)));
-                all.forEach(write -> write.mayBeEnded |= hasLostToARemovedPut(name, write));
+                leaveRecords(name, command);
             }
         });
+    }
+
+    /** The cancels and removal marks of a command also reach writes of the element that it has not seen. */
+    private void leaveRecords(String name, Done command) {
+        List<Write> all = writes.getOrDefault(name, List.of());
+        all.forEach(write -> cancel(write, command));
+        all.stream()
+                .filter(write -> write.competes() && command.sight.has.test(write.leaf.dot()))
+                .forEach(write -> newestRemoved.merge(name, write.leaf, BinaryOperator.minBy(Leaf.NEWEST_FIRST)));
+        all.forEach(write -> write.mayBeEnded |= hasLostToARemovedPut(name, write));
     }
 
     private boolean hasLostToARemovedPut(String name, Write write) {
@@ -113,7 +118,7 @@ final class CollectionHistory {
 
     /** A put does the same, but need not tell of writes that another command has ended. */
     void replaces(String name, Done put) {
-        writes.getOrDefault(name, List.of()).forEach(write -> cancel(write, put));
+        leaveRecords(name, put);
         writes.getOrDefault(name, List.of()).stream()
                 .filter(write -> write.endedBy.isEmpty())
                 .forEach(write -> end(write, put));

@@ -227,7 +227,9 @@ final class CollectionModel {
         List<Leaf> live = new ArrayList<>();
         all.forEach((key, row) -> row.liveAt(wallMillis).leaves().stream()
                 .filter(leaf -> !key.isReserved() || (showsRows && !cleared.contains(leaf.dot())))
-                .filter(leaf -> hiding.stream().noneMatch(other -> ElementLeaves.hasLost(leaf, other)))
+                .filter(leaf -> hiding.stream()
+                        .noneMatch(other ->
+                                ElementLeaves.hasLost(row.leaf(leaf.dot()).orElse(leaf), other)))
                 .forEach(live::add));
         List<String> stored = ElementLeaves.byName(commands.kind, live).values().stream()
                 .sorted(Comparator.comparing(

@@ -83,7 +83,7 @@ public abstract class Steps {
      * elements.
      */
     public final void took(Reply ofStep) {
-        if (size > 1 && ofStep.hasCause(Reply.Cause.TOO_LONG)) {
+        if (size > 1 && Reply.hasCause(ofStep, Reply.Cause.TOO_LONG)) {
             size = Math.ceilDiv(size, 4);
         } else if (ofStep instanceof Reply.Failed error) {
             fail(error);

@@ -113,7 +113,7 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
         try {
             reply = verb.handler().run(words.subList(1, words.size()), trial);
         } catch (CommandException e) {
-            return e.reply().hasCause(Reply.Cause.TOO_LONG) ? Reply.NIL : e.reply();
+            return Reply.hasCause(e.reply(), Reply.Cause.TOO_LONG) ? Reply.NIL : e.reply();
         }
         SlotElements elements = new SlotElements(slot, kind, !edit.isEmpty());
         if ((edit.clears() ? elements.size() : edit.elements().size() - passed) > MAX_NAMES) {

@@ -103,7 +103,7 @@ class StepsTest {
         IntStream.range(0, 40).forEach(_ -> run(value, command("rpush", List.of(large))));
         Command trim = command("ltrim", List.of("-2", "-1"));
 
-        assertThat(run(value, trim).hasCause(Reply.Cause.TOO_LONG)).isTrue();
+        assertThat(Reply.hasCause(run(value, trim), Reply.Cause.TOO_LONG)).isTrue();
         assertThat(finish(stepsOf(trim), value)).isEqualTo(Reply.OK);
         assertThat(value.size(Kind.LIST)).isEqualTo(2);
     }

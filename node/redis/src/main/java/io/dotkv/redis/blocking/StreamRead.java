@@ -148,7 +148,7 @@ final class StreamRead implements Pop {
                                 // Any other error may replace the entries read so far, since the client can still find
                                 // them as pending. With NOACK they are not pending, so no error may replace them.
                                 boolean endsEarly = member.acknowledges()
-                                        ? reply.hasCause(Reply.Cause.NOT_APPLIED)
+                                        ? Reply.hasCause(reply, Reply.Cause.NOT_APPLIED)
                                         : reply instanceof Reply.Failed;
                                 if (endsEarly && !found.items.isEmpty()) {
                                     return false;

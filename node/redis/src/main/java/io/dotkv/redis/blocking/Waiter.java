@@ -157,7 +157,7 @@ final class Waiter {
      * if the key has the wrong type, because a later waiter may want that type.
      */
     private CompletionStage<Boolean> looked(Key key, Reply size) {
-        if (size instanceof Reply.Int || size.hasCause(Reply.Cause.NOT_APPLIED)) {
+        if (size instanceof Reply.Int || Reply.hasCause(size, Reply.Cause.NOT_APPLIED)) {
             return CompletableFuture.completedFuture(session.isClosed());
         }
         Reply error = pop.afterFailedLook(key, size);
@@ -172,7 +172,7 @@ final class Waiter {
      * not, since any new element is offered to the waiters anew.
      */
     private CompletionStage<Boolean> ended(Reply reply, boolean wasLast, Consumer<CompletionStage<?>> caused) {
-        if (reply instanceof Reply.Nil || reply.hasCause(Reply.Cause.NOT_APPLIED)) {
+        if (reply instanceof Reply.Nil || Reply.hasCause(reply, Reply.Cause.NOT_APPLIED)) {
             return CompletableFuture.completedFuture(false);
         }
         CompletionStage<?> served = session.databases().serveWaiters(session.caller());

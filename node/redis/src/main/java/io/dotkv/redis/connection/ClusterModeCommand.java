@@ -54,7 +54,8 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) impleme
      */
     @Override
     public Reply insteadOf(Session session, CommandSpec command, Request request, Reply.Failed error) {
-        if (!error.hasCause(Reply.Cause.NOT_APPLIED) || !(session.connection() instanceof ClientConnection client)) {
+        if (!Reply.hasCause(error, Reply.Cause.NOT_APPLIED)
+                || !(session.connection() instanceof ClientConnection client)) {
             return error;
         }
         Answer answer = sentinel.answer();

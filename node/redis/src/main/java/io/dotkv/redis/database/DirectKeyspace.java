@@ -77,7 +77,7 @@ class DirectKeyspace implements Keyspace {
     /** Notes whether a command may have changed something. */
     void noteChange(Executed executed) {
         mayHaveChanged |=
-                executed.effect() != Executed.Effect.NONE || executed.reply().hasCause(Reply.Cause.UNKNOWN);
+                executed.effect() != Executed.Effect.NONE || Reply.hasCause(executed.reply(), Reply.Cause.UNKNOWN);
     }
 
     private CompletionStage<List<Reply>> runOnKeys(List<Command> commands) {

@@ -38,7 +38,7 @@ record LongCommands(
 
     private static boolean hasRefusal(List<Executed> results) {
         for (int at = 0; at < results.size(); at++) {
-            if (results.get(at).reply().hasCause(Reply.Cause.TOO_LONG)) {
+            if (Reply.hasCause(results.get(at).reply(), Reply.Cause.TOO_LONG)) {
                 return true;
             }
         }
@@ -60,7 +60,7 @@ record LongCommands(
         if (first.reply().equals(Allowance.POSTPONED)) {
             return run(List.of(command)).thenApply(List::getFirst);
         }
-        return first.reply().hasCause(Reply.Cause.TOO_LONG) && Steps.of(command) != null
+        return Reply.hasCause(first.reply(), Reply.Cause.TOO_LONG) && Steps.of(command) != null
                 ? runInSteps(command)
                 : done(first);
     }
@@ -71,7 +71,7 @@ record LongCommands(
      */
     private CompletionStage<Executed> runInSteps(Command command) {
         return inSteps.apply(command).thenApply(reply -> {
-            boolean mayHaveChanged = command.verb().writes() && !reply.hasCause(Reply.Cause.NOT_APPLIED);
+            boolean mayHaveChanged = command.verb().writes() && !Reply.hasCause(reply, Reply.Cause.NOT_APPLIED);
             return new Executed(reply, mayHaveChanged ? Executed.Effect.CHANGED : Executed.Effect.NONE, 0);
         });
     }

@@ -63,7 +63,7 @@ final class StepRun {
         try {
             room.hold(steps.heldBytes());
         } catch (CommandException e) {
-            steps.fail((Reply.Failed) e.reply());
+            steps.fail(e.reply());
         }
     }
 
@@ -73,7 +73,7 @@ final class StepRun {
         if (!hasChanged || !(reply instanceof Reply.Failed(String text, var _))) {
             return reply;
         }
-        return reply.isFault()
+        return Reply.isFault(reply)
                 ? Errors.partly(reply)
                 : new Reply.Failed(text + " (the first steps of the command have been applied)");
     }

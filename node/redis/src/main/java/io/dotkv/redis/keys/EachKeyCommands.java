@@ -130,7 +130,7 @@ final class EachKeyCommands {
                             .findFirst();
                     if (failed.orElse(null) instanceof Reply.Failed error) {
                         boolean mayBeApplied = all.stream()
-                                .anyMatch(each -> each.equals(Reply.OK) || each.hasCause(Reply.Cause.UNKNOWN));
+                                .anyMatch(each -> each.equals(Reply.OK) || Reply.hasCause(each, Reply.Cause.UNKNOWN));
                         throw new CommandException(
                                 mayBeApplied && error.cause() != Reply.Cause.UNKNOWN
                                         ? Reply.Failed.unknown("The command was applied in part. " + error.text())

@@ -143,13 +143,13 @@ public final class ProgramRun {
      * their elements to another key.
      */
     private void finish(Reply reply) {
-        if (latches.hasGivenWay() || (isAtomic() && reply.isFault())) {
+        if (latches.hasGivenWay() || (isAtomic() && Reply.isFault(reply))) {
             return;
         }
         doNext(Task.COMMIT, Task.ANNOUNCE);
         if (latches.isReleased() && !removals.isEmpty()) {
             agenda.addLast(Task.REQUIRE_HELD);
-        } else if (!(hasMetFault && reply.isFault())) {
+        } else if (!(hasMetFault && Reply.isFault(reply))) {
             removeNext(removals.takeAll());
         }
     }
@@ -329,7 +329,7 @@ public final class ProgramRun {
         results = removals.corrected(run.commands(), some);
         for (int at = 0; at < results.size(); at++) {
             uncommitted.executed(run.commands().get(at), results.get(at), run.origin());
-            hasMetFault |= results.get(at).reply().isFault();
+            hasMetFault |= Reply.isFault(results.get(at).reply());
             if (hasMetFault && isAtomic()) {
                 throw new CommandException(undone((Reply.Failed) results.get(at).reply()));
             }
@@ -363,7 +363,7 @@ public final class ProgramRun {
             }
         } else if (reply instanceof Reply.Failed) {
             results = plan;
-            hasMetFault |= reply.isFault();
+            hasMetFault |= Reply.isFault(reply);
         } else {
             doNext(Task.SEND);
         }

@@ -78,7 +78,7 @@ final class RunningScript {
 
     /** Notes whether a command that the script has called has met a fault, and returns that command's reply. */
     Reply noteReply(Reply reply) {
-        if (reply.isFault()) {
+        if (Reply.isFault(reply)) {
             hasMetFault = true;
         }
         return reply;

@@ -39,12 +39,12 @@ public record SessionLibraryLoader(Sessions sessions, Supplier<Scheduler> schedu
             return new Result.Done<>(true);
         }
         String sentence = error.substring(error.indexOf(' ') + 1);
-        if (reply.hasCause(Reply.Cause.UNKNOWN)) {
+        if (Reply.hasCause(reply, Reply.Cause.UNKNOWN)) {
             return new Result.Unknown<>(new Failure(Failure.Reason.LEVEL_LOST, sentence));
         }
         Failure.Reason reason =
                 Errors.hasCode(reply, "NOPERM") ? Failure.Reason.DENIED : Failure.Reason.CHANGE_IMPOSSIBLE;
         return new Result.NotApplied<>(new Failure(
-                reply.hasCause(Reply.Cause.NOT_APPLIED) ? Failure.Reason.TOO_FEW_REPLICAS : reason, sentence));
+                Reply.hasCause(reply, Reply.Cause.NOT_APPLIED) ? Failure.Reason.TOO_FEW_REPLICAS : reason, sentence));
     }
 }

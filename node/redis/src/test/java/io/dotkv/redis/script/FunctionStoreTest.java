@@ -97,7 +97,7 @@ class FunctionStoreTest {
         failure = new Failure(Failure.Reason.DEADLINE, "No majority has answered.");
         assertThat(await(here.current(session)).callees()).containsOnlyKeys("a");
         assertThat(await(load("b", 1).exceptionally(Errors::of)))
-                .matches(reply -> reply.hasCause(Reply.Cause.NOT_APPLIED));
+                .matches(reply -> Reply.hasCause(reply, Reply.Cause.NOT_APPLIED));
     }
 
     @Test

@@ -177,7 +177,7 @@ final class CommandTask implements Task {
             if (done.size() == before) {
                 break;
             }
-            if (done.getLast().reply().hasCause(Reply.Cause.TOO_LONG)) {
+            if (Reply.hasCause(done.getLast().reply(), Reply.Cause.TOO_LONG)) {
                 // The Redis port runs a long command in steps, and the next commands must not overtake it.
                 break;
             }
