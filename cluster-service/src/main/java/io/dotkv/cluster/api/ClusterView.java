@@ -52,8 +52,8 @@ public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement
     /**
      * The lowest {@linkplain Feature format} that the members of the agreed state have announced.
      *
-     * @param used the format that the caller has used so far. It stands for a member whose record has not arrived yet,
-     *     so that a node which joins does not switch features off for a moment
+     * @param used the format that the caller has used so far. It is assumed for a member of which {@code members} has
+     *     no entry yet, so that a joining node does not switch features off for a moment
      */
     public int format(int used) {
         return agreement.stream()

@@ -23,7 +23,8 @@ import java.util.TreeSet;
  *     1970; never sent
  * @param accusers the nodes that have each found that a suspect does not answer, in order of name. Only the first
  *     {@value #MAX_ACCUSERS} are kept, since more make no difference. Empty unless the member is a suspect
- * @param format the {@linkplain Feature format} of this incarnation. Unknown if the member announces none
+ * @param format the version of the messages between nodes that this incarnation understands, or
+ *     {@link Feature#UNKNOWN_FORMAT} if the member announces none
  */
 public record Member(
         NodeId node,

@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The {@linkplain Feature formats} of the other members, saved on disk so that a starting node knows them even for
- * members that are down. The formats have a document of their own, which is saved before the document of the members.
+ * The {@linkplain Feature formats} of the other members: the version of the messages that each understands. They are
+ * saved on disk so that a starting node knows them even for members that are down. The formats have a document of their
+ * own, which is saved before the document of the members.
  *
  * @param ofOthers the format of a member without an entry
  */

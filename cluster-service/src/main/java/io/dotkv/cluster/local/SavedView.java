@@ -36,11 +36,11 @@ public final class SavedView {
     }
 
     /**
-     * The members that keep this node from starting, because they are too old for this build. The list is empty unless
-     * some member still runs an earlier release, since the operator has otherwise stopped all nodes to upgrade them
-     * together.
+     * The members that keep this node from starting, because they are too old for this build. If no member that has
+     * answered runs an earlier release, the list is empty: the operator is then assumed to have stopped all nodes to
+     * upgrade them together.
      *
-     * @param running the formats of the members that have answered
+     * @param running for each member that has answered, the version of the messages that it understands
      */
     public static List<NodeId> blocking(ClusterView saved, Map<NodeId, Integer> running) {
         if (running.values().stream().allMatch(format -> format >= Feature.CURRENT_FORMAT)) {

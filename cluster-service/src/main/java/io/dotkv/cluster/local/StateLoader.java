@@ -21,9 +21,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores the state of a node from its disk. The node's incarnation is raised and saved before it is used. If the disk
- * is a copy, the start number of the acceptor is raised and saved too, because a copy may lack Paxos promises that the
- * original has made.
+ * Restores the state of a node from its disk. The node's SWIM incarnation is raised and saved before it is used. If the
+ * disk is a copy, it may lack Paxos promises that the original has made. The acceptor's <i>start number</i> is then
+ * raised and saved too, which tells other nodes that its earlier answers no longer count.
  */
 final class StateLoader {
     private static final int INSTANCE_BYTES = 16;
@@ -47,7 +47,7 @@ final class StateLoader {
      * @param state the saved state, with its incarnation already raised for this start
      * @param agreed the saved agreed state, if there is one
      * @param acceptor the record of the node's acceptor, which is already on disk
-     * @param grants the boots that this node has given to other nodes
+     * @param grants the boot numbers that this node has handed out to other nodes from their reserves
      * @param life a random number that identifies this process
      */
     record Start(

@@ -25,8 +25,8 @@ public final class JoinAdmission {
     private final Map<NodeId, Long> silentSinceNanos = new HashMap<>();
 
     /**
-     * Whether all members were once known not to be too old. It stays true even if a member that runs the previous
-     * release later admits a node that is too old.
+     * Whether this node has at some time known that all members run releases that this build can work with. It stays
+     * true even if a member of the previous release later admits a node of a still older release.
      */
     private boolean wasUpgraded;
 
@@ -44,9 +44,9 @@ public final class JoinAdmission {
     }
 
     /**
-     * Refuses a node of a release that is too old, with a reason that makes that release stop. The check passes while
-     * the cluster still has members that are too old, because those members may serve while this node waits for their
-     * upgrade.
+     * Refuses a node whose release is too old for this build. The reason is {@code DEPARTED}, because an old node stops
+     * when it gets that reason. Nobody is refused until all members have been upgraded, because the old members may go
+     * on serving while this node waits for their upgrade.
      */
     private void checkFormat(Member sender) {
         wasUpgraded = wasUpgraded || table.isUpgraded();
@@ -113,9 +113,10 @@ public final class JoinAdmission {
     }
 
     /**
-     * The <i>incumbent</i>: a known member that has the sender's name, is not the sender, and may be alive. It has
-     * another instance, or the same instance at another address if one of the two runs on a copy of the other's data.
-     * The caller must contact the incumbent before it admits the sender.
+     * The <i>incumbent</i>: a known member that has the sender's name, is not the sender, and may be alive. Its
+     * instance, the random id of its data folder, differs from the sender's. Or it has the same instance at another
+     * address, as when one of the two runs on a copy of the other's data. The caller must contact the incumbent before
+     * it admits the sender.
      */
     public Optional<Member> incumbent(Member sender) {
         return table.get(sender.node())

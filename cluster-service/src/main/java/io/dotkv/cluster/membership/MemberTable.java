@@ -152,14 +152,15 @@ public final class MemberTable {
         return state == 0 ? 1 : state;
     }
 
-    /** The agreed departure of this instance of a node, if it has left or was removed. */
+    /** The entry of the agreed state that says that this member, with this data folder, has left or was removed. */
     public Optional<DepartedMember> departure(Member member) {
         return agreement == null ? Optional.empty() : agreement.state().departure(member.node(), member.instance());
     }
 
     /**
-     * Whether the named node belonged to a region that was given up. All members refuse that node, so it wrongly
-     * reports them as dead.
+     * Whether the named node belonged to a region that the operator has declared lost, with
+     * {@code dotkv cluster give-up}. All members refuse to talk to such a node, so its reports that they are dead must
+     * be ignored.
      */
     boolean isGivenUp(String name) {
         return state().filter(state -> !state.regions().givenUp().isEmpty()

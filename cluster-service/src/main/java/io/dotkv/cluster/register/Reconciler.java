@@ -100,7 +100,9 @@ final class Reconciler {
         return isLeaving;
     }
 
-    /** Whether this node was free to leave, when it was last known to be a member. */
+    /**
+     * Whether this node wanted to leave and held no more partitions or hints, when it was last known to be a member.
+     */
     boolean hasHandedOver() {
         return hasHandedOver;
     }

@@ -18,8 +18,9 @@ public final class Allowance {
     /** The most ids of a stream that one command names. The write also changes some other records. */
     public static final int MAX_IDS = 16_000;
 
-    // A node of format 6 refuses with other texts, which therefore do not count as TOO_LONG. That node goes on with the
-    // rest of a pipeline, so a command that it has refused must not be run again in steps.
+    // The cause TOO_LONG is recognized by these texts. They must differ from those of a node of release 1.2 (format 6).
+    // Such a node runs the rest of a pipeline after it has refused a command, so running that command again in steps
+    // would change the order.
     public static final Reply.Failed REPLY_TOO_LARGE = new Reply.Failed(
             "ERR the reply would have more than 250000 items or 16 MiB: ask for fewer elements", Reply.Cause.TOO_LONG);
     public static final Reply.Failed CHANGE_TOO_LARGE = new Reply.Failed(

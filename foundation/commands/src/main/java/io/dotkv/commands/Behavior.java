@@ -18,8 +18,8 @@ public enum Behavior {
     /** May create a collection for which a blocking command waits. */
     FEEDS(Effect.WRITE, Retry.ANY_REPLICA, Waiters.WOKEN, OldValue.READ),
     /**
-     * Removes elements that depend on the replica's data, so a retry at another replica could remove more than the
-     * reply shows.
+     * Removes elements that it chooses from the replica's data, as {@code LTRIM} does. A retry at another replica could
+     * choose other elements, so that more are removed than the reply shows.
      */
     TRIMS(Effect.WRITE, Retry.SAME_REPLICA, Waiters.LEFT, OldValue.READ),
     /** Removes elements that depend on the replica's data, and replies with them. */
@@ -28,11 +28,12 @@ public enum Behavior {
     ADDS_TO_SCORE(Effect.READ_WRITE, Retry.SAME_REPLICA, Waiters.WOKEN, OldValue.READ),
     /**
      * Changes a stream and wakes its readers. A retry at another replica would choose another entry id, or overwrite a
-     * shared record.
+     * record that all replicas change, such as that of a consumer group.
      */
     APPENDS(Effect.WRITE, Retry.SAME_REPLICA, Waiters.WOKEN, OldValue.READ),
     /**
-     * Adds to a float. The command may store the sum as a plain value, so a second attempt cannot always be cancelled.
+     * Adds to a float. The command may store the sum as a plain value instead of a share. If a retry at another replica
+     * added the amount twice, the replicas could then not subtract it again.
      */
     ADDS_DECIMAL(Effect.READ_WRITE, Retry.SAME_REPLICA, Waiters.LEFT, OldValue.READ),
     /**

@@ -36,9 +36,9 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) implements KeyR
     }
 
     /**
-     * Whether a command of a script may run again at another replica. A counter goes down when a second attempt is
-     * cancelled, and then repeats a number. The scripts of job queues name their jobs by such numbers, so one job would
-     * overwrite another.
+     * Whether a command of a script may run again at another replica. An increment may not: if it is applied twice, the
+     * replicas later subtract one of the two additions, and the counter then returns a number for the second time. The
+     * scripts of job queues use such numbers as job ids, so one job would overwrite another.
      */
     public boolean isRepeatableInScript() {
         return verb.behavior(arguments).retry == Behavior.Retry.ANY_REPLICA;

@@ -4,8 +4,9 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 
 /**
- * Waits until a change of a key is durable at the replica that has made the change and has deferred its commit. The
- * reply is the storage's number of shards, or nil if the replica has restarted since it made the change.
+ * Waits until a change of a key is durable. It is sent to a replica that has made the change and has replied without
+ * waiting for the disk. The reply is nil if the change may be lost, as after a restart of the replica. Otherwise it is
+ * the storage's number of shards, which the coordinator uses to split later pipelines.
  *
  * @param event the first event of the change
  */

@@ -8,7 +8,8 @@ import io.dotkv.kernel.Key;
  * keeps other commands away from a key.
  *
  * @param key the key that determines the name of the latch, and for which the roles of the user are checked
- * @param note the data that {@link Action#RENEW} stores on the latch to detect deadlocks; empty for other actions
+ * @param note data that {@link Action#RENEW} stores on the latch, and that other programs read to detect deadlocks;
+ *     empty for other actions
  */
 public record LatchRequest(Action action, Target target, Key key, Bytes note) implements KeyRequest {
     public static final int MAX_NOTE_BYTES = 128;
@@ -17,7 +18,10 @@ public record LatchRequest(Action action, Target target, Key key, Bytes note) im
     public enum Action {
         /** Waits until the latch is free, and acquires it. The reply is the wall time of the replica. */
         ACQUIRE,
-        /** Acquires the latch if it is free, and replies the storage's number of shards. Otherwise replies nil. */
+        /**
+         * Acquires the latch if it is free, and otherwise replies nil. On success the reply is the storage's number of
+         * shards, which the coordinator uses to split later pipelines.
+         */
         TRY_ACQUIRE,
         /**
          * Extends the lease of the latch, and never waits. If another holder has the latch, the reply is that holder's

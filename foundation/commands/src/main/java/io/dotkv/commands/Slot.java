@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param id random, and the same for each attempt of the command. Ids of list elements and random choices follow from
  *     it
  * @param maxValueBytes the size limit of a string that is written whole, a field's value or a list element
- * @param writer {@linkplain #writerOf stands for} the actor that writes the edit; 0 if the key has no concurrent
+ * @param writer the {@linkplain #writerOf number} of the actor that writes the edit; 0 if the key has no concurrent
  *     writers, as is the case for a strict key
  */
 public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int maxValueBytes, long writer) {
@@ -75,7 +75,7 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
 
     /**
      * Writes the whole string of a key that the edit has cleared. A string longer than {@code maxValueBytes} is stored
-     * in pages.
+     * in pieces, called <i>pages</i>.
      */
     public void setString(Bytes value) {
         checkCarried(value.length());

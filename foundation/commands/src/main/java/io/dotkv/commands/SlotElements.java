@@ -161,8 +161,8 @@ public final class SlotElements {
     }
 
     /**
-     * Removes an element. In a list, its value counts against the allowance too, because the write holds that value,
-     * and the size of the command does not bound it.
+     * Removes an element. In a list, its value counts against the {@link Allowance} too, because the write that removes
+     * the element contains that value. A short command could otherwise cause a huge write.
      */
     public void remove(Element element) {
         changes.take(kind == Kind.LIST ? element.sizeBytes() : element.name().length());

@@ -79,7 +79,10 @@ public final class Verb {
         return new Verb(name, arity, behavior, events, handler);
     }
 
-    /** Marks a writing verb that only removes elements of this kind, and so can be planned as a {@link Removal}. */
+    /**
+     * Marks a writing verb that only removes elements of this kind, so that a transaction can compute its reply first
+     * and remove the elements later. See {@link Removal}.
+     */
     public Verb removing(Kind kind) {
         removesFrom = kind;
         return this;

@@ -8,9 +8,9 @@ package io.dotkv.kernel;
  * nodes can ignore without harm needs no feature, and neither does anything that {@link #OLDEST_FORMAT} has.
  */
 public enum Feature {
-    /** A member of a sorted set can be longer than the part of it that the order of the set holds. */
+    /** A large sorted set can have members so long that their sort keys hold only their beginning and a digest. */
     LONG_MEMBERS(7),
-    /** A long value of {@code SET} is stored in wide pages. */
+    /** A long value of {@code SET} is split into pages of 32 KiB instead of 1 KiB. */
     WIDE_PAGES(7);
 
     /** The format of this build. No feature and no data folder has a later one. */

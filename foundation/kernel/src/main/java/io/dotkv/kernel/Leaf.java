@@ -76,8 +76,9 @@ public record Leaf(
     }
 
     /**
-     * The wall time at which the leaf was written. For a leaf that continues an older string or key, it is the time at
-     * which that string or key began.
+     * The wall time at which the leaf was written, with two exceptions. A leaf that changes an existing string, as for
+     * {@code APPEND}, gives the time at which that string was created. An expiry mark gives the time at which its key
+     * was created.
      */
     public long bornMillis() {
         return time.millis() - role.ageMillis();

@@ -60,7 +60,8 @@ public final class Marks {
             return false;
         }
         int order = PlainLeaves.rankOf(value).compareTo(mark.time());
-        // A header with the time of the removed value is a change of that value, so it is not hidden.
+        // The header of a string in pages keeps the time of the value that the string began as. With equal times, the
+        // header is therefore a later change of the removed value, and is not hidden.
         return order < 0
                 || (order == 0
                         && !value.path().equals(PlainLeaves.HEADER)

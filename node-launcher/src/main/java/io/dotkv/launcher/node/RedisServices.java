@@ -166,7 +166,10 @@ final class RedisServices {
                 layers.bus());
     }
 
-    /** The node itself pushes the elements of unconfirmed pops back, so no roles are checked. */
+    /**
+     * A blocking pop is unconfirmed until its client sends a further command. If the client never does, the node itself
+     * pushes the elements back, so no user's roles are checked.
+     */
     private UnconfirmedPops unconfirmedPops(
             Layers layers, Ports ports, DatabaseSettings settings, Databases.Listeners listeners) {
         LocalReplication layer = Objects.requireNonNull(layers.replication());

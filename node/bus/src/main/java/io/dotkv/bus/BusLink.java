@@ -58,8 +58,9 @@ final class BusLink {
     private final FarMembers.Reach reach;
 
     /**
-     * The keys in the request that is under way to a far member. That member signals no push that happens before the
-     * request arrives, so the local listeners of these keys are signalled on the acknowledgement.
+     * The keys that blocked clients wait for, in the request that is under way to a far member. That member does not
+     * report elements that are added to these keys before the request arrives. So when it acknowledges the request, the
+     * local listeners are told that the keys may have got elements.
      */
     private final List<Topic> unsignalled = new ArrayList<>();
 

@@ -111,7 +111,7 @@ public record Failure(Reason reason, String message, Detail detail) {
      */
     public record Current(Optional<PlainValues> values) implements Detail {}
 
-    /** The strict group holds as many receipts as it may. */
+    /** A strict key, or the keys with its hash tag, has no room for the receipt of another request id. */
     public record TooManyIds() implements Detail {}
 
     /** The invalid fields of a request. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The changes of one transaction that replicas have made in memory, and that wait for {@link CommitCommands}.
  *
- * <p>Where commands have a home, the changes can be {@linkplain CommitMode#ATOMIC atomic}: one replica makes all
+ * <p>If the cluster has a home, the changes can be {@linkplain CommitMode#ATOMIC atomic}: one replica makes all
  * changes, and they take effect together or not at all. That replica undoes them if their program releases its latches
  * without a commit, or is gone.
  *

@@ -28,10 +28,10 @@ public final class BackupFormat {
     /** Adds further databases, streams, functions, float increments, and strict hashes whose fields expire. */
     public static final int REDIS_FAMILIES = 3;
 
-    /** Adds strings in pages. */
+    /** Adds strings that are stored in pieces, called pages. */
     public static final int PAGED_STRINGS = 4;
 
-    /** Adds strings in wide pages, and long members of sorted sets. */
+    /** Adds strings that are stored in pages of 32 KiB instead of 1 KiB, and long members of sorted sets. */
     public static final int LONG_VALUES = 5;
 
     private BackupFormat() {}

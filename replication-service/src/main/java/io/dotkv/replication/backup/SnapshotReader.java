@@ -192,9 +192,9 @@ public final class SnapshotReader {
     }
 
     /**
-     * The row that a backup saves for a delta. A cancel or a mark changes other leaves, which keep their old dots. So
-     * the dot of the cancel or mark goes into the context of the saved row, where it tells an incremental backup that
-     * the row has changed.
+     * The row that a backup saves for a delta. Some leaves, such as cancels, change the meaning of other leaves, which
+     * keep their old dots. So the dot of such a leaf goes into the context of the saved row, where it tells an
+     * incremental backup that the row has changed.
      */
     private static Row saved(Delta delta, DotSet base) {
         List<Leaf> leaves = SavedRows.isGroup(delta.key()) ? delta.leaves() : Cancels.applied(delta.leaves());
@@ -225,7 +225,9 @@ public final class SnapshotReader {
         return taker.apply(saved);
     }
 
-    /** A backup has all rows except the history, the progress of restores and the pages of receipts. */
+    /**
+     * A backup has all rows except those with the history of changes, the progress of restores or archived receipts.
+     */
     private static boolean isBackedUp(Key key) {
         return !SavedRows.isGroup(key)
                 || (KeySpace.isGroup(key)

@@ -131,8 +131,8 @@ final class CommandCoordination {
                             ? pause()
                             : execute(knowing, 1, false));
         }
-        // A quorum cannot have an attempt of this coordinator whose answer was lost. It can have an earlier attempt of
-        // a client that retries, so only then must enough replicas answer.
+        // If this coordinator lost the answer to its own attempt, it never sent that attempt on, so no quorum has it.
+        // But if the client retries, a quorum may have an earlier attempt. Only then must enough replicas answer.
         if (earlier == NotFound.UNANSWERED && sequence.operation().isRetry()) {
             trouble = "too few replicas have answered whether they have an earlier attempt";
             return List.of(pause());

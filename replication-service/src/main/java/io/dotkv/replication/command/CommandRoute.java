@@ -74,7 +74,10 @@ final class CommandRoute {
         knowsExpiry = null;
     }
 
-    /** All replicas were passed over. A second round follows at once and accepts lag. Later rounds follow a pause. */
+    /**
+     * All replicas were passed over. They are tried a second time at once, and may then run commands although they lack
+     * elements. Each later round begins after a pause.
+     */
     Next exhausted() {
         boolean isFirstRound = !acceptsLag && !passed.isEmpty();
         acceptsLag |= isFirstRound;

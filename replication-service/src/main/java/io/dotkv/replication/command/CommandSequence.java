@@ -10,8 +10,9 @@ import java.util.List;
  * Commands that run one after the other.
  *
  * @param required how many of the first commands are attempted even after a failure, or with large or slow replies.
- *     They are needed because later commands of the same pipeline may have run at other shards
- * @param confirmed if the commands confirm staged changes, the change for each; otherwise empty
+ *     These must not be skipped, because later commands of the same pipeline may have run at other shards
+ * @param confirmed if the requests only wait until staged changes are durable, the change that each one waits for;
+ *     otherwise empty
  */
 record CommandSequence(RunCommands operation, int required, List<StagedWrites.Write> confirmed) {
 
@@ -46,7 +47,10 @@ record CommandSequence(RunCommands operation, int required, List<StagedWrites.Wr
         return !confirmed.isEmpty() || operation.isFollowUp();
     }
 
-    /** The request for error messages. For a confirmation, that is the command whose change it confirms. */
+    /**
+     * The request to name in error messages. If a request only waits until a staged change is durable, this is the
+     * command that made the change.
+     */
     KeyRequest original(int index) {
         return confirmed.isEmpty()
                 ? operation.requests().get(index)

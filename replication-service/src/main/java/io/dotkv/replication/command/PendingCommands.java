@@ -237,8 +237,9 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     }
 
     /**
-     * Reserves memory for replies beyond the usual size, which the required commands of a sequence may exceed. Returns
-     * false if the node has no room.
+     * Reserves memory for replies beyond their usual limit. The replies can exceed it because the {@linkplain
+     * CommandSequence#required required} commands run however large the replies are. Returns false if the node has no
+     * room.
      */
     private synchronized boolean holdReplies() {
         long moreBytes = Math.max(0, coordination.replyBytes() - countedBytes);

@@ -61,7 +61,8 @@ public record PackedSpread(
     }
 
     /**
-     * @param topology a topology that was known before the writes were confirmed anywhere
+     * @param topology a topology that was known before any replica confirmed the writes, because the fences of the
+     *     confirmations are compared with its version of the agreed state
      * @param onPacked is told when the replicas of the home have reached the level
      * @param onEnd is told once, on any thread. The value is the least number of replicas that have confirmed a write
      */

@@ -74,7 +74,10 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         this.untilNanos = enoughNanos - request.deadlineNanos() > 0 ? enoughNanos : request.deadlineNanos();
     }
 
-    /** @param topology a topology that was known before the delta was confirmed anywhere */
+    /**
+     * @param topology a topology that was known before any replica confirmed the delta, because the fences of the
+     *     confirmations are compared with its version of the agreed state
+     */
     public PendingSpread(
             SpreadRequest request, Topology topology, RunningCoordination<?> owner, Consumer<Result<Copies>> onEnd) {
         this(request, targetsOf(request, topology), owner, onEnd);

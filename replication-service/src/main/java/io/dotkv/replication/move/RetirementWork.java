@@ -125,9 +125,9 @@ public final class RetirementWork {
     }
 
     /**
-     * Proposes a step if no fallback keeps a write, and none can still get a write of the target's actors. The
-     * fallbacks are first asked for their clocks, which show the partitions that they hold. A storage that does not
-     * know yet that it has lost a partition would not count the partition among the writes that it keeps.
+     * Proposes a step if no fallback keeps a write, and none can still get a write of the actors that are being
+     * retired. The fallbacks are first asked for their clocks, to check that none still serves a partition that has
+     * moved away from it. Such a fallback would not report that it has yet to hand the partition over.
      *
      * @param step makes the step from the version of the agreed state whose fallbacks were asked
      */

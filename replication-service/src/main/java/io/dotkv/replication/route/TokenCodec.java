@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  *          read, after the partition. If the key has a data type, the dot set of the values that the client was
  *          shown follows
  * page     kind 0x12, body: 8 bytes hash of the scan's prefix, bounds and direction, bytes the last key seen
- * feed     kind 0x13, body: 8 bytes hash of the filter, bytes the positions; of a member of a group, its generation
+ * feed     kind 0x13, body: 8 bytes hash of the filter, bytes the positions, then any {@link FeedToken#generation}
  * </pre>
  *
  * <p>A context that a client could make up might name writes that are still to come, and the store would drop such
@@ -153,9 +153,10 @@ public final class TokenCodec {
      */
     public record Decoded(Mutation<DotSet> mutation, Optional<HybridTime> readTime, Optional<DotSet> shown) {
         /**
-         * The mutation for a replica that knows these dots of the key. If the key had a data type when it was read, the
-         * context also covers replaced leaves of that type. The replica can tell such leaves from plain values only if
-         * it knows their dots, so the context is limited to the known dots and the values that were shown.
+         * The mutation to send to a replica that has seen the dots {@code known} of the key. If the key also had a data
+         * type, such as a counter, when it was read, the context covers leaves of that type as well as plain values.
+         * The replica cannot tell which of the two an unknown dot is. So the context is limited to the known dots and
+         * those of the values that the client was shown.
          */
         public Mutation<DotSet> within(DotSet known) {
             if (shown.isEmpty() || !(mutation instanceof Mutation.Replace<DotSet> replace)) {
@@ -247,7 +248,8 @@ public final class TokenCodec {
     /**
      * What the token of a watch holds.
      *
-     * @param generation empty unless the token was given to a member of a consumer group
+     * @param generation orders the tokens of a consumer group, so that committing an older token does not undo a newer
+     *     one. Empty unless the token was given to a member of such a group
      */
     public record FeedToken(SortedMap<PartitionId, FeedPosition> positions, Bytes generation) {}
 

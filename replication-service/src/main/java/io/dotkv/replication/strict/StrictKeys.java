@@ -42,8 +42,8 @@ public final class StrictKeys {
     }
 
     /**
-     * Reads a group at the proposer. The read sees or outdates every earlier proposal, so none of them can be chosen
-     * later without a new event.
+     * Reads a group at the proposer. Each earlier proposal is either part of the result or can no longer be chosen, so
+     * only a new proposal can change the group afterwards.
      */
     public CompletionStage<Result<Chosen>> settle(Key row, long deadlineNanos) {
         return call(new StrictCall(row, Transaction.READ, TransactionId.NONE, true, deadlineNanos));

@@ -228,7 +228,7 @@ final class SimulatedStorage implements Storage {
         });
     }
 
-    /** Carries the stamped write and the outcome of a mutation back to the client. */
+    /** Tells the client the write of a mutation once it has its dots, and then the outcome. */
     private record Answering(ReconnectingLine.Call<Confirmation> call, String what, MutationListener listener)
             implements MutationListener {
         @Override

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Additions to one collection, each of new elements, and removals of acknowledged elements. A list is popped instead.
+ * Adds unique elements to one collection, and removes elements whose addition was acknowledged (from a list, by pops).
  * In the end the collection has each acknowledged element once, except that a removed or refused element is absent.
  */
 final class UniqueElements implements CommandHistory {

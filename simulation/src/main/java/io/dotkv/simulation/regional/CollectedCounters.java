@@ -46,7 +46,7 @@ public final class CollectedCounters implements RegionalProgram {
         Counter(int number) {
             this.key = "views" + number;
             this.sort = number % 4;
-            // A hash with a large field has element rows.
+            // The hashes of sort 3 first get a large field, so that they are stored in element rows.
             this.isFilled = sort != 3;
         }
 

@@ -17,13 +17,15 @@ import java.util.Optional;
  * @param replica names the replica until its process ends: the random id of one disk copy of one partition, a slash,
  *     and the random id of the start of the process
  * @param voting whether the replica takes part in quorums
- * @param promises what the replica has durably promised about retired actors
+ * @param promises the attempts to retire actors for which the replica has durably promised to accept no further dots of
+ *     those actors
  * @param unnamed the events whose write ids the replica does not know. Peers send these events once more
  * @param placement the version of the layout that the replica knows durably. It refuses requests that were made under
  *     an older version
  * @param resume where an interrupted full answer can continue
  * @param fence for a replica that does not vote, the version of the agreed state in which it got its boot. Before a
- *     donor answers, it stops accepting ballots from before that version
+ *     donor answers, it stops accepting ballots from before that version, because this replica may have lost proposals
+ *     that it had accepted under them
  * @param votesLocally whether the replica takes part in the quorums of its own region. A replica that has lost data
  *     returns to these local quorums first, and to all quorums later
  */
@@ -75,14 +77,14 @@ public record PartitionClock(
         this(partition, clock, replica, voting, promises, DotSet.EMPTY, 0);
     }
 
-    /** The events that need not be sent. */
+    /** The events that the replica has together with their write ids, so that no peer needs to send them. */
     public DotSet complete() {
         return unnamed.isEmpty() ? clock : clock.minus(unnamed);
     }
 
     /**
-     * A replica's promise during one attempt to retire the earlier actors of a node. The attempt fixes the last dot of
-     * each of these actors, and the replica accepts no later dot.
+     * A replica's promise to accept no further dots from the earlier boots of a node, so that the actors of those boots
+     * can be retired. It belongs to one attempt at that retirement, which fixes the last dot of each actor.
      *
      * @param first the actor of the node's first boot that is not retired
      */

@@ -287,8 +287,8 @@ public final class Requests {
     public record FenceHints(Actor first) implements StorageCall<Long> {}
 
     /**
-     * Tells the storage of a time in which its region was cut off. Its replicas can then free expired values that no
-     * other region can know. The answer is always true.
+     * Tells the storage of a time in which its region was cut off. Its replicas can then free expired values that were
+     * written in that time, because no other region can have renewed them. The answer is always true.
      */
     public record NoteIsolation(Isolation isolation) implements StorageCall<Boolean> {}
 
@@ -451,7 +451,8 @@ public final class Requests {
 
     /**
      * Asks for the row keys of some groups of strict keys that need work: something in the group expires, or its row
-     * can be removed. The storage takes the groups from its queues, and lists a group again later if it is still due.
+     * can be removed. Each answer removes its groups from the storage's queues. A group that still needs work is listed
+     * again later.
      */
     public record DueGroups() implements StorageCall<List<Key>> {}
 
@@ -472,8 +473,8 @@ public final class Requests {
      *
      * @param partitions the partitions in which this storage chooses keys
      * @param fullness the highest {@link Fullness} among the storages that hold these partitions
-     * @param sharing how many partitions pool their parts of each limit, including those in {@code partitions}. With 0,
-     *     only those in {@code partitions} do
+     * @param sharing each partition has a part of a database's limit, and this many partitions, including those in
+     *     {@code partitions}, add their parts up to one pool. With 0, only those in {@code partitions} do
      * @param others how much the other partitions of that pool hold: one size for each storage and database
      */
     public record ChooseVictims(

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * write.
  */
 public record WriteId(long firstHalf, long secondHalf) {
-    /** Is sent in place of the request id of a write that nobody retries. An empty id would make its delta a repair. */
+    /**
+     * Is sent in place of the request id of a write that nobody retries. An empty id cannot serve for that, because it
+     * tells the receiver that the delta is a repair.
+     */
     public static final String WITHOUT_NAME = "\0";
 
     public static final int BYTES = 16;
@@ -59,13 +62,14 @@ public record WriteId(long firstHalf, long secondHalf) {
     }
 
     /**
-     * The write id for the change that a write makes in an element row or a control row. An addition first removes the
-     * deleted leaves that its replica still has. That removal is left out of the hash, so that all attempts have the
-     * same write id.
+     * The write id for the change that a write makes in an element row or a control row. An addition to a counter first
+     * removes the deleted leaves that its replica still has, which differ between replicas. That removal is left out of
+     * the hash, so that all attempts have the same write id.
      */
     public static @Nullable WriteId ofPart(String requestId, Delta part) {
         AttemptFacts facts = part.attempt();
-        // The events after the write's own steps are removal marks and cancels, which differ from replica to replica.
+        // Only the first facts.steps() events are the write itself. Later events add removal marks and cancels, which
+        // differ from replica to replica.
         List<Dot> steps = facts == null
                 ? part.events()
                 : part.events().subList(0, Math.min(facts.steps(), part.events().size()));

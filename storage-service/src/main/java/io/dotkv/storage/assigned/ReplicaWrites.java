@@ -40,10 +40,16 @@ public final class ReplicaWrites {
     /** About what a message of a pull holds besides its deltas. */
     private static final long MESSAGE_BYTES = 1000;
 
-    /** A call ends before its caller gives up. If the caller sends the message again, the work continues. */
+    /**
+     * The longest time that one call works on a message of a pull, so that it ends before its caller gives up. If the
+     * caller sends the message again, the work continues.
+     */
     private static final long MESSAGE_NANOS = TimeUnit.SECONDS.toNanos(8);
 
-    /** A call that ends after fewer parts has spent its time waiting, and not on many rows. */
+    /**
+     * If a message runs out of time after fewer steps than this, the refusal blames a busy shard and not the number of
+     * rows.
+     */
     private static final int MANY_PARTS = 16;
 
     /** A change from another region waits so long for a transaction. Its sender gives up a second later. */
@@ -89,7 +95,10 @@ public final class ReplicaWrites {
         return PackedApply.start(state, request, packed);
     }
 
-    /** Submits a change, and again for as long as a transaction uses a key for which it has news of another region. */
+    /**
+     * Submits a change. If it brings new events of another region for a key that a transaction uses, it waits and is
+     * submitted again, for up to {@link #HOLD_BACK_NANOS}.
+     */
     private <T> CompletionStage<Outcome<T>> submitBetweenTransactions(
             StorageState.Lookup lookup,
             LongSupplier beganNanos,
@@ -131,7 +140,7 @@ public final class ReplicaWrites {
                 : null;
     }
 
-    /** What the first of some changes has to wait for, among those that bring news of another region. */
+    /** What blocks the first delta that brings new events of another region and has to wait; null if none does. */
     private @Nullable Blocker farBlocker(Replica replica, List<Delta> deltas) {
         for (Delta delta : deltas) {
             Blocker blocker = programs.holders().blocker(replica.holds(), delta.key(), Holders.Access.FAR_DELTA);
@@ -156,7 +165,7 @@ public final class ReplicaWrites {
             return Outcome.refused(refusal);
         }
         found.shard().allowPauses(found.replica());
-        // A write is confirmed here only when it is certain to be here; a repair repeats what is old.
+        // A write of a retired actor is refused, because the clock covers its dot even if it was never applied.
         if (found.replica().replicatedWrites().applyWhole(delta, request.requestId()) < 0) {
             return Outcome.refused(found.state().retired());
         }

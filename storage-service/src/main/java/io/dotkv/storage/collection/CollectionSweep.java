@@ -154,9 +154,9 @@ public final class CollectionSweep {
     }
 
     /**
-     * Deletes the elements of the heads that are about to leave the row of a key, unless their deadline has passed and
-     * will delete them. Otherwise the sweep would give the elements a new head. The pages of a string are left alone
-     * and do get a new head, since the string's header may live on.
+     * Deletes the elements of a collection whose heads are about to be removed from the row of its key, because the
+     * sweep would give elements without a head a new one. That is not needed if the deadline has passed and will delete
+     * the elements. The pages of a string stay and do get a new head, since its header may live on.
      */
     public void clearEnded(Key key, Row row, List<Leaf> ended, Turn turn) throws DamagedRowException {
         if (!LargeCollections.hasHead(row)) {

@@ -47,7 +47,7 @@ final class EditPlanner {
     private final CollectionPorts.Peers peers;
     private final long expiresMillis;
 
-    /** The expiry role of a new leaf that does not set the expiry of its key. */
+    /** The {@link ExpiryRole} of a new leaf that leaves the expiry of its key as it is. */
     private final ExpiryRole keeping;
 
     EditPlanner(StoredKey state, Edit edit, KeyWrite write, CollectionPorts.Peers peers) {

@@ -152,8 +152,8 @@ final class ElementIndex {
     }
 
     /**
-     * Whether a clock without gaps has all events of each write that made an element. A write changes the row of its
-     * key last, so the clock must have the event that follows each actor's last element.
+     * Whether the writes that made the elements have arrived completely, given a clock without gaps. A write changes
+     * the row of its key last, so the clock must have the event that follows each actor's last element.
      */
     boolean hasWholeWrites(DotSet clock) {
         return header.highest.actors().stream()

@@ -228,8 +228,8 @@ final class KeyWrite {
     }
 
     /**
-     * The changes of the row of an element. The first change removes the row's deleted leaves, so that a new share does
-     * not continue a deleted one.
+     * The changes of the row of an element. The first change removes the row's deleted leaves, so that an increment
+     * does not add to the sum of a deleted share.
      */
     RowEdit element(Kind kind, Bytes name) {
         Touched collection = touch(kind);
@@ -314,8 +314,8 @@ final class KeyWrite {
             editControl(collection);
             stagePart(collection.control, requestId, parts);
         }
-        // Staging element rows resets what the index knows to be only inline. That knowledge stays true, because this
-        // write leaves no element both inline and in its own row.
+        // The index remembers which inline elements have no row of their own, and forgets that when element rows are
+        // staged. It is restored below, because this write leaves no element both inline and in its own row.
         List<DotSet> onlyInline =
                 touched.values().stream().map(each -> each.index.onlyInline()).toList();
         elements.sequencedValues().forEach(part -> stagePart(part, requestId, parts));
@@ -398,10 +398,11 @@ final class KeyWrite {
     }
 
     /**
-     * The delta of one row. Removals that differ from replica to replica are added after the facts of the attempt are
-     * made, so that all attempts have the same facts.
+     * The delta of one row. It carries a description of the attempt ({@code AttemptFacts}), by which replicas compare
+     * it with a retry. Removals that differ from replica to replica are added after that description is made, so that
+     * they do not make attempts of the same write look different.
      *
-     * @param requestId empty if the write has no write id, and so needs no facts
+     * @param requestId empty if the write has no write id; the attempt is then not described
      */
     private Delta delta(Part part, String requestId) {
         Draft draft = checkedDraft(part);

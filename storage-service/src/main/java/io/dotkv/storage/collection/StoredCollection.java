@@ -28,16 +28,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One collection of a key: its inline leaves, and its element rows if it has any. After concurrent writes an element
- * can be in both. It then has the leaves of both, and counts once. An inline value that has lost to one in the row
- * of its element stays away when that one ends.
+ * One collection of a key: its inline leaves, which are in the row of the key, and its element rows if it has any.
+ * After concurrent writes an element can be in both. It then has the leaves of both, and counts once. An inline value
+ * that a newer value in the element's row has superseded stays hidden when that newer value ends.
  */
 final class StoredCollection {
 
     private static final Comparator<LargeCollection.Found> ASCENDING =
             (left, right) -> left.place().compareTo(right.place());
 
-    /** From so many elements on, ranks are cheaper than a walk. */
+    /** To skip or count this many elements or more, a look-up by position in the index is cheaper than a walk. */
     private static final int FAR = RankSamples.DISTANCE / 2;
 
     private final Kind kind;
@@ -48,7 +48,7 @@ final class StoredCollection {
     /** The digests of the inline elements that also have a row. */
     private final Set<Bytes> inBoth = new HashSet<>();
 
-    /** The orders that the index has for those rows. */
+    /** The sort keys under which the index lists the rows of the elements in {@link #inBoth}. */
     private final List<Bytes> hiddenOrders = new ArrayList<>(0);
 
     private @Nullable SequencedMap<Bytes, List<Leaf>> named;
@@ -104,7 +104,11 @@ final class StoredCollection {
         return leaves.size() == inRow ? FieldExpiry.elementOfRow(kind, leaves) : ElementLeaves.element(kind, leaves);
     }
 
-    /** Only a value with an expiry role can lose. A live leaf may have dropped its role, so the stored one decides. */
+    /**
+     * Whether the element's row has a newer value or a removal mark that supersedes an inline value. The answer depends
+     * on whether a command wrote the value. The leaf as readers see it may no longer tell that, so the stored leaf is
+     * tested.
+     */
     private boolean hasLost(Leaf live, Row ofElement) {
         return !ofElement.leaves().isEmpty()
                 && ElementLeaves.hasLost(ofKey.leaf(live.dot()).orElse(live), ofElement);
@@ -118,7 +122,7 @@ final class StoredCollection {
         return large == null ? 0 : large.eventsSinceGap(name);
     }
 
-    /** The index knows nothing of inline elements. */
+    /** The index of a stream's consumer groups. Null if there are inline elements, which that index does not cover. */
     @Nullable
     GroupIndex groupIndex() {
         return large == null || !inline.isEmpty() ? null : large.groupIndex();
@@ -176,7 +180,7 @@ final class StoredCollection {
         return found;
     }
 
-    /** The index, if ranks follow from it and the inline elements. */
+    /** The index, by which elements are found by position; null without element rows, or if the kind has no order. */
     private @Nullable ElementIndex ranked() {
         inlineElements();
         return large != null && kind.isOrdered() ? large.index() : null;
@@ -227,7 +231,7 @@ final class StoredCollection {
         };
     }
 
-    /** The inline elements whose places are within a range. */
+    /** The inline elements whose sort keys, as {@code placeOf} gives them, are within a range. */
     private List<LargeCollection.Found> found(Function<Element, Bytes> placeOf, Range range) {
         List<LargeCollection.Found> found = new ArrayList<>(inline.size());
         for (List<Leaf> leaves : inlineElements().sequencedValues()) {

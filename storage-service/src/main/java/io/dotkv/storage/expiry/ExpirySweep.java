@@ -201,8 +201,8 @@ public final class ExpirySweep {
         spent += (int) (row.weightBytes() / ROW_BYTES);
         long dueMillis = ExpiryIndex.dueMillis(key, row);
         if (dueMillis == 0 || dueMillis > passedMillis) {
-            // In a data folder of format 4, the only mark of a row can be at the expiry of an attempt that now stays
-            // beyond its expiry. Such a row needs a new mark.
+            // In a data folder of format 4, a row's only mark can be at the expiry of a leaf that is now kept longer,
+            // because another attempt of the same write still lives. Such a row needs a new mark.
             return row.leaves().size() > 1 || !row.shown().equals(row) ? dueMillis : 0;
         }
         if (KeySpace.isGroup(key)) {

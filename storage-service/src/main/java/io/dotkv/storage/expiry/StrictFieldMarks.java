@@ -49,8 +49,8 @@ final class StrictFieldMarks {
         Optional<Proposal> old = newest(before);
         Optional<Proposal> next = newest(change.after());
         Set<Mark> had = old.map(StrictFieldMarks::marksOf).orElseGet(LinkedHashSet::new);
-        // A data folder of format 5 has no marks. Each group gets a proposal of a new actor when it is first used, so
-        // all marks are written then.
+        // A data folder of format 5 has no marks. So all marks of a group of strict keys are written whenever its
+        // proposal comes from another actor than before, as it does at the first use after an upgrade.
         boolean isNewActor = !old.map(each -> each.dot().actor())
                 .equals(next.map(each -> each.dot().actor()));
         List<Mark> added = new ArrayList<>();

@@ -57,8 +57,8 @@ public final class Holders {
         /** A change from another replica. */
         DELTA,
         /**
-         * A change with news of another region. A transaction that reads a counter and then resets it would otherwise
-         * take away increments that it has not read.
+         * A change that brings new events of another region. It waits for latches, because a transaction that reads a
+         * counter and then resets it would otherwise take away increments that it has not read.
          */
         FAR_DELTA,
         /** A read of a row that may go on to another replica, which must never get a part of a program. */
@@ -157,8 +157,8 @@ public final class Holders {
     }
 
     /**
-     * A number for a reader that takes no lock. If the number changes during the read, the row may show what a holder
-     * has hidden from this access, although that holder has gone again.
+     * A counter that a reader without a lock compares before and after its read. If it has changed, a holder may have
+     * come and gone meanwhile, and the row may show a state that this access must not see.
      */
     public long version(Holds holds, Access access) {
         long undone = programs.undone();

@@ -129,7 +129,10 @@ public final class Latches {
         }
     }
 
-    /** Renews the holder's latch of a key, and leaves a note on it. If another holder has the key, returns its note. */
+    /**
+     * Renews the holder's latch of a key, and stores a note on it, by which programs detect deadlocks. If another
+     * holder has the key, returns that holder's note.
+     */
     public synchronized Bytes renew(Key key, long holder, Bytes note, long nowNanos) {
         Latch latch = held.get(key);
         if (latch == null || latch.holder != holder) {

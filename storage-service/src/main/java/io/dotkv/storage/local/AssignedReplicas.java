@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The current assignment of a storage, and its replicas. This class processes new assignments. The first assignment of
- * a process begins a new life of the disk, which lasts until the process ends. An assignment for another node or
- * cluster is refused. The storage has no actor until the cluster has agreed on a boot.
+ * a process records on the disk that this process uses it. An assignment for another node or cluster is refused. The
+ * storage has no actor until the cluster has agreed on a boot.
  *
  * <p>Any thread may call {@link #state()}. Assignments are processed one after the other.
  */
@@ -107,7 +107,8 @@ final class AssignedReplicas {
                     Refusal.Reason.STOPPING, 0, "the storage of node " + assignment.node() + " is stopping"));
         }
         if (assignment.format() != Feature.UNKNOWN_FORMAT && assignment.format() < Feature.OLDEST_FORMAT) {
-            // A replication layer in its own process can be of an older release, which still works with such members.
+            // The storage checks this itself, because a replication layer in its own process can be of an older
+            // release, which still accepts members of so old a format.
             return Outcome.refused(new Refusal(
                     Refusal.Reason.NOT_UNDERSTOOD,
                     0,
@@ -236,9 +237,9 @@ final class AssignedReplicas {
     }
 
     /**
-     * Empties the replicas that hold events of actors which were retired without these replicas. Some of the events may
-     * have been discarded by the retirement, and would hide values at any replica that got them. The emptied replicas
-     * are filled again by pulls, like those of a lost disk.
+     * Empties the replicas that hold events of actors which were retired without these replicas. The other replicas may
+     * have agreed to drop some of these events, which would hide values at any replica that got them. The emptied
+     * replicas are filled again by pulls, like those of a lost disk.
      *
      * @return the state without outdated replicas; null if some of them still take changes, so that the caller has to
      *     try again

@@ -152,7 +152,10 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
         idleTicks = 0;
     }
 
-    /** For how many ticks the program has been in its state without a call of its holder. */
+    /**
+     * For how many ticks of the timer in {@link StagedPrograms} the program has been in its state without a call of its
+     * holder.
+     */
     synchronized int idleTicks() {
         return idleTicks;
     }

@@ -37,8 +37,9 @@ import org.jspecify.annotations.Nullable;
  * The programs of a storage that are open, or that no second replica is known to have. No part of such a program may
  * reach another replica alone, so {@link Holders} keeps other accesses away from its keys.
  *
- * <p>A program is undone when its holder releases one of its keys without a commit, or makes no call for
- * {@value #LEASE_TICKS} ticks. No ticks are counted while the process is paused, so such a pause undoes nothing.
+ * <p>A program is undone when its holder releases one of its keys without a commit, or makes no call for {@value
+ * #LEASE_TICKS} ticks of a timer, half a second each. No ticks are counted while the process is paused, so such a pause
+ * undoes nothing.
  *
  * <p>Any thread; never blocks.
  */

@@ -226,7 +226,7 @@ public final class Replica {
                 log, catchUp.vote(), retired, rows, life.placement().known());
     }
 
-    /** The durable clock, with the other facts that a peer needs for a pull. Any thread. */
+    /** The durable clock, with what else a peer needs to know for a pull. Any thread. */
     public PartitionClock partitionClock() {
         return fence.clockOf(this);
     }
@@ -245,9 +245,9 @@ public final class Replica {
     }
 
     /**
-     * See {@link Confirmation#fence}. Read the fence when the write is durable. A donor first raises its fence, and
-     * then takes the snapshot for the replica that catches up. So either the fence is the raised one, or the snapshot
-     * has the write. Any thread.
+     * The {@linkplain Confirmation#fence fence} with which this replica confirms a write. Read it only when the write
+     * is durable. This replica raises its fence before it takes a snapshot for a replica that catches up. So either
+     * that snapshot has the write, or the confirmation has the raised fence. Any thread.
      */
     public long fence() {
         return fence.present();
@@ -258,14 +258,14 @@ public final class Replica {
         return proposer;
     }
 
-    /** The groups of strict keys that are due soon. */
+    /** The rows of strict keys in which something expires within two seconds, or has just expired. */
     public DueGroups dueGroups() {
         return expiry.index().groups();
     }
 
     /**
-     * Runs the timers of the fence, forgets old receipts of strict keys, and ends the waits for groups whose time is
-     * over.
+     * Runs the timers of the fence, forgets old receipts of strict keys, and answers the calls that have waited too
+     * long for a change of strict keys.
      */
     public void maintainGroups(Clock clock) {
         fence.tick(clock.monotonicNanos());
@@ -368,8 +368,8 @@ public final class Replica {
     }
 
     /**
-     * Whether the replica has events of actors that the cluster has retired without this replica. The cluster may have
-     * discarded some of these events.
+     * Whether the replica has events of actors that the cluster has retired without this replica. The other replicas
+     * may have agreed to drop some of these events.
      */
     public boolean holdsRetiredEvents(Retirements retirements) {
         return RetiredActors.isOutdated(reading().clock().union(rows.answers().comingFloors()), partition, retirements);
@@ -413,8 +413,8 @@ public final class Replica {
 
     /**
      * Whether the last flush must be synced whatever the settings are. That is so if it holds something on which other
-     * nodes will rely: a promise, a floor, a version of the placement, a strict key, or a change in whether the replica
-     * votes.
+     * nodes will rely: a promise about a ballot or about retired actors, a floor, a version of the placement, a strict
+     * key, or a change in whether the replica votes.
      */
     public boolean mustSync() {
         return mustSync;

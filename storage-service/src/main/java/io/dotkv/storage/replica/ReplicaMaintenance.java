@@ -157,9 +157,9 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * Stages the next step in the retirement of actors. The first step is this replica's promise. When all replicas
-     * have promised, the next step is the floor, together with new writes of the rows that show effects of discarded
-     * events. Damaged rows are skipped, and mended elsewhere.
+     * Stages the next step in the retirement of actors. First this replica promises to accept only those events of the
+     * actors that all replicas have. When all replicas have promised, it adds the floor to its clock, and writes again
+     * the rows that show effects of any other event of these actors. Damaged rows are skipped, and mended elsewhere.
      */
     public void retire(long nowNanos, long wallMillis) {
         Agreed now = agreed;

@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param vote the quorums in which the replica takes part
  * @param logRecords how many events are in the log
  * @param changes what the batch that is being written does to rows
- * @param retired the promises about retired actors, all durable
+ * @param retired the durable promises of the replica to accept no further events of actors that are being retired
  * @param unnamed the events whose write ids are not known here and may be known elsewhere
  * @param placement the durable version of the placement. No request that was made under an older version is served
  * @param resume where an interrupted full answer can continue

@@ -37,8 +37,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The proposer of a replica for the strict keys of its partition. It applies transactions to its own rows, one after
- * the other, and does not wait until a proposal is chosen: each proposal contains those before it.
+ * The proposer of a replica for the strict keys of its partition. The strict keys that share a row are a <i>group</i>.
+ * The proposer applies transactions to its own rows, one after the other, and does not wait until a proposal is chosen:
+ * each proposal contains those before it.
  *
  * <p>The proposer prepares its ballot once for all keys. When the replica has every event that a majority had when it
  * promised that ballot, the replica has all chosen proposals. Until then each call brings the rows of that majority, as
@@ -173,8 +174,9 @@ public final class GroupProposer {
     }
 
     /**
-     * For a read, a number for the key of each condition, which differs after each change of the key. Other proposers
-     * may have changed the key between two ballots of this replica, so the number also depends on the ballot.
+     * If the transaction only reads, returns a stamp for the key of each of its conditions: a number that differs after
+     * each change of the key. Other proposers may have changed the key between two ballots of this replica, so the
+     * stamp also depends on the ballot.
      */
     private List<Long> stampsOf(Transaction transaction) {
         if (!transaction.isRead() || transaction.conditions().isEmpty()) {
@@ -240,7 +242,10 @@ public final class GroupProposer {
         return proposal.ballot().equals(ballot) && proposal.group().version() == version;
     }
 
-    /** Keeps the ballot or takes a higher one. False if the caller has to learn of a newer epoch or proposer first. */
+    /**
+     * Keeps the ballot or takes a higher one. False if the caller first has to learn of a newer version of the agreed
+     * state, or of another proposer.
+     */
     private boolean takeBallot(Actor own, PartitionBallot known, PaxosCall.Propose step, long nowMillis) {
         PartitionBallot promised = promise.ballot();
         if (ballot.node() != 0 && ballot.equals(promised) && ballot.placement() == step.partitionPlacement()) {

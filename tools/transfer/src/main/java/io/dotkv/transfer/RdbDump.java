@@ -80,8 +80,9 @@ final class RdbDump implements AutoCloseable {
     }
 
     /**
-     * Writes one database of a dump of all databases. The strict database gets the strict keys. Its hidden ordinary
-     * keys are written only if there are no strict keys, because a file with one name twice cannot be loaded.
+     * Writes one database of a dump of all databases. The database in which Redis clients see the strict keys gets
+     * those keys. Its ordinary keys, which these clients cannot see, are written only if there are no strict keys,
+     * because a file with one name twice cannot be loaded.
      *
      * @param prefix the prefix of the ordinary keys that are read
      */

@@ -86,8 +86,8 @@ public final class ListVerbs {
     }
 
     /**
-     * The pop that ends a move such as {@code LMOVE}. It takes an element only if the element has the given value, and
-     * replies nil otherwise.
+     * The pop that a command such as {@code LMOVE} runs on its source, after it has pushed the value to its target. The
+     * pop removes the end element only if that element still has the given value, and replies nil otherwise.
      */
     private static Verb popMoved(String pop, boolean isAtTail) {
         return writer("." + pop + "moved", 3, POPS, LIST.event(pop), (words, slot) -> {

@@ -65,8 +65,9 @@ final class RdbStreamWriter {
         }
 
         /**
-         * The count of read entries, from which the restored group derives its lag. The stored count of a
-         * {@linkplain StreamRecord.Group#isContended contended} group is not exact, so it is computed here.
+         * The count of read entries, from which the restored group derives its lag. The stored count is not exact if
+         * the group has met entries out of order, or if two replicas have changed it concurrently. The count is then
+         * computed here.
          */
         long entriesRead(long entriesAdded) {
             if (!cursor.equals(group.cursor())) {

@@ -13,8 +13,9 @@ import java.util.List;
  * size, which gives negative indexes their meaning. The steps that read or remove are the same command with other
  * indexes.
  *
- * <p>A fault can end the latch of the key, and another client may then send the same trim. Indexes computed before that
- * other trim would remove elements that both trims should keep. So the size is read again before each removal.
+ * <p>The key is latched during the steps, but the latch can be lost in a fault. Another client may then trim the key
+ * too, and the indexes computed earlier would remove elements that should stay. So the size is read again before each
+ * removal, and the command fails if another client has changed it.
  */
 final class IndexSteps extends Steps {
 

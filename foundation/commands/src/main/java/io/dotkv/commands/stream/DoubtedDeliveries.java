@@ -7,13 +7,14 @@ import io.dotkv.kernel.collections.StreamRecord.Run;
 import java.util.List;
 
 /**
- * Computes the state in which a consumer group delivers its latest entries again, because their pending entries may be
- * lost. This class writes nothing. Used by one thread.
+ * Computes the state in which a consumer group delivers its latest entries again, because the records that list them as
+ * pending may be lost. This class writes nothing. Used by one thread.
  *
  * <p>The record of a group reflects all deliveries so far, including a delivery that got no answer and is on one disk
  * only. If that disk is lost, the entries of that delivery count as delivered without being pending, and so look
- * acknowledged. A replica can tell that it lacks events from before the record. Each pending entry took one event, so
- * the number of events since the first missing one limits how many deliveries are in doubt.
+ * acknowledged. A replica sees from its clock that it lacks events that came before the group's record. Making an entry
+ * pending takes one event. So if the first missing event lies n events before that record, at most the latest n
+ * deliveries are <i>in doubt</i>.
  */
 final class DoubtedDeliveries {
 
@@ -53,8 +54,8 @@ final class DoubtedDeliveries {
     }
 
     /**
-     * Marks the latest entries of one writer as not delivered. A group skips a deleted entry without an event, so
-     * deleted entries do not count towards the deliveries in doubt.
+     * Marks the latest entries that one actor has added as not delivered, unless they are pending. Deleted entries do
+     * not count towards the deliveries in doubt, because the group has skipped them without making them pending.
      */
     private void takeBack(List<Run> ofWriter, PassedOrigins passed) {
         int looked = 0;

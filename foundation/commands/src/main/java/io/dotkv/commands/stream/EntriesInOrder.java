@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * entry of the same <i>writer</i>, the actor that added both. The reader would otherwise go on from the later id, and
  * never get the earlier entry. One thread.
  *
- * <p>The iteration does not stop if another writer has added an entry with a higher id. Stopping would keep a region
- * from reading its own entries during a cut. And with two writers, a reader can miss entries however long it waits.
+ * <p>The iteration does not stop at such an entry if another writer has added an entry with a higher id. During a cut,
+ * the missing entry cannot arrive, and stopping would hide all newer entries of the reader's own region. Besides, with
+ * two writers a reader can miss entries however long it waits.
  */
 final class EntriesInOrder implements Iterator<Entry> {
 

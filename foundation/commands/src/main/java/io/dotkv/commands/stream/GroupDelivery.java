@@ -79,7 +79,7 @@ final class GroupDelivery {
         return hasGivenUp;
     }
 
-    /** How many of the entries that the writers have counted are still not passed after this delivery. */
+    /** How many of the entries that the writers have added are still not passed after this delivery. */
     long unpassed() {
         return stream.writers().stream()
                 .mapToLong(writer -> passed.countMissing(writer.token(), writer.count()))
@@ -87,8 +87,9 @@ final class GroupDelivery {
     }
 
     /**
-     * Finds late entries that no writer's record counts. A deletion of the key can remove the record of a writer, but
-     * miss some entries of that writer. These entries are older than the new stream, so they are its lowest entries.
+     * Finds late entries that have survived a concurrent deletion of the key. Each writer has a record that counts its
+     * entries, and {@link #findLate} searches only up to that count. The deletion can remove that record and miss some
+     * of the entries. These are older than all entries added since, so the search begins at the lowest id.
      */
     private void findUncounted() {
         Entry first = stream.first();

@@ -10,8 +10,8 @@ import io.dotkv.kernel.collections.StreamRecord.Origin;
  *
  * <p>Valkey derives both from a counter of deliveries, which is right only if entries arrive in the order of their ids.
  * So the counter is used only for a stream to which one actor adds entries, and in which no entry was
- * {@linkplain GroupDelivery late}. The figures are then unknown in the same cases as in Valkey. In any other stream,
- * the lag is the number of entries that the group still has to deliver.
+ * {@linkplain GroupDelivery late}. For such a stream, {@code XINFO} shows nil for either number in the same cases as in
+ * Valkey. In any other stream, the lag is the number of entries that the group still has to deliver.
  */
 record GroupLag(Reply read, Reply lag) {
 
@@ -42,8 +42,8 @@ record GroupLag(Reply read, Reply lag) {
     }
 
     /**
-     * Whether at most one actor has added entries, and that actor's count covers all entries that the group has
-     * delivered or skipped. The count falls short if the group has outlived a deletion of the key, or has reached this
+     * Whether at most one actor has added entries, and the stored count of its entries includes all that the group has
+     * delivered or skipped. That count is too low if the group has outlived a deletion of the key, or has reached this
      * replica before the entries.
      */
     private static boolean followsOneWriter(SlotStream stream, Group group) {

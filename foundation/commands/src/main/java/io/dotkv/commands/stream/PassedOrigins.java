@@ -8,9 +8,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries that a consumer group need not deliver any more. An entry is named by its {@link Origin}: the token of
- * its writer, and its number among the entries of that writer. The set is stored as runs of numbers that neither
- * overlap nor touch. Used by one thread.
+ * The entries that a consumer group need not deliver any more. An entry is named by its {@link Origin}: a random
+ * <i>token</i> that identifies the actor that added it, and its number among the entries of that actor. The set is
+ * stored as runs of numbers that neither overlap nor touch. Used by one thread.
  */
 public final class PassedOrigins {
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** A consumer group of the stream in a slot. One thread. */
 record SlotGroup(SlotStream stream, Group state, Bytes digest) {
 
-    /** The keyspace notifications of a verb that {@link #answer answers} a consumer. */
+    /** The keyspace notifications of a verb whose reply comes from {@link #answer}: one if the consumer is new. */
     static final Verb.Events NEW_CONSUMER = (_, executed) -> executed.reply() instanceof Reply.Items parts
                     && parts.items().getLast().equals(Reply.of(true))
             ? List.of(new KeyEvent(EventClass.STREAM, "xgroup-createconsumer"))
@@ -106,8 +106,8 @@ record SlotGroup(SlotStream stream, Group state, Bytes digest) {
     }
 
     /**
-     * Updates the seen time of a consumer, or creates the consumer. Returns the reply for the consumer, followed by 1
-     * if the consumer is new.
+     * Updates the seen time of a consumer, or creates the consumer. Returns an array of two items: {@code reply}, and 1
+     * if the consumer is new or 0 if not.
      *
      * @param isActive whether entries have become pending for the consumer
      */

@@ -170,7 +170,10 @@ final class SlotStream {
         return get(Entry.class, StreamRecords.entryName(origin));
     }
 
-    /** The entry with an id. A known origin spares the search. */
+    /**
+     * The entry with an id. It is first looked up directly by {@code origin}, its writer and its number among that
+     * writer's entries. If that fails, it is searched by id.
+     */
     @Nullable
     Entry entry(StreamId id, Origin origin) {
         Entry named = entry(origin);

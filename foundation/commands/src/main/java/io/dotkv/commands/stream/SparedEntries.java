@@ -14,13 +14,14 @@ import org.jspecify.annotations.Nullable;
  * The entries that a trim with {@code MINID} keeps although they are below its bound, because a consumer group still
  * needs them. An entry is <i>late</i> if it has arrived after the group had delivered a higher id. One thread.
  *
- * <p>A worker trims up to an id that its group has delivered, and means the entries that the group is done with. In
- * Valkey these are all entries below that id. Here three kinds of entries below it can be unfinished:
+ * <p>A consumer typically trims up to an id that its group has delivered, in order to remove the entries that the group
+ * is done with. In Valkey these are all entries below that id. Here three kinds of entries below it can be unfinished:
  *
  * <ul>
  *   <li>A late entry waits for its delivery.
- *   <li>A late entry was delivered after the worker had looked for the lowest pending id.
- *   <li>An entry above the cursor is late at another replica, where the worker has seen a higher cursor.
+ *   <li>A late entry was delivered after the consumer had looked for the lowest pending id.
+ *   <li>An entry is above the group's <i>cursor</i>, its highest delivered id, at this replica. But it is late at
+ *       another replica, where the consumer has seen a higher cursor.
  * </ul>
  *
  * Valkey trims entries that are pending or above a cursor. So entries of the last two kinds are kept only if there are
@@ -29,8 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class SparedEntries {
 
     /**
-     * How long a pending entry is kept after its first delivery. After this time, the trims of a worker know of the
-     * delivery. Without a limit, one entry that is never acknowledged would stop all trimming.
+     * How long a pending entry is kept after its first delivery. After this time, a consumer that trims is assumed to
+     * have seen that the entry is pending, and to have chosen its bound accordingly. Without a limit, one entry that is
+     * never acknowledged would stop all trimming.
      */
     private static final long FRESH_MILLIS = 60_000;
 
@@ -40,8 +42,8 @@ final class SparedEntries {
     private final List<Progress> groups = new ArrayList<>();
 
     /**
-     * The actor that has generated the bound as the id of an entry; 0 if the bound is a time, or an id that a client
-     * chose.
+     * If the bound is an id that {@code XADD *} has generated, the number of the actor that generated it. It is 0 if
+     * the bound is a time, or an id that a client chose.
      */
     private final long boundWriter;
 

@@ -33,11 +33,11 @@ import org.jspecify.annotations.Nullable;
  * verbs differ:
  *
  * <ul>
- *   <li>{@code .xgroup-destroy} and {@code .xgroup-delconsumer} work in steps, and have the first argument and the
- *       reply of {@linkplain StreamVerbs .xtrim}.
+ *   <li>{@code .xgroup-destroy} and {@code .xgroup-delconsumer} work in steps. The first argument is the count that the
+ *       previous step has replied. The reply is the new count, and 1 if another step has to follow.
  *   <li>{@code .xreadgroup GROUP CONSUMER ID COUNT [NOACK]} replies with the entries, and with 1 for a new consumer.
- *   <li>{@code .xready GROUP ID} has the errors of {@code .xreadgroup}, and replies 1 if that verb may have something
- *       to return or to change.
+ *   <li>{@code .xready GROUP ID} only reads. It fails where {@code .xreadgroup} would fail, and replies 1 if that verb
+ *       may have something to return or to change.
  * </ul>
  */
 public final class StreamGroupVerbs {

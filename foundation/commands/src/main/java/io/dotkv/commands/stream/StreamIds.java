@@ -90,8 +90,9 @@ public final class StreamIds {
 
     /**
      * The id for {@code XADD *}: the least id that this writer may generate above {@code last}, and not before the
-     * present time. Two writers never generate the same id, whatever their wall clocks say. Writer 0 means that the key
-     * has no concurrent writers, and generates the same ids as Redis.
+     * present time. A <i>writer</i> is the {@linkplain Slot#writerOf number} of an actor. Two writers never generate
+     * the same id, whatever their wall clocks say. Writer 0 means that the key has no concurrent writers, and generates
+     * the same ids as Redis.
      */
     static StreamId automatic(StreamId last, long nowMillis, long writer) {
         CommandException.unless(!last.equals(StreamId.MAX), EXHAUSTED);

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The verbs for pending entries, which a group has delivered and which are not yet acknowledged. All verbs take the
- * same arguments as in Redis. {@code .xclaim} and {@code .xautoclaim} reply as {@link SlotGroup#answer} says.
+ * same arguments as in Redis. {@code .xclaim} and {@code .xautoclaim} reply with two items: the reply of Redis, and
+ * whether the consumer is new.
  */
 public final class StreamPendingVerbs {
 

@@ -96,7 +96,8 @@ final class StreamTrim {
         if (first == null) {
             return allowed;
         }
-        // A trim that stops at its limit is far from the threshold, and removes the same blocks as Redis.
+        // A trim that stops at its LIMIT leaves the stream longer than MAXLEN anyway, so it uses full blocks, as Redis
+        // does.
         int block = minId == null && allowed == excess ? Math.clamp(maxLength / 2, SMALLEST_BLOCK, BLOCK) : BLOCK;
         long spared = Math.min(allowed, (first.origin().number() - 1 + allowed) % block);
         return spared * StreamReplies.bytesOf(first) < BLOCK_BYTES ? allowed - spared : allowed;
@@ -106,7 +107,7 @@ final class StreamTrim {
      * What one step has done.
      *
      * @param hasMore whether another step has to follow
-     * @param hasSpared whether the step has kept an entry that a group needs
+     * @param hasSpared whether the step has kept an entry that a consumer group needs
      */
     record Step(long removed, boolean hasMore, boolean hasSpared) {}
 
@@ -143,7 +144,7 @@ final class StreamTrim {
         return new Step(removed, false, hasSpared);
     }
 
-    /** Whether a group needs an entry that the trim would otherwise remove. */
+    /** Whether a consumer group needs an entry that the trim would otherwise remove. */
     boolean spares(SlotStream stream, Entry entry) {
         return minId != null && new SparedEntries(stream, minId).upTo(entry) != null;
     }

@@ -79,7 +79,10 @@ public final class StreamVerbs {
                 : Reply.NIL;
     }
 
-    /** The record that counts this actor's entries, as it will be after one more entry. */
+    /**
+     * Each actor that adds entries to a stream is a <i>writer</i>, and has a record in the stream that counts those
+     * entries. Returns this actor's record as it will be after one more entry.
+     */
     private static Writer nextOf(SlotStream stream, Slot slot, StreamIds.@Nullable Requested requested) {
         long actor = slot.writer();
         Writer old = stream.get(Writer.class, StreamRecords.writerName(actor));
@@ -145,7 +148,8 @@ public final class StreamVerbs {
         trim.check(false);
         SlotStream stream = new SlotStream(slot);
         StreamTrim.Step step = trim.removeLowest(stream, trim.due(stream, null, before));
-        // In both cases the highest entry may have gone.
+        // A trim that has skipped entries or emptied the stream may have removed the highest entry, so the stream's
+        // last id is stored separately.
         if (step.removed() > 0 && (step.hasSpared() || step.removed() == stream.length())) {
             raiseFloor(stream, stream.lastId());
         }
@@ -209,7 +213,8 @@ public final class StreamVerbs {
                 added < 0 ? old.addedOffset() : added - stream.written()));
         for (Group group : stream.list(Group.class, StreamRecords.GROUPS)) {
             if (group.cursor().isAbove(id)) {
-                // The next entries can lie below the cursor without being late.
+                // New entries can now get ids below the last id that this group has delivered. The group is reset so
+                // that it does not deliver them as entries that have arrived late from another replica.
                 stream.put(Group.after(group.name(), group.cursor(), group.entriesRead()));
             }
         }

@@ -24,9 +24,11 @@ import org.jspecify.annotations.Nullable;
  * elements the replica reserves in its memory. Without the second step, the elements become free again.
  *
  * <pre>
- * .claim TOKEN POP COUNT name...    as .plan, but skips the named elements. The replica adds the claimed names
+ * .claim TOKEN POP COUNT name...    plans the pop as .plan does, but skips the named elements
  * .endclaim TOKEN POP name...       removes the named elements, and ends the claim
  * </pre>
+ *
+ * <p>The replica itself appends the names in {@code .claim}: those of the elements that other claims have reserved.
  *
  * @param token random, and the same for both steps
  * @param pop the name of a verb that pops from one end of a list or sorted set
@@ -124,7 +126,8 @@ public record Claim(Bytes token, Bytes pop, Removal removal) {
             Verb other = Verbs.find(Argument.shown(later.arguments().get(POP_AT)));
             return other != null && other.removesFrom() == removal.kind();
         }
-        // If the key expired meanwhile, the new size would not count the claimed elements.
+        // A write must wait if the key can expire: it might create the key anew, and subtracting the claimed elements
+        // from the size in its reply would then be wrong.
         return removal.commutesWith(later)
                 && !(removal.hasExpiry() && later.verb().writes());
     }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * reply at once, and remove exactly these elements later.
  *
  * <pre>
- * .plan VERB argument...    the parts of a removal, or nil if it is too large. It changes nothing
+ * .plan VERB argument...    reply, deletesKey, hasExpiry and names, or nil if too large. It changes nothing
  * .remove KIND name...      how many of the named elements it has removed
  * </pre>
  *
@@ -141,8 +141,8 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
     }
 
     /**
-     * Whether all elements fit into one change. A plan that empties the key is carried out element by element, and the
-     * values of list elements then count against the allowance.
+     * Whether all elements together are within {@link Allowance#MAX_BYTES}, the most that one command may change. A
+     * plan that empties the key is carried out element by element, so the values of list elements count too.
      */
     private static boolean canRemoveOneByOne(SlotElements elements) {
         long bytes = 0;

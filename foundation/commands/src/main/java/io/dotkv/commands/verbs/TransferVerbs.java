@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The internal verbs that read and write a key of any kind in parts. A kind is the name of a {@link Kind}. An element
- * is three words: name, rank and value. A string is one element with only a value. The rank of a field is its expiry.
+ * is three words: name, rank and value. A string is one element with only a value. The <i>rank</i> is the score
+ * in a sorted set, the position in a list or stream, or the expiry of a field of a hash.
  *
  * <pre>
  * .describe [KIND [ALONE]]                 kind or nil, size or length, expiry. ALONE refuses a key of several kinds

@@ -27,6 +27,7 @@ import java.util.OptionalLong;
  * stream        mark, 'x', a name, a rank and a value for each record
  * </pre>
  *
+ * A <i>rank</i> is the expiry of a field, a score, or the position of a record in a stream.
  * Each name, rank and value is preceded by its length, as a varint. The key's expiry has 8 bytes if the last field
  * expires before the key, because the stored value then expires with that field. Otherwise it has 0 bytes, and the key
  * has the expiry of the stored value.

@@ -139,8 +139,9 @@ public final class Draft {
     }
 
     /**
-     * The expiry role of a new leaf at a path. A change of a string inherits the age of that string, and an expiry mark
-     * inherits the age of its key. A changed value sets the key's expiry if the previous value did.
+     * The {@link ExpiryRole} of a new leaf at a path. For a change of an existing string, the role records how long ago
+     * that string was created, and for an expiry mark, how long ago the key was created. A changed value sets the key's
+     * expiry if the previous value did.
      */
     private ExpiryRole roleAt(Bytes path) {
         boolean isMark = path.equals(Marks.EXPIRY);

@@ -118,8 +118,8 @@ public final class ElementLeaves {
     }
 
     /**
-     * Whether a decimal share at this path, beside these leaves, would make integer increments count that the string
-     * does not show at present.
+     * Whether these leaves have integer increments that readers do not see, because the value is a number but no
+     * integer. Adding a decimal share at this path would make those increments count.
      */
     static boolean hidesIncrements(List<Leaf> leaves, Bytes decimalPath) {
         Parts parts = Parts.of(leaves, decimalPath.length() - 1);

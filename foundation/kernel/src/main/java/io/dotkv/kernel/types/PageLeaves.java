@@ -20,12 +20,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The leaves of a {@link PagedString}. Its pages are the {@linkplain ElementRows element rows} of the kind
- * {@link Kind#STRING}.
+ * {@link Kind#STRING}. The {@linkplain StringOrigin origin} identifies the write that began the string. The numbers
+ * 20, 21 and 2 below are the type codes in a leaf's path.
  *
  * <pre>
  * in the key's row    20           header: 0, origin, length, how many pages follow, (number, page) for each, padding;
- *                                  or, if the pages have rows: 1, origin, length, the copies of earlier writes, and
- *                                  the counter of this write's first event if it has copied pages, or else 0
+ *                                  or, if the pages have rows: 1, origin, length, the dots with which earlier writes
+ *                                  have copied pages to rows, and the counter of this write's first event if it has
+ *                                  copied pages too, or else 0
  * in an element row   21, name, 2  origin, page. The name is the number of the page, in two bytes
  * </pre>
  *
@@ -70,8 +72,9 @@ public final class PageLeaves {
     }
 
     /**
-     * Whether a leaf is the header of a string that began as a whole value. Only these strings compete as values.
-     * Concurrent strings that began at an absent key merge instead.
+     * Whether a leaf is the header of a string that began as a whole value, as by {@code SET}. Of such concurrent
+     * strings, the newest wins. Concurrent strings that began by changing an absent key, as by {@code SETBIT}, merge
+     * instead.
      */
     static boolean isHeaderOfValue(Leaf leaf) {
         return isHeader(leaf) && leaf.payload().length() > 1 && leaf.payload().array()[1] != StringOrigin.BLANK_CODE;

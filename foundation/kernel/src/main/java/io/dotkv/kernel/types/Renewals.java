@@ -57,8 +57,8 @@ final class Renewals {
     }
 
     /**
-     * Renews each leaf by copying it under a new dot, which no concurrent delete covers. A step without
-     * {@code in_place} asks for this.
+     * Renews each leaf by copying it under a new dot, which no concurrent delete covers. This is used if the client's
+     * request does not set the field {@code in_place}.
      */
     static void byCopy(Draft draft) throws ImpossibleChangeException {
         List<List<Leaf>> writes = renewable(draft, false);

@@ -75,8 +75,9 @@ public record Update(List<Step> steps, long expiresMillis) {
     }
 
     /**
-     * As {@link #draft}, for a row whose leaves may be attempts of one write. Two attempts with equal times look like
-     * copies, and a renewal must not remove one attempt, because the other would then be removed too.
+     * As {@link #draft}, for a row that may hold several attempts of a retried write. A renewal normally keeps only one
+     * of the leaves that differ only in dot and expiry. Here it keeps all, because a replica that sees one attempt
+     * removed would remove the other attempts too.
      */
     public Draft draftKeepingCopies(Key key, Row exported, Dot next, HybridTime time, long wallMillis)
             throws ImpossibleChangeException {

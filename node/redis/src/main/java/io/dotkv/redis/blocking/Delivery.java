@@ -38,7 +38,10 @@ final class Delivery {
     private final int database;
     private final @Nullable UnconfirmedPops unconfirmed;
 
-    /** @param unconfirmed null if a reply counts as arrived when it has left the node */
+    /**
+     * @param unconfirmed keeps each pop until its client confirms it by a further command; null if a reply counts as
+     *     arrived when it has left the node
+     */
     Delivery(Session session, CommandSpec command, @Nullable UnconfirmedPops unconfirmed) {
         this.session = session;
         this.command = command;

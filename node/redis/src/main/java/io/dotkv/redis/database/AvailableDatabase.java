@@ -68,7 +68,10 @@ final class AvailableDatabase implements Database {
         return new ProgramPath(scope, databases.hasHome());
     }
 
-    /** A run that gives way has changed nothing. The next run also latches the keys that this run has met. */
+    /**
+     * Runs a program under latches. If a run is ended before it has changed anything, as to resolve a deadlock, the
+     * program runs again. The next run latches from its start also the keys that the ended run has used.
+     */
     private CompletionStage<Reply> runLatched(
             Requester caller,
             Scope scope,
@@ -96,7 +99,7 @@ final class AvailableDatabase implements Database {
                 .run(commands);
     }
 
-    /** A long command is a program of its own. It latches only its key, so the other keys of its group stay free. */
+    /** A long command is a program of its own. It latches only its key, so other keys with the same tag stay free. */
     private CompletionStage<Reply> runInSteps(
             Requester caller, Command command, long instantMillis, @Nullable String origin) {
         Scope scope =

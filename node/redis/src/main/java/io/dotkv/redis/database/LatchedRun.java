@@ -230,8 +230,9 @@ final class LatchedRun {
     }
 
     /**
-     * Passes an announcement to its receivers. Returns the stage that the next announcement has to wait for, or null.
-     * An exception is only logged, because the changes are already durable.
+     * Tells listeners of a change that the program has made, or sends a message that it has published. Returns the
+     * stage that the next announcement has to wait for, or null. An exception is only logged, because the changes are
+     * already durable.
      */
     private @Nullable CompletionStage<?> giveOut(Announcement announcement, int copies) {
         try {

@@ -46,8 +46,9 @@ record LongCommands(
     }
 
     /**
-     * Runs again the commands that the replica has refused or postponed, and keeps the other results. Without a home,
-     * later commands on other keys may already have run.
+     * Runs again the commands that the replica has refused as too long, and those that it has skipped because they
+     * follow such a command on the same key. The other results are kept. Without a home, later commands on other keys
+     * may already have run.
      */
     private CompletionStage<List<Executed>> runRefused(List<Command> commands, List<Executed> first) {
         List<Executed> all = new ArrayList<>(first.size());

@@ -58,7 +58,7 @@ public final class SettingsRegister implements AgreedSettings {
         this.declared = declared;
     }
 
-    /** The caches that this node was started with. */
+    /** The databases that this node's options declare as caches. */
     public DeclaredCaches declared() {
         return declared;
     }
@@ -131,9 +131,9 @@ public final class SettingsRegister implements AgreedSettings {
     }
 
     /**
-     * Applies this node's options to the agreed settings. Settings without a revision are stored even if the options
-     * change nothing. A node with caches always asks the register, because it may have missed a change of the caches
-     * while it was down.
+     * Applies this node's options to the agreed settings. Settings that were never stored are stored even if the
+     * options change nothing. A node whose options declare databases as caches always asks the register, because it may
+     * have missed a change of the cache settings while it was down.
      */
     private void tellOption() {
         KeyspaceSettings known = current();

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a program in the strict database, on copies of the keys of one group. All its commands see the same wall
+ * One run of a program in the strict database, on copies of keys that share a tag. All its commands see the same wall
  * time. After a read has failed, or the run has grown too large, all further commands fail and the run cannot commit.
  */
 final class StrictRun implements Keyspace {

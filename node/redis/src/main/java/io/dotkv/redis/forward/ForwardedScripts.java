@@ -10,8 +10,9 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the Lua scripts of a node do when a program is forwarded to the home. Each list {@code scripts} has the
- * program's requests that run a script or function, and is never empty. Calls come on the session's scheduler.
+ * The hooks by which a node's support for Lua takes part in forwarding a program to the home. Each parameter
+ * {@code scripts} has the program's requests that run a script or function, and is never empty. Calls come on the
+ * session's scheduler.
  */
 public interface ForwardedScripts {
 

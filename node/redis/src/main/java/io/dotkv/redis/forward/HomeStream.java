@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * One stream to a home, and the programs that are under way on it. While the stream is in use, it pings the home and
  * checks that the home responds. When the stream breaks, all programs that were sent are lost.
  *
- * <p>A program is sent only shortly after a pong, and may begin only until the home's clock is a second past that pong.
- * So few programs are sent to a home that hangs, and none begins there after this node has found the home silent.
+ * <p>A program is sent only shortly after a pong, and the home refuses to begin it later than one second after that
+ * pong. As a result, a home that hangs gets few programs, and begins none of them after this node has found it silent.
  *
  * <p>Any thread. Nothing is sent or completed under the lock.
  */
@@ -32,8 +32,8 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
     private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * After this many ticks without an answer, programs stop waiting for a pong. No ticks pass while this process is
-     * paused.
+     * After a ping has had no answer for this many ticks of the timer, programs that wait for the pong are not
+     * forwarded. Ticks are counted instead of time, so that a pause of this process does not make the home seem silent.
      */
     private static final int DOUBT_TICKS = 10;
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProgramForwarder implements ProgramRoute {
 
-    /** How often a program is given to a stream at most. That allows one more attempt for each kind of refusal. */
+    /** The most attempts to forward a program: the first one, and one retry for each reason in {@link NotBegun}. */
     private static final int MAX_ATTEMPTS = 4;
 
     private final ForwardingPorts ports;

@@ -39,7 +39,7 @@ final class CursorScan {
     private static final long BOOKMARK_BYTES = 4 << 20;
     private static final int SEARCHED_PAGES = 20;
 
-    /** A reserved cursor. Its bookmark is the key at which the latest scan with the same prefix has stopped. */
+    /** A reserved cursor, under which the node remembers the key at which the latest scan of a prefix has stopped. */
     private static final long LAST_STOP = 0;
 
     private enum State {

@@ -33,8 +33,8 @@ public final class DataCommands {
     private DataCommands() {}
 
     /**
-     * Adds the commands for a node that does not wait for clients to confirm their blocking pops: a reply counts as
-     * delivered once it has left the node.
+     * Adds the commands, with blocking pops whose reply counts as delivered once it has left the node. The node does
+     * not wait for a sign that the client has received the popped element.
      */
     public static void addTo(Sessions sessions, WaitingLines lines, PeerBookmarks bookmarks, IntSupplier replicas) {
         addTo(sessions, lines, null, bookmarks, replicas);
@@ -73,8 +73,9 @@ public final class DataCommands {
     }
 
     /**
-     * Carries out {@code SELECT}. A node that has just started may be giving the strict database another number. The
-     * reply waits for that change, so that the client's next commands are not refused.
+     * Carries out {@code SELECT}. After a start with a new value of {@code --redis-strict-database}, the number of the
+     * strict database may be about to change. The reply waits for that change, so that the client's next commands are
+     * not refused.
      */
     private static CompletionStage<Reply> select(Session session, Request request) {
         session.select(session.databases().numberIn(request.words().get(1)));

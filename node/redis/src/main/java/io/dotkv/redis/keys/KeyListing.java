@@ -34,8 +34,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The keys of a database that begin with a prefix, in an order that is the same on every node: by their bytes in
- * an available database, and by their groups in the strict one.
+ * The keys of a database that begin with a prefix, in an order that is the same on every node: by their bytes in an
+ * available database, and by their groups in the strict one. A <i>group</i> is all keys with the same hash tag, or one
+ * key without a tag.
  */
 record KeyListing(Session session, int database, Bytes prefix) {
 

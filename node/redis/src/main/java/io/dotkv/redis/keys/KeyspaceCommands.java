@@ -86,7 +86,7 @@ final class KeyspaceCommands {
         };
     }
 
-    /** A strict transaction cannot list keys, because it covers only one group. */
+    /** A strict transaction cannot list keys, because it covers only one key, or the keys with one hash tag. */
     private static CompletionStage<Void> beforeListing(Keyspace keyspace) {
         Errors.orThrow(keyspace.isTentative() ? Errors.CROSSSLOT : Reply.OK);
         keyspace.requireTimeToList();

@@ -36,9 +36,9 @@ import org.slf4j.LoggerFactory;
  * <p>When the input ends, by the client, a bad frame or the stop of the node, the requests that have arrived completely
  * are still answered. Only a blocked request is given up.
  *
- * <p>A client that cannot finish sending, since there is no room for its unread replies, gets an error for each request
- * that has not run. Client libraries read a reply to every request before they report an error, so they would never
- * report a single error.
+ * <p>A client may send a long pipeline without reading, until there is no room for its unread replies. It then gets an
+ * error for each request that has not run. One error would not be enough, because client libraries read a reply to
+ * every request before they report any error.
  *
  * <p>Threading: the loop of the connection.
  */
@@ -157,7 +157,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
             }
             session.submit(request);
             if (login.isStranger()) {
-                // If this is AUTH, the next request may be large.
+                // Run the request now: if it is AUTH, the next one is decoded with the larger limits of a user.
                 dispatch();
             } else if (!flow.hasRoomFor(session.backlogBytes() + queuedBytes())) {
                 refuse(Cut.NO_ROOM, NO_ROOM);

@@ -24,10 +24,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latches of one program, by two-phase locking. The program first acquires the latches of its groups (the keys that
- * share a tag), in their order, so programs cannot deadlock over the keys that they name. Each key is then latched by
- * the first command on it, which keeps single commands out. All latches are renewed until the program ends. While a
- * step waits, the renewals also {@linkplain DeadlockProbe look for a deadlock}.
+ * The latches of one program, by two-phase locking. Keys with the same hash tag form a <i>group</i>, and a key without
+ * a tag is a group by itself. The program first acquires one latch for each group of the keys that it names. It does so
+ * in sorted order, so programs cannot deadlock over these keys. Each key is then latched by the first command on it, so
+ * that commands outside of programs have to wait too. All latches are renewed until the program ends. While a step
+ * waits, the renewals also {@linkplain DeadlockProbe look for a deadlock}.
  */
 final class HeldLatches {
 
@@ -119,9 +120,10 @@ final class HeldLatches {
     }
 
     /**
-     * Adds the keys of commands, which latch them as they run. A write that has been sent cannot be taken back. So
-     * before the first write, the latches of its keys outside the groups become {@link #untaken}. The program then
-     * waits for these latches while it can still give way in a deadlock.
+     * Adds the keys of commands that are about to run. Usually a command latches its key as it runs. But once a write
+     * has been sent, the program can no longer give way in a deadlock, that is, release its latches and run again. So
+     * for the program's first write, the latches of keys outside its groups are put into {@link #untaken}, to be
+     * acquired before the write is sent.
      */
     void addKeys(List<Command> commands, boolean writes, long nowNanos) {
         requireHeld();
@@ -242,8 +244,8 @@ final class HeldLatches {
     }
 
     /**
-     * Handles the timer: releases the latches at their time limit, or else renews them or probes for a deadlock if that
-     * is due.
+     * Handles the timer: releases the latches at their time limit, or else renews them or probes for a deadlock if it
+     * is time for that.
      */
     List<ProgramEffect> rang(long nowNanos) {
         if (nowNanos >= limitNanos) {

@@ -20,8 +20,9 @@ import java.util.Objects;
 final class PostponedRemovals {
 
     /**
-     * After a script has used keys with postponed removals this often, its removals run at once. A loop would otherwise
-     * wait for the disks in each round.
+     * A postponed removal is carried out early if a later command on its key depends on it, and that may need a commit.
+     * After this has happened so many times, no further removals are postponed. A loop in a script would otherwise wait
+     * for the disks in each round.
      */
     private static final int MAX_RETURNS = 64;
 
@@ -58,7 +59,9 @@ final class PostponedRemovals {
         return byKey.get(key) == removal;
     }
 
-    /** Takes out the removals that must be carried out before these commands. Those removals are then {@link #due}. */
+    /**
+     * Takes out the removals that must be carried out before these commands. {@link #due} then returns those removals.
+     */
     List<Command> takeBefore(List<Command> commands) {
         taken = byKey.isEmpty() ? List.of() : new ArrayList<>();
         for (Command command : commands) {
@@ -91,8 +94,8 @@ final class PostponedRemovals {
     }
 
     /**
-     * Takes the results of the first commands that are due, and returns whether none is left. The script has relied on
-     * the planned replies, so it succeeds only if each removal has found all its elements.
+     * Takes the results of the first commands of {@link #due}, and returns whether none is left. The script has already
+     * been told which elements it removes, so it succeeds only if each removal has found all of them.
      *
      * @throws CommandException if a removal has failed, or has missed an element
      */

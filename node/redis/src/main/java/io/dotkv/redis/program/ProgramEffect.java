@@ -47,7 +47,10 @@ public sealed interface ProgramEffect {
     /** Sends all these releases. Nobody waits for their replies. */
     record Release(List<LatchRequest> requests) implements ProgramEffect {}
 
-    /** Notes that the program has written and waits for a second program, which has also written and waits. */
+    /**
+     * Reports that this program and the one that it waits for have both written and are both waiting. In a deadlock,
+     * neither could simply run again, so later runs of the script should take the {@link CommonLatch}.
+     */
     record RisksDeadlock() implements ProgramEffect {}
 
     /** Ends the present step. Only a {@link ProgramStep.Run} has results. */

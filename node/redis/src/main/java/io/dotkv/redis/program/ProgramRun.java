@@ -53,7 +53,7 @@ public final class ProgramRun {
         /** Asks what the step's command would remove. */
         PLAN,
         SEND,
-        /** Stages the removals that are due. */
+        /** Stages the postponed removals that were picked to be carried out now. */
         REMOVE,
         COMMIT,
         ANNOUNCE,
@@ -81,7 +81,10 @@ public final class ProgramRun {
 
     private boolean hasMetFault;
 
-    /** Whether something was committed, or the program has gone on to act outside the run. */
+    /**
+     * Whether a commit has succeeded, or a commit before the end of the run has begun. The run can then no longer be
+     * undone.
+     */
     private boolean hasCommitted;
 
     public ProgramRun(RunTerms terms, RunFacts facts) {
@@ -272,7 +275,10 @@ public final class ProgramRun {
         return false;
     }
 
-    /** Whether this command would only be planned now, and carried out after the other changes. */
+    /**
+     * Whether this command is a removal that would be postponed: it would get its reply now, but remove its elements
+     * only after the other changes.
+     */
     public boolean postpones(Command command) {
         return terms.mode() == CommitMode.SCRIPT
                 && Removal.canPlan(command)
@@ -338,7 +344,7 @@ public final class ProgramRun {
 
     /**
      * The error of an atomic run that has met a fault. A write with an unknown outcome is undone with the others, so
-     * the error says "not applied". It keeps the reason in parentheses at its end.
+     * "unknown" becomes "not applied". The reason in parentheses at the end of the original text is kept.
      */
     private static Reply.Failed undone(Reply.Failed fault) {
         return fault.cause() == Reply.Cause.UNKNOWN
@@ -404,7 +410,7 @@ public final class ProgramRun {
                 List.of(end));
     }
 
-    /** When {@link #rang} is due, or {@link #NEVER}. */
+    /** The time at which the caller must call {@link #rang}, or {@link #NEVER}. */
     public long alarmNanos() {
         return Math.min(latches.alarmNanos(), commonLatch == null ? NEVER : commonLatch.alarmNanos());
     }

@@ -10,13 +10,18 @@ import org.jspecify.annotations.Nullable;
 /** What a program asks of its {@link ProgramRun}. */
 public sealed interface ProgramStep {
 
-    /** The first step. It latches the groups of the keys that the program names. The map has one key of each group. */
+    /**
+     * The first step. It acquires one latch for each group of the keys that the program names. Keys with the same hash
+     * tag form a group, and a key without a tag is a group by itself. The map has one key of each group, by the name of
+     * the group.
+     */
     record Begin(SortedMap<Bytes, Bytes> keyByGroup) implements ProgramStep {}
 
     /**
      * Runs commands in order. The step may stop early, but runs at least the first command.
      *
-     * @param origin the client's command of which they are steps; null for none
+     * @param origin the name of the client's command that is carried out by these commands; null if they are not parts
+     *     of another command
      */
     record Run(List<Command> commands, @Nullable String origin) implements ProgramStep {}
 

@@ -7,7 +7,10 @@ public interface RunFacts {
 
     boolean mayWrite(Key key);
 
-    /** Whether the user may both read and write the key. */
+    /**
+     * Whether the user may both read and write the key. A script needs both rights to
+     * {@linkplain PostponedRemovals postpone a removal}, because it first reads which elements it will remove.
+     */
     boolean mayPlanRemoval(Key key);
 
     long wallMillis();

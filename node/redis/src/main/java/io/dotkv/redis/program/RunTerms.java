@@ -6,8 +6,10 @@ import io.dotkv.replication.api.CommitMode;
  * How a program runs.
  *
  * @param takesCommonLatch whether the program waits for the {@link CommonLatch} before its first latch
- * @param expectsDeadlock whether the program looks for a deadlock at once while it waits for its groups of keys
- * @param instantMillis the wall time of the transaction of which the program is a step; 0 if it is not part of a
- *     transaction
+ * @param expectsDeadlock whether a deadlock has occurred recently. If so, the program checks often for a deadlock even
+ *     while it waits for its first latches, those for the keys that it names. Otherwise it checks rarely during that
+ *     wait
+ * @param instantMillis the wall time at which all commands take place, if the program runs inside a transaction that
+ *     has fixed this time; otherwise 0
  */
 public record RunTerms(CommitMode mode, boolean takesCommonLatch, boolean expectsDeadlock, long instantMillis) {}

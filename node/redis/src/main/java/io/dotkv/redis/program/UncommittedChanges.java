@@ -62,17 +62,17 @@ final class UncommittedChanges {
         heldBytes += sizeBytes;
     }
 
-    /** Holds back what listeners and blocked clients hear of a command. */
+    /** Keeps the announcement of a command's change, which listeners and blocked clients get after the commit. */
     void executed(Command command, Executed executed, @Nullable String origin) {
         if (executed.effect() != Executed.Effect.NONE) {
             written.add(command.key());
-            // A change that was not staged already knows how many replicas have confirmed it.
+            // For a staged change, copies() is 0: its number of confirming replicas comes with the commit.
             copies = executed.copies() == 0 ? copies : Math.min(copies, executed.copies());
             holdBack(command, executed, origin);
         }
     }
 
-    /** Holds back what listeners and blocked clients hear of a postponed removal. */
+    /** Keeps the announcement of a postponed removal, which listeners and blocked clients get after the commit. */
     void planned(Command command, Removal removal, @Nullable String origin) {
         planned.add(new Planned(announcements.size(), command.key(), removal));
         holdBack(command, removal.executed(), origin);

@@ -112,8 +112,8 @@ public record KeyWakeups(Bus bus, Scheduler scheduler) implements WakeUps {
     }
 
     /**
-     * The topic of a key's wake-ups. Between nodes, database 1 always uses {@code STRICT_KEY}, whichever database is
-     * strict.
+     * The topic of a key's wake-ups. Despite its name, the space {@code STRICT_KEY} stands for database 1 in messages
+     * between nodes, even if another database is the strict one.
      */
     private static Topic topicOf(int database, Key key) {
         return database == 1

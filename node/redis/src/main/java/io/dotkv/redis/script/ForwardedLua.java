@@ -70,7 +70,7 @@ final class ForwardedLua implements ForwardedScripts {
                 : null;
     }
 
-    /** A transaction is listed under its first script. */
+    /** In the list of running scripts, a forwarded transaction appears as its first script. */
     @Override
     public Runnable left(
             Session session, List<Request> scripts, BiFunction<Session, Request, CompletionStage<Reply>> atHome) {

@@ -85,8 +85,9 @@ final class RunningScript {
     }
 
     /**
-     * Restores the cause of a script's error reply, since Lua keeps only the text. If none of the script's commands has
-     * met a fault, the script has made the error up, and it gets no cause whatever its code is.
+     * Restores the {@code Reply.Cause} of a script's error reply from its text, since Lua keeps only the text. This is
+     * done only if one of the script's commands has met a fault. Otherwise an error that looks like a fault was made up
+     * by the script, and stays an ordinary error.
      */
     Reply withCause(Reply reply) {
         return hasMetFault && reply instanceof Reply.Failed error ? Reply.Failed.decode(error.text()) : reply;

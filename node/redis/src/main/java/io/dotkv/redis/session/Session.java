@@ -366,8 +366,9 @@ public final class Session {
     }
 
     /**
-     * Runs a request as a step of a program. If the run is tentative, a command with the flag {@code EFFECT}, such as
-     * {@code PUBLISH}, is put off until the commit and replies 0.
+     * Runs a request as a step of a program. If the program's changes can still be dropped and the program be run
+     * again, a command with the flag {@code EFFECT}, such as {@code PUBLISH}, is put off until the commit and replies
+     * 0.
      */
     public CompletionStage<Reply> runInside(Keyspace keyspace, CommandSpec command, Request request) {
         return caller.guard(() -> startInside(keyspace, command, request));

@@ -24,9 +24,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * One {@code EXEC}. A transaction is one program in the database of its keys. Without watched keys, a transaction over
- * several available databases runs as a pipeline instead. So does a transaction whose keys have different tags, unless
- * it writes and commands have a home. On the session's scheduler.
+ * One {@code EXEC}. A transaction is one program in the database of its keys. Without watched keys, it runs as a
+ * pipeline instead, with no isolation, in two cases: if it uses several available databases, or if its keys in one
+ * available database have different hash tags. In the second case it is still one program if it writes and the cluster
+ * has a home. On the session's scheduler.
  */
 final class TransactionRun {
     private static final String DISCARDED = "EXECABORT Transaction discarded because ";

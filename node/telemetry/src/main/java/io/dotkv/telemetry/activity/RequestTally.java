@@ -50,7 +50,10 @@ public final class RequestTally {
         this.startNanos = clock.monotonicNanos();
     }
 
-    /** Wraps an API to count its requests. Batches are not counted, so an outer wrapper must take them apart. */
+    /**
+     * Wraps an API to count its requests. A batch is not counted, so the caller must split it into its single
+     * operations first.
+     */
     public ClientApi counted(ClientApi next) {
         return new ClientApi() {
             @Override

@@ -143,7 +143,7 @@ final class CollectionReads {
         });
     }
 
-    /** The options of {@code .page}. */
+    /** Translates the range of a scan into options of the internal command {@code .page}. */
     private static List<Bytes> rangeOf(ScanRequest scan, Kind kind, CollectionRequest request) {
         boolean isOrdered = kind == Kind.SORTED_SET || kind == Kind.LIST || kind == Kind.STREAM;
         request.refuse(!scan.getMinId().isEmpty() && kind != Kind.STREAM, "min_id", kind);

@@ -92,7 +92,10 @@ final class StreamRpcs {
         });
     }
 
-    /** The options of {@code .page} that select entries, and no other records. */
+    /**
+     * The options with which the internal command {@code .page} reads only the stream's entries within the bounds of
+     * the scan, and none of its other records, such as consumer groups.
+     */
     static List<Bytes> boundsOf(ScanRequest scan, CollectionRequest request) {
         Range range = StreamRecords.entries(
                 scan.getMinId().isEmpty() ? StreamId.ZERO : request.entryId("min_id", scan.getMinId(), 0),

@@ -43,7 +43,7 @@ public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step st
             implements Step {}
 
     /**
-     * Stores a proposal durably, and confirms the ballot afterwards.
+     * Stores a proposal durably, and then confirms it unless the replica has promised a higher ballot.
      *
      * @param row the row with the proposal; empty in a call to the proposer, which already has that row
      * @param deletedVersion the version of the group if it has no keys, else 0
@@ -51,8 +51,8 @@ public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step st
     public record Accept(Row row, long deletedVersion) implements Step {}
 
     /**
-     * Asks for all events of the replica, including the staged ones. A former replica answers once it has deleted its
-     * data.
+     * Prepares a {@link Remove}: asks for the dots of all events of the replica, including the staged ones, so that the
+     * removal can cover them. A former replica answers once it has deleted its data.
      */
     public record Drain() implements Step {}
 

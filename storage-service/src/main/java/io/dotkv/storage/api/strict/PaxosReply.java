@@ -15,11 +15,13 @@ public sealed interface PaxosReply {
     }
 
     /**
-     * The answer to a prepare. The replica has read its promised ballot after the row.
+     * The answer to a prepare. The replica reads the row first and its promised ballot afterwards, so the ballot is at
+     * least as recent as the row.
      *
      * @param clock covers all proposals that the replica has confirmed; empty for a read
      * @param deletedVersion the highest version of a group without keys that the replica has accepted
-     * @param ages what the replica knows of the age of proposals; empty for a read
+     * @param ages how long ago proposals were made, as far as the replica knows, so that a new proposer can tell when
+     *     keys expire; empty for a read
      */
     record Promised(PartitionBallot ballot, Row row, DotSet clock, long deletedVersion, List<ProposalAges.Age> ages)
             implements PaxosReply {

@@ -29,8 +29,8 @@ import java.util.concurrent.TimeUnit;
 /** Decodes the calls of one stream and gives them to the storage. Each call gets a last answer, even if malformed. */
 final class CallDispatcher {
     /**
-     * A mutation that arrives later than this is not begun. Its sender may have given it up meanwhile, in a message
-     * that has not been read yet.
+     * A mutation that was delayed in transit for longer than this is not begun. Its sender may have given it up
+     * meanwhile, in a message that has not been read yet.
      */
     private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -47,7 +47,7 @@ final class CallDispatcher {
         this.limits = limits;
     }
 
-    /** @param now when the call would have come in, had it not been late */
+    /** @param now the time of arrival, less any unusual delay in transit. The timeout counts from then */
     void begin(PackedRecord call, long now) {
         ExchangeReply answer = new ExchangeReply(stream, call.id(), call.sizeBytes(), Span.NONE);
         try {
@@ -64,7 +64,7 @@ final class CallDispatcher {
         }
     }
 
-    /** @param now when the call would have come in, had it not been late */
+    /** @param now the time of arrival, less any unusual delay in transit. The timeout counts from then */
     void begin(Call call, long now, long lateNanos) {
         Span span = call.getTraceparent().isEmpty()
                 ? Span.NONE

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * The ids of recent writes with their events, stored in the engine in the batch of the events. So a retry is recognised
  * after any restart.
  *
- * <p>Each record belongs to one of the {@link IdGenerations}, and an old generation is deleted as one range of keys. A
- * record lasts for at least {@value #GENERATION_MINUTES} minutes.
+ * <p>The records are grouped by the period in which they were written, called a generation ({@link IdGenerations}). An
+ * old generation is deleted as one range of keys. A record lasts for at least {@value #GENERATION_MINUTES} minutes.
  *
  * <p>One thread.
  */
@@ -35,7 +35,7 @@ public final class WriteIdTable {
     public static final int GENERATION_MINUTES = 20;
 
     /**
-     * A generation is large when it has its replica's part of this many records, which all replicas of a node divide.
+     * A generation ends early when it has this many records, divided by the number of replicas on the node.
      */
     private static final int LARGE_RECORDS = 2_000_000;
 
@@ -96,8 +96,8 @@ public final class WriteIdTable {
     }
 
     /**
-     * From now on, the record of a write has a long key only if the write began at this node. With 0, all records have
-     * their keys.
+     * From now on, a record omits the key of its write if that key is long and the write began at another node than
+     * {@code ownNode}. With 0, all records have their keys.
      */
     public void keepLongKeysOf(int ownNode) {
         omittingNode = ownNode;
@@ -171,7 +171,7 @@ public final class WriteIdTable {
      * Notes that an event of a write has been applied here, now or before.
      *
      * @param key null if the sender has omitted it
-     * @param facts the facts of the attempt that begins with this event; null if none begins with it
+     * @param facts the description of the attempt whose first event this is; null for any other event
      */
     public void learn(WriteId name, Dot dot, @Nullable Key key, @Nullable AttemptFacts facts) {
         WriteRecord known = toAmend(name);

@@ -19,29 +19,31 @@ import java.util.Arrays;
  * <pre>
  * 1  key                    row, as {@link io.dotkv.kernel.encoding.Encoding} says
  * 2  node, boot, counter    {@link LogRecord} of an event. A byte 1 behind the counter says that it has a write id,
- *                           and a byte 2 that it has a write id and facts
+ *                           and a byte 2 that it has a write id and a description of the attempt, see AttemptFacts
  * 3                         clock at the last checkpoint
  * 4                         the part of the clock that has left the log
- * 5  key                    mark of a row with a residual context
- * 6                         mark of a replica that may lack acknowledged writes
+ * 5  key                    present if the row has a residual context
+ * 6                         present if the replica may lack acknowledged writes
  * 7                         id of the replica
- * 8  node                   promise about the earlier actors of a node
- * 9                         generation and ages of what is remembered of writes
+ * 8  node                   the replica's promise to accept no further events of the node's earlier boots, whose
+ *                           actors are being retired
+ * 9                         number of the present generation, and the ages of the generations. A generation is a
+ *                           period whose write ids are stored and deleted together
  * 10 generation, write id   events of a write, as {@link WriteRecord} says
  * 11 generation, write id   key of a write that has events of several attempts
- * 12                        events whose write ids are to be found out
- * 13                        placement number under which the replica was made, and the newest that it knows
+ * 12                        events whose write ids the replica still has to get from its peers
+ * 13                        version of the layout under which the replica was made, and the newest that it knows
  * 14                        how far a full answer to a pull was applied
- * 15 time, key              mark of a row in which something is due then
+ * 15 time, key              entry of the expiry index: the sweep has to look at this row at this time
  * 16                        unused
- * 17 key of a control row   what is derived from the element rows of a large collection
- * 18 the same key, order    digest of the name of an element of a large sorted set or list
- * 19 the same key, digest   mark of an element of a large collection that was filled again after a delete
- * 20 the same key, more     what is derived from the consumer groups of a stream
+ * 17 key of a control row   header of the index of a large collection, with its size
+ * 18 the same key, order    digest (hash of the name) of the element with this sort key, in a sorted set or list
+ * 19 the same key, digest   present for each element of a large collection that was filled again after a delete
+ * 20 the same key, more     counts and lists that index the consumer groups of a stream
  * 21 key                    a row as it was before an open program, see RollbackLog
- * 252 (partition 65,535)    slot: the writes of a program that waits for a second replica
+ * 252 (partition 65,535)    under a slot number, the writes of a committed program that waits for a second replica
  * 253 (partition 65,535)    the identity of a storage whose engine is in memory
- * 254 (partition 65,535)    node, id: a write that is kept for a replica on another node
+ * 254 (partition 65,535)    under a node and an id, a hint: a write that is kept for a replica on that node
  * 255 (partition 65,535)    id of the storage
  * </pre>
  */
@@ -212,7 +214,7 @@ public final class EngineKeys extends RebuildKeys {
         return place(RESUME, 0).array();
     }
 
-    /** The engine key of the entry which says that something in a row is due at this wall time. */
+    /** The engine key of the entry which says that the sweep has to look at a row at this wall time. */
     public byte[] due(long millis, Bytes key) {
         return place(DUE, 8 + key.length()).putLong(millis).put(key.array()).array();
     }
@@ -251,7 +253,7 @@ public final class EngineKeys extends RebuildKeys {
         return isNamed(logKey) && logKey[LOG_BYTES] == 2;
     }
 
-    /** The key of a row or of a residual mark. */
+    /** The key of the row in an engine key of kind 1 or 5. */
     public static Key keyOf(byte[] engineKey) {
         return new Key(Bytes.wrap(Arrays.copyOfRange(engineKey, HEADER, engineKey.length)));
     }

@@ -262,8 +262,9 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
 
     /**
      * Whether the delta is a new value that replaces the row whatever the row holds, so that the row need not be read.
-     * A delete does not qualify, because readers need the new leaf to tell whether the engine has the batch yet. An
-     * element row does not qualify, because the index of its collection needs the old row.
+     * A delete does not qualify: without the old row, a reader during the batch can tell the new state from the old one
+     * only by the new leaf, and a delete has none. An element row does not qualify, because the index of its collection
+     * needs the old row.
      */
     private boolean overwritesUnread(Delta delta) {
         return delta.leaves().size() == 1
@@ -284,13 +285,15 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         DotSet cover = before.context().union(clock());
         Row joined = before.join(delta.leaves(), delta.context(), cover);
         if (delta.events().isEmpty() && !cover.containsAll(delta.context())) {
-            // A repair covers events that are missing here, and does not tell which of them were for its key.
+            // A read repair covers events that are missing here, and does not tell which of them were for its key. So
+            // the key counts as written, even if its leaves stay the same.
             staging.stamps().written(delta.key());
         }
         DotSet copied = answers.covered(delta.key());
         if (!copied.isEmpty()) {
-            // The row's context keeps the dots that cover a dropped leaf, because the event that replaced the leaf may
-            // be discarded before the full answer ends.
+            // If an unfinished full answer shows that a leaf was replaced, the leaf is dropped. The row's context keeps
+            // the dots that show this, because the replacing event may never reach the clock: its actor can be retired
+            // without that event before the answer ends.
             Row fewer = before.join(delta.leaves(), delta.context(), cover.union(copied));
             joined = fewer.leaves().size() == joined.leaves().size()
                     ? joined

@@ -64,7 +64,7 @@ public final class PaxosCalls {
             long wallMillis = state.found(replica).shard().clock().wallMillis();
             queues.add((into, limit) -> replica.dueGroups().take(wallMillis, into, limit));
         }
-        // The overdue groups come last.
+        // The rows of strict keys whose expiry was missed, and which the sweep has found since, come last.
         state.held().forEach(replica -> queues.add(replica.expiry()::takeDueGroups));
         return dueQueues.take(queues, DUE_AT_ONCE);
     }
