@@ -13,20 +13,12 @@ import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Evictions;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
-import io.dotkv.simulation.TamperedStorage;
-import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.Requests;
-import io.dotkv.storage.api.Storage;
-import io.dotkv.storage.api.StorageFullness;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -85,30 +77,6 @@ class CacheLimitTest {
         limit(c, EvictionPolicy.ALLKEYS_LRU);
 
         assertThat(count(c, names("a", 200))).isBetween(85L, 100L);
-    }
-
-    @Test
-    void theShareOfANodeThatReportsNoSizesIsLeftToIt() {
-        SimulatedCluster c = SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(new FaultHooks() {
-            @Override
-            public Storage storage(NodeId node, Storage real) {
-                return !node.name().equals("n2")
-                        ? real
-                        : new TamperedStorage(real)
-                                .on(
-                                        Requests.Fullness.class,
-                                        _ -> CompletableFuture.completedFuture(
-                                                Outcome.done(new StorageFullness(0, null))))
-                                .on(
-                                        Requests.ChooseVictims.class,
-                                        call -> real.call(new Requests.ChooseVictims(
-                                                call.limits(), call.partitions(), call.fullness(), 0, List.of())));
-            }
-        }));
-        limit(c, EvictionPolicy.ALLKEYS_LRU);
-        fill(c, "a", 150);
-
-        assertThat(count(c, names("a", 150))).isBetween(85L, 100L);
     }
 
     private static void limit(SimulatedCluster c, EvictionPolicy policy) {

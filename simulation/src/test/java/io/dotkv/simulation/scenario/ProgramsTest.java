@@ -408,9 +408,10 @@ class ProgramsTest {
             return script(Bytes.utf8("script"), keys, program);
         }
 
+        /** A program without a name is a transaction. */
         CompletionStage<Reply> script(Bytes name, List<String> keys, KeyProgram program) {
-            return database.run(
-                    caller, new Scope(keys.stream().map(Bytes::utf8).toList(), false, true).ofScript(name), program);
+            Scope scope = new Scope(keys.stream().map(Bytes::utf8).toList(), false, true);
+            return database.run(caller, name.isEmpty() ? scope.ofTransaction() : scope.ofScript(name), program);
         }
 
         CompletionStage<List<Reply>> pipeline(String verb, List<String> keys, String... arguments) {

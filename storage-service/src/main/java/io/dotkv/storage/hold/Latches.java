@@ -90,14 +90,18 @@ public final class Latches {
         return true;
     }
 
-    /** Notes that the holder of a key runs a command on it. Returns for how many nanoseconds it has held the key. */
-    public synchronized long use(Key key, long nowNanos) {
+    /** For how long the present holder has had the latch of a key; 0 if there is none. */
+    public synchronized long heldNanos(Key key, long nowNanos) {
         Latch latch = held.get(key);
-        if (latch == null) {
-            return 0;
+        return latch == null ? 0 : nowNanos - latch.takenNanos;
+    }
+
+    /** Notes that the holder of a key has run a command on it. */
+    public synchronized void used(Key key) {
+        Latch latch = held.get(key);
+        if (latch != null) {
+            latch.isUsed = true;
         }
-        latch.isUsed = true;
-        return nowNanos - latch.takenNanos;
     }
 
     /** Whether this holder has any key. */

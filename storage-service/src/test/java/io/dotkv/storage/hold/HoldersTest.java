@@ -74,7 +74,7 @@ class HoldersTest {
         switch (column) {
             case "latch" -> {
                 holds.latches().take(KEY, OTHER, 0);
-                holds.latches().use(KEY, 0);
+                holds.latches().used(KEY);
             }
             case "claim" -> holds.claims().ran(CLAIM, claimed(), 0);
             case "undecided" -> writer = new Writer(OTHER, true, true);

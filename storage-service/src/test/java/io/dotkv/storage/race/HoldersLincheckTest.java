@@ -108,7 +108,7 @@ class HoldersLincheckTest {
 
         @Operation
         public void useAndAwaitAsFarDelta() {
-            holds.latches().use(KEY, 0);
+            holds.latches().used(KEY);
             await(HOLDERS.blocker(holds, KEY, Holders.Access.FAR_DELTA), waiting);
         }
 

@@ -123,7 +123,7 @@ final class CommandSteps {
         if (blocker != null) {
             return null;
         }
-        long heldNanos = request.holder() == 0 ? 0 : latches.use(key, nowNanos);
+        long heldNanos = request.holder() == 0 ? 0 : latches.heldNanos(key, nowNanos);
         boolean defers = request.mode().isDeferred() && (!runner.isStaged(key) || latches.isWritten(key));
         try {
             Execution execution = execute(command, id, found, own, heldNanos);
@@ -136,7 +136,10 @@ final class CommandSteps {
                             || holds.claims().has(key))) {
                 shard.announce(key);
             }
-
+            // A refused command has read nothing, and may need a write of another region before it can run.
+            if (request.holder() != 0) {
+                latches.used(key);
+            }
             if (execution.delta() != null && request.mode().isDeferred()) {
                 latches.written(key);
             }
