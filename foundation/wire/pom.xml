@@ -15,6 +15,12 @@
       <groupId>io.dotkv</groupId>
       <artifactId>kernel</artifactId>
     </dependency>
+    <!-- Only ReplyCodec needs it, so the layers that run no commands do not inherit it. -->
+    <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>commands</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
       <artifactId>proto</artifactId>

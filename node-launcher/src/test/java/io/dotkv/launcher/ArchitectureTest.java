@@ -120,7 +120,7 @@ class ArchitectureTest {
             entry("kernel", ""),
             entry("commands", "kernel"),
             entry("net", ""),
-            entry("wire", "kernel proto net"),
+            entry("wire", "kernel commands proto net"),
             entry("tls", "kernel proto net wire"),
             entry("storage", "kernel commands proto net wire"),
             entry("gossip", "kernel proto net wire"),

@@ -6,7 +6,6 @@ import io.dotkv.redis.forward.ProgramStreams;
 import io.dotkv.redis.forward.ToHome;
 import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.api.Consistency;
-import io.dotkv.telemetry.otlp.Receiver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -24,7 +24,7 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Victims;
 import io.dotkv.storage.api.engine.View;
 import io.dotkv.storage.cache.CacheWalk.CachedKey;
-import io.dotkv.storage.collection.NotServedException;
+import io.dotkv.storage.replica.store.NotServedException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

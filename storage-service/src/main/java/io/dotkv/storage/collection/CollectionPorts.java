@@ -14,6 +14,7 @@ import io.dotkv.kernel.types.Resets;
 import io.dotkv.kernel.types.RowEdit;
 import io.dotkv.storage.feed.HistoryWriter;
 import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.store.NotServedException;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -31,6 +31,7 @@ import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.Room;
 import io.dotkv.storage.replica.retry.OwnAttempt;
 import io.dotkv.storage.replica.store.ExpiryIndex;
+import io.dotkv.storage.replica.store.NotServedException;
 import io.dotkv.storage.replica.write.HotRows;
 import io.dotkv.storage.replica.write.RollbackLog;
 import io.dotkv.storage.replica.write.RowSummary;

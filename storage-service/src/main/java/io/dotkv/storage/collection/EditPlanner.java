@@ -21,6 +21,7 @@ import io.dotkv.kernel.types.PagedString;
 import io.dotkv.kernel.types.RowEdit;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.collection.ElementPlace.RowSize;
+import io.dotkv.storage.replica.store.NotServedException;
 import java.math.BigDecimal;
 import java.util.HashSet;
 import java.util.List;

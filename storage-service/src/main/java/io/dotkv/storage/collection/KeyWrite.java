@@ -26,6 +26,7 @@ import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.replica.retry.OwnAttempt;
 import io.dotkv.storage.replica.store.DueLeaves;
+import io.dotkv.storage.replica.store.NotServedException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;

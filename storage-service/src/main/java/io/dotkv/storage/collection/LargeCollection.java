@@ -13,6 +13,7 @@ import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.collections.Scores;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.store.NotServedException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -8,6 +8,7 @@ import io.dotkv.kernel.collections.StreamRecords;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.View;
+import io.dotkv.storage.replica.store.NotServedException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -18,6 +18,7 @@ import io.dotkv.kernel.types.PageLeaves;
 import io.dotkv.kernel.types.PagedString;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Victims;
+import io.dotkv.storage.replica.store.NotServedException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Iterator;

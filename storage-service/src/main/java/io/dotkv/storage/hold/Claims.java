@@ -7,7 +7,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
-import io.dotkv.storage.collection.NotServedException;
+import io.dotkv.storage.replica.store.NotServedException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -29,6 +29,7 @@ import io.dotkv.storage.feed.HistoryWriter;
 import io.dotkv.storage.replica.retry.OwnAttempt;
 import io.dotkv.storage.replica.retry.WriteRecord;
 import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.store.NotServedException;
 import io.dotkv.storage.replica.write.RowSummary;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.types.PagedString;
 import io.dotkv.storage.api.Refusal;
-import io.dotkv.storage.collection.NotServedException;
+import io.dotkv.storage.replica.store.NotServedException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

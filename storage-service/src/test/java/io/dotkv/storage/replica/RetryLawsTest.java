@@ -24,7 +24,7 @@ import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.collection.CommandRunner;
-import io.dotkv.storage.collection.NotServedException;
+import io.dotkv.storage.replica.store.NotServedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

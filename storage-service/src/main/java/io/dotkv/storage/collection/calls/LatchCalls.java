@@ -6,6 +6,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.hold.Latches;
+import io.dotkv.storage.replica.store.NotServedException;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out the requests on latches. These requests read no row, so any thread may run them. */

@@ -27,6 +27,7 @@ import io.dotkv.storage.api.Requests.Execute.Durability;
 import io.dotkv.storage.api.Requests.Execute.Mode;
 import io.dotkv.storage.api.Requests.Execute.Option;
 import io.dotkv.wire.AlgebraCodec;
+import io.dotkv.wire.ReplyCodec;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -16,6 +16,7 @@ import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.ProgramId;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.wire.AlgebraCodec;
+import io.dotkv.wire.ReplyCodec;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;

@@ -1,11 +1,10 @@
-package io.dotkv.storage.grpc.codec;
+package io.dotkv.wire;
 
 import com.google.common.base.Enums;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.CommandReply;
-import io.dotkv.wire.AlgebraCodec;
 import java.util.List;
 
 /** Converts the replies of commands to messages and back. */

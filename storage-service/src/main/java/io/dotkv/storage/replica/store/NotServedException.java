@@ -1,8 +1,7 @@
-package io.dotkv.storage.collection;
+package io.dotkv.storage.replica.store;
 
 import io.dotkv.kernel.Key;
 import io.dotkv.storage.api.Refusal;
-import io.dotkv.storage.replica.store.DamagedRowException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +23,7 @@ public final class NotServedException extends RuntimeException {
         this.damaged = null;
     }
 
-    NotServedException(DamagedRowException damage) {
+    public NotServedException(DamagedRowException damage) {
         super(damage.getMessage(), damage, false, false);
         this.reason = Refusal.Reason.DAMAGED;
         this.refusalCause = Refusal.Cause.NONE;
