@@ -15,7 +15,10 @@ public final class Allowance {
     /** The most elements of an ordinary key that one write changes. A write is one batch and one message. */
     public static final int MAX_WRITTEN = 16_384;
 
-    /** The most ids of a stream that one command names. The write also changes some other records. */
+    /**
+     * The most entry ids that one command on a stream may name. It is below {@link #MAX_WRITTEN}, because the write
+     * also changes bookkeeping elements of the stream.
+     */
     public static final int MAX_IDS = 16_000;
 
     // The cause TOO_LONG is recognized by these texts. They must differ from those of a node of release 1.2 (format 6).
@@ -34,7 +37,10 @@ public final class Allowance {
     public static final Reply POSTPONED =
             new Reply.Failed("ERR the command was not run, because an earlier one on its key was too long");
 
-    /** The room beside one very large item: enough for a full page of a scan and the name of a field. */
+    /**
+     * If one very large item takes the total beyond {@link #MAX_BYTES}, all other items together may have this many
+     * bytes. That is enough for the other elements in the reply of a scan, and for the name of a field.
+     */
     private static final int BESIDE_LARGEST_BYTES = 2 << 20;
 
     private final Reply.Failed error;

@@ -86,7 +86,7 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
         }
     }
 
-    /** Refuses a string, or a part of one, that is too long for the argument of a command. */
+    /** Refuses an argument that is too long, such as the value of {@code SET} or the bytes of {@code APPEND}. */
     public void checkCarried(int bytes) {
         if (bytes > maxValueBytes) {
             checkLength(bytes, state.takesLongStrings() ? maxSetBytes(maxValueBytes) : maxValueBytes);

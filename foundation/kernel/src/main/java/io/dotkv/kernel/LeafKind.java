@@ -25,7 +25,7 @@ public enum LeafKind {
     CLEAR_MARK,
     /** Ends all elements of a large collection when this leaf expires. */
     DEADLINE,
-    /** Says that a replica with the clock in its payload had no deleted leaves left in the element rows. */
+    /** Records that a replica has freed the deleted leaves in the element rows. Its payload is that replica's clock. */
     SWEPT_MARK,
     /**
      * Describes a string that is stored in pages: the write that began it, its length, and the pages themselves if the

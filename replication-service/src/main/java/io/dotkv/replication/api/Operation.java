@@ -225,8 +225,8 @@ public sealed interface Operation<R>
             boolean isOfKeys)
             implements Operation<ScanPage>, Coordinated {
         /**
-         * A scan whose caller reads the values. In contrast, a scan with {@link #isOfKeys} set may omit values that
-         * cost further reads.
+         * A scan whose caller reads the values. In contrast, a scan with {@link #isOfKeys} set may omit the values of
+         * long strings, which need further reads.
          */
         public Scan(
                 Bytes prefix,

@@ -28,7 +28,7 @@ public sealed interface StrictOperation<R> extends Operation<R> {
     }
 
     /**
-     * Applies a transaction to keys of one group.
+     * Applies a transaction to keys of one group. A group is all keys with the same hash tag, or one key without a tag.
      *
      * @param shown the keys whose present values the result has, unless changes were applied
      * @param requestId makes a retry the same transaction; empty for none

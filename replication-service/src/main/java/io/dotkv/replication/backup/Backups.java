@@ -34,8 +34,9 @@ import java.util.function.Function;
  */
 public final class Backups {
     /**
-     * The source cluster can keep running after its last backup, and issue higher fencing tokens. So the upper bound on
-     * its tokens, which a backup records, allows for this many further changes of its cluster register.
+     * The source cluster can keep running after its last backup, and issue higher fencing tokens. Tokens grow with the
+     * version of the cluster register. So the upper bound on the tokens, which a backup records, allows for this many
+     * further changes of that register.
      */
     private static final long SPARE_EPOCHS = 100_000;
 

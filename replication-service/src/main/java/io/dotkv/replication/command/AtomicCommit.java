@@ -27,8 +27,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Carries out a {@link CommitCommands} of {@linkplain CommitMode#ATOMIC atomic} writes. The replica that has staged the
- * writes commits them in one batch, and each other replica gets them in one call. The committing replica holds the
- * changed rows back until it is told that a second replica has them.
+ * writes commits them in one batch, and each other replica gets them in one call. The committing replica makes reads,
+ * writes and pulls of the changed rows wait until it is told that a second replica has them.
  *
  * <p>The commit is sent again only after a refusal. So no earlier call can still commit the writes after a later call
  * has reported them as not applied.

@@ -57,7 +57,10 @@ final class CommandRoute {
         return doubtful > 0 && !node.equals(doubted);
     }
 
-    /** Whether a replica was sent the expiry of the large collections of the next command's key. */
+    /**
+     * Whether this replica was sent the expiry that a quorum has for the next command's key. Until then, it refuses a
+     * write that would delete a large collection as expired, because it may have missed a later expiry.
+     */
     boolean knowsExpiry(NodeId node) {
         return node.equals(knowsExpiry);
     }

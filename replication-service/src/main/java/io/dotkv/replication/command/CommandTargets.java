@@ -39,7 +39,7 @@ interface CommandTargets {
     /** Whether the commands need only see the writes of their own region. */
     boolean isLocal();
 
-    /** Whether a replica answers heartbeats, and has not just failed to run a program to its end. */
+    /** Whether a replica answers heartbeats, and no program has recently had to be given up at it. */
     boolean takesPrograms(NodeId node);
 
     /** Whether all partitions have the same replicas, which can take the changes of several keys in one call. */

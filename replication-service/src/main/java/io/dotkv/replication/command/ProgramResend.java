@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Sends the writes of atomic programs that this node's storage has committed, but that their coordinators have not
- * brought to a second replica. That happens after a restart, a cut, or the end of a coordinator. The storage holds the
- * changed rows back until a second replica has them.
+ * brought to a second replica. That happens after a restart, a cut, or the end of a coordinator. The storage makes
+ * reads, writes and pulls of the changed rows wait until a second replica has them.
  *
  * <p>The rows are released without a second replica if no replica could take all writes of the program, or if a replica
  * refuses them for good. Pulls then spread the writes partition by partition.

@@ -25,8 +25,9 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks the other storages how full they are, and how large the caches are in the partitions in which those storages
- * choose keys to evict. A cache is a database with a memory limit. Called on the scheduler; answers come on any thread.
+ * Asks the other storages how full they are, and how large their caches are. A cache is a database with a memory limit.
+ * One storage chooses the keys to evict in a partition, and reports the sizes for that partition. The <i>own</i>
+ * partitions are those in which this node's storage chooses. Called on the scheduler; answers come on any thread.
  */
 final class CacheSurvey {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);

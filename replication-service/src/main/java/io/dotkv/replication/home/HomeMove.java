@@ -48,7 +48,8 @@ final class HomeMove {
      * the move.
      *
      * @param isStillRight whether the move is still wanted. It is asked once a majority of the cluster register has
-     *     answered. That can be as late as the end of a cut, when the reason for the move is gone
+     *     answered. If the network is split, that answer may come only after it has healed, when the reason for the
+     *     move is gone
      */
     CompletionStage<Boolean> takeFrom(ReplicaClient present, BooleanSupplier isStillRight) {
         return ifSo(

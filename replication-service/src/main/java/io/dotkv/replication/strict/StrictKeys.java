@@ -77,7 +77,10 @@ public final class StrictKeys {
         return result;
     }
 
-    /** Moves receipts to a page, or out of their group. The move has no id, and may be applied more than once. */
+    /**
+     * Applies one of the two steps that archive the receipts of a group: copying them to a separate row, or then
+     * removing them from the group's row. The step has no id, and may be applied more than once.
+     */
     CompletionStage<Result<Chosen>> repeat(Key row, Transaction.ReceiptMove move, long deadlineNanos) {
         return call(new StrictCall(row, Transaction.of(move), TransactionId.NONE, false, deadlineNanos));
     }

@@ -104,7 +104,8 @@ public final class Requests {
     }
 
     /**
-     * Asks whether the replica has an earlier attempt of a write. For a retry, the replica would repeat that attempt.
+     * Asks whether the replica has already applied a write of this key with this request id. If so, it would answer a
+     * retry with that write instead of making a new one.
      */
     public record FindWrite(long placement, Key key, String requestId, long deadlineNanos)
             implements StorageCall.Timed<Boolean> {}
@@ -473,9 +474,10 @@ public final class Requests {
      *
      * @param partitions the partitions in which this storage chooses keys
      * @param fullness the highest {@link Fullness} among the storages that hold these partitions
-     * @param sharing each partition has a part of a database's limit, and this many partitions, including those in
-     *     {@code partitions}, add their parts up to one pool. With 0, only those in {@code partitions} do
-     * @param others how much the other partitions of that pool hold: one size for each storage and database
+     * @param sharing the number of partitions, including those in {@code partitions}, whose keys count together against
+     *     a limit. With 16 of 64 partitions, they may hold a quarter of the database's limit between them. 0 stands for
+     *     only those in {@code partitions}
+     * @param others how much the rest of the {@code sharing} partitions hold: one size for each storage and database
      */
     public record ChooseVictims(
             List<CacheRule> limits,

@@ -240,7 +240,10 @@ public final class ReplicaWrites {
                     .thenAccept(this::taken);
         }
 
-        /** What a message has to wait for. A message with a whole range also changes rows that it does not list. */
+        /**
+         * What a message has to wait for. A message of a full answer covers a range of keys, and so may also change
+         * rows in that range that it does not list.
+         */
         private @Nullable Blocker blockerOf(StorageState.Lookup lookup, PullMessage message) {
             if (!(lookup instanceof StorageState.Found found) || !(message instanceof PullMessage.Rows rows)) {
                 return null;

@@ -53,7 +53,10 @@ import java.util.function.Predicate;
  */
 public final class CollectionSweep {
 
-    /** The time under which the {@link ExpiryIndex} lists a collection that has just become due. */
+    /**
+     * The time under which the {@link ExpiryIndex} lists a collection that a change has just left with work for the
+     * sweep. It is far in the past, so the sweep looks at the collection at once.
+     */
     public static final long AT_ONCE = ExpiryIndex.RESTATE + 1;
 
     private static final long AGAIN_MILLIS = 2_000;

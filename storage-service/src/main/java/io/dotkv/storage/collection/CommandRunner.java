@@ -421,7 +421,8 @@ public final class CommandRunner {
         }
 
         private OwnAttempt ownAttempt() {
-            // A new entry of a list or stream competes with no other write. With a high rank it would outlive its pop.
+            // A new entry of a list or stream competes with no other write, so it needs no high rank. With one, the
+            // entry of a retry would stay even after the entry of the first attempt has been popped.
             boolean isPush = edit.kind() == Kind.LIST || edit.kind() == Kind.STREAM;
             // A string that is made from the one at this replica, as by SETBIT, can differ from attempt to attempt.
             boolean mayDiffer = edit.patches() != null || (edit.string() != null && !edit.clears());

@@ -231,8 +231,8 @@ final class EditPlanner {
 
     /**
      * Whether the elements need rows of their own at any size. In the row of the key, a leaf has the expiry of the key,
-     * so a field with its own expiry cannot be there. The records of a stream would stay there for ever, and be written
-     * again with each head.
+     * so a field with its own expiry cannot be there. A stream has long-lived elements, such as its consumer groups,
+     * which would stay in the row of the key for ever, and be written again with each change of the stream.
      */
     private boolean needsRows(Kind kind) {
         return kind == Kind.STREAM

@@ -51,7 +51,10 @@ final class ElementIndex {
     /** The records of consumer groups; null unless the collection is a stream. */
     private final @Nullable GroupRecords groups;
 
-    /** The dots of leaves in the row of the key whose elements are known to have no element row. */
+    /**
+     * Caches the dots of those elements in the row of the key that a command has found to have no element row as well,
+     * so that later commands need not look for such rows again.
+     */
     private DotSet onlyInline = DotSet.EMPTY;
 
     private @Nullable Row controlRow;

@@ -128,7 +128,7 @@ final class StoredCollection {
         return large == null || !inline.isEmpty() ? null : large.groupIndex();
     }
 
-    /** It reads no element row. */
+    /** The sort key of the last element within a range; null if the range has none. No element row is read. */
     @Nullable
     Bytes lastOrder(Range range) {
         if (large != null && isCountedByIndex(range) && large.index().entries() == 0) {

@@ -110,7 +110,8 @@ public final class ExpirySweep {
     /**
      * Stages the removals that are due, for up to {@code limit} rows. Returns how many rows it has looked at.
      *
-     * @param passed the wall times that have passed for enough replicas
+     * @param passed the wall times up to which expired leaves may be removed, because enough replicas have
+     *     reached these times
      */
     public int sweep(Actor own, long nowMillis, Passed passed, int limit, Consumer<Key> onDamage) {
         long passedMillis = passed.insideMillis();

@@ -87,8 +87,9 @@ public final class Claims {
     }
 
     /**
-     * Adapts a command to the present claims: a new claim skips the claimed elements, and the end of a claim that is
-     * not known here is changed by {@link Claim#withoutClaim}.
+     * Adapts a command to the present claims: a new claim skips the claimed elements, and a command that ends a claim
+     * which this replica does not have removes elements only from a list. It removes no member of a sorted set, because
+     * a client may have added the member again.
      *
      * @throws NotServedException if there is no room for another claim
      */

@@ -142,7 +142,8 @@ public final class Holders {
 
     /**
      * Whether a background job may change a row now. If not, the job tries again later. Such a job runs inside its
-     * replica, so the rollback log tells it of undecided programs. On the thread of the shard.
+     * replica, so it asks the rollback log, which keeps the old state of each row that an undecided program has
+     * changed. On the thread of the shard.
      */
     public static boolean mayRewrite(Holds holds, Key row) {
         return !holds.isUndoable().test(row);

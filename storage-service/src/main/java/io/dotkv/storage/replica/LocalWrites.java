@@ -226,9 +226,9 @@ public final class LocalWrites {
     }
 
     /**
-     * An earlier attempt whose events have all arrived here, and also its record if the key has a history. If there is
-     * no such attempt, a retry runs the write again. An attempt of this replica always qualifies, so no actor runs a
-     * write twice.
+     * An earlier attempt whose events have all arrived here, as has its entry in the history if the key keeps a
+     * history. If there is no such attempt, a retry runs the write again. An attempt of this replica always qualifies,
+     * so no actor runs a write twice.
      */
     public WriteRecord.@Nullable Try repeatable(@Nullable WriteId name, Key key) {
         return name == null ? null : rows.writes().known(name, rows.clock(), each -> !history.awaits(key, each.dot(0)));

@@ -277,7 +277,7 @@ public final class Replica {
         return expiry;
     }
 
-    /** See {@link ReplicaMemory#share}. Any thread. */
+    /** Sets how many replicas divide the memory for summaries of rows and for write ids. Any thread. */
     public void shareMemory(int replicas) {
         memory.share(replicas);
     }
@@ -292,7 +292,11 @@ public final class Replica {
         return indexes.hasGaps();
     }
 
-    /** See {@link ReplicaMemory#shareGaps}. */
+    /**
+     * Limits the memory for the ranges of removed elements.
+     *
+     * @param shares how many replicas there are for each one that keeps such ranges
+     */
     public void shareGapMemory(int shares) {
         memory.shareGaps(shares);
     }

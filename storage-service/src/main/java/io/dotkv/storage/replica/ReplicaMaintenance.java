@@ -194,8 +194,8 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * Stages the cancels that the changes of this batch call for. The changes and the cancels then become durable
-     * together.
+     * Stages a cancel for each share that a clear mark has deleted, and that this batch replaces by a later version,
+     * which still includes the deleted additions. That version and the cancel then become durable together.
      */
     void cancelClearedShares() {
         Actor own = sweepingActor();

@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The proposer prepares its ballot once for all keys. When the replica has every event that a majority had when it
  * promised that ballot, the replica has all chosen proposals. Until then each call brings the rows of that majority, as
- * in plain CASPaxos. A call does not bring the rows with archived receipts, so a transaction that needs such receipts
- * has to wait.
+ * in plain CASPaxos. Older receipts are archived in rows apart from their group. A call does not bring these rows, so a
+ * transaction that needs such receipts has to wait.
  *
  * <p>Source: Rystsov, <i>CASPaxos: Replicated State Machines without logs</i>, 2018.
  *

@@ -39,7 +39,10 @@ public final class ObjectVerbs {
     /** As {@link #IDLE_TIME}, for the logarithmic counter of uses. */
     public static final Verb FREQUENCY = Verb.inspector(".freq", 2, ObjectVerbs::untracked);
 
-    /** Tells the replica the idle seconds and the counter of a restored key, each -1 if it is not given. */
+    /**
+     * Passes the options {@code IDLETIME} and {@code FREQ} of {@code RESTORE} to the replica, which uses them to choose
+     * keys for eviction. An option that was not given is -1.
+     */
     public static final Verb SET_USE =
             Verb.writer(".setuse", 4, Behavior.CHANGES, Verb.Events.NONE, (_, slot) -> Reply.of(slot.exists()));
 

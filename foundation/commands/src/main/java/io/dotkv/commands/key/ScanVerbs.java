@@ -30,7 +30,10 @@ public final class ScanVerbs {
     /** A collection of at most this many elements is returned in one reply, if its bytes fit into a page. */
     private static final int WHOLE_SIZE = 128;
 
-    /** Bounds the product of the lengths of a pattern and of the names on a page. */
+    /**
+     * Limits the work of {@code MATCH} for one page of a scan, estimated as the length of the pattern times the total
+     * length of the names.
+     */
     private static final long MATCH_STEPS = 1L << 28;
 
     private record Asked(Bytes pattern, long count, boolean hasValues) {}

@@ -43,8 +43,9 @@ final class RdbStreamWriter {
         final PassedOrigins passed;
 
         /**
-         * RDB describes a group's progress by a cursor alone. The cursor therefore moves back before any entry that
-         * arrived late and is not yet delivered.
+         * The id up to which all entries count as delivered, which is all that RDB stores of a group's progress. In
+         * DotKV, an undelivered entry can arrive from another replica with an id below the group's cursor. This id then
+         * moves back before that entry, so that the restored group delivers it.
          */
         StreamId cursor;
 
@@ -225,7 +226,10 @@ final class RdbStreamWriter {
         writeConsumers(digest, byConsumer, out);
     }
 
-    /** After a fault, an entry can be pending for a consumer that another replica has deleted concurrently. */
+    /**
+     * Writes the consumers of a group. A consumer that has pending entries is written even if it was deleted, which
+     * another replica may have done concurrently.
+     */
     private void writeConsumers(Bytes group, Map<Bytes, List<StreamRecord.Pending>> held, RdbOutput out) {
         SortedMap<Bytes, StreamRecord.Consumer> byName = new TreeMap<>();
         held.keySet().forEach(name -> byName.put(name, new StreamRecord.Consumer(group, name, 0, -1)));

@@ -118,8 +118,8 @@ final class ArgumentSteps extends Steps {
     public List<Command> trials() {
         List<Command> all = new ArrayList<>();
         for (int at = layout.first; command.verb().writes() && at < words.size(); at = endOfStep(at)) {
-            // Trials run on an absent key, where XDEL and XACK do not parse their ids. XNEWS does, so it is tried
-            // instead.
+            // Trials run on an absent key, where XDEL and XACK do not parse their ids. The internal verb .xnews
+            // does parse them, so it is tried instead.
             all.add(namesIds() ? step(Verbs.XNEWS, List.of(), words.subList(at, endOfStep(at))) : stepAt(at));
         }
         return all;

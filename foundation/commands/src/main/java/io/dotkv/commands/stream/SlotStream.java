@@ -196,7 +196,10 @@ final class SlotStream {
         return slot.state().hasAllBefore(Kind.STREAM, StreamRecords.nameOf(writer));
     }
 
-    /** See {@link io.dotkv.kernel.collections.KeyState#eventsSinceGap}. */
+    /**
+     * How many events the actor that wrote a record has issued, from the first one that this replica lacks up to that
+     * record. It is 0 if this replica lacks none of them.
+     */
     long eventsSinceGap(StreamRecord record) {
         return slot.state().eventsSinceGap(Kind.STREAM, StreamRecords.nameOf(record));
     }

@@ -147,8 +147,9 @@ final class TransferVerbs {
     }
 
     /**
-     * Reads a page, with the context that says what the move may delete. After a fault, another replica reads the next
-     * pages, so the context keeps only the writes that all of the reading replicas had.
+     * Reads a page of a key that is being moved, as by {@code RENAME}. The reply includes a context, which limits the
+     * later delete of the key to the writes that were read. After a fault, another replica reads the next pages, so the
+     * context keeps only the writes that all of the reading replicas had.
      */
     private static Reply pageToMove(List<Bytes> words, Slot slot) {
         Kind kind = kindOf(words.getFirst());

@@ -28,8 +28,8 @@ final class CancelEncoding {
      * The payload of a cancel.
      *
      * @param entries the one entry of a reset cancel, or the entries of a surplus cancel
-     * @param isOfIncrements whether the payload must end like an increment, so that the cancel counts as part of a
-     *     plain value
+     * @param isOfIncrements whether the shares come from a command such as {@code INCR}. The payload then ends with the
+     *     same marker as theirs, so that the cancel also counts as part of the key's string
      */
     static Bytes encode(List<Cancels.Entry> entries, boolean isOfIncrements) {
         ByteWriter writer = new ByteWriter(8 + 16 * entries.size());

@@ -95,7 +95,10 @@ public final class Cancels {
                         .anyMatch(share -> !inForce(share, own).isEmpty());
     }
 
-    /** Whether the other reset cancels a later share of the same span, or the same share under a higher dot. */
+    /**
+     * Whether {@code other} makes {@code reset} redundant: it subtracts a later version of the same share, or it
+     * subtracts the same version and has the higher dot.
+     */
     static boolean isWithin(Leaf reset, Leaf other) {
         if (!reset.path().equals(other.path())) {
             return false;
@@ -229,9 +232,9 @@ public final class Cancels {
     }
 
     /**
-     * The leaves that readers see, with the cancels subtracted from the shares. Cancels, spans and roles name dots or
-     * other leaves, so they must go before a restore gives the leaves new dots. Backups have this form too, so that
-     * earlier releases can read the backups.
+     * The leaves that readers see, in a form in which no leaf refers to a dot or to another leaf: cancels are
+     * subtracted from the shares, shares have no spans, and each leaf has an expiry of its own. A restore needs this
+     * form, because it gives the leaves new dots. Backups have it too, so that earlier releases can read them.
      */
     public static List<Leaf> applied(List<Leaf> stored) {
         List<Leaf> leaves = ShownLeaves.of(stored);

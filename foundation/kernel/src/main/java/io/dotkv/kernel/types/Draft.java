@@ -91,12 +91,15 @@ public final class Draft {
         expiresMillis = atMillis;
     }
 
-    /** Sets the expiry role of the leaves of the next steps. */
+    /** Sets whether the leaves of the next steps have an expiry of their own, follow the key's expiry, or set it. */
     void role(ExpiryRole next) {
         role = next;
     }
 
-    /** Makes {@link Renewals#inPlace} keep all copies of a leaf, instead of removing the redundant ones. */
+    /**
+     * Makes a renewal keep all leaves that have the same path, time and payload. Otherwise {@link Renewals#inPlace}
+     * keeps only the one with the highest dot.
+     */
     void keepCopies() {
         keepsCopies = true;
     }

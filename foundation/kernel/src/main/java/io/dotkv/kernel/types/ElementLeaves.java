@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * stream       15, name, 2: the length of the rank, the rank, the value
  * </pre>
  *
- * The numbers above are the type codes in a leaf's path. Of concurrent values, scores and positions, the newest counts.
+ * The numbers above are the type codes in a leaf's path. The <i>rank</i> of a stream's record is its sort key.
+ * Of concurrent values, scores and positions, the newest counts.
  * A leaf that cannot be decoded counts as empty or 0.
  */
 public final class ElementLeaves {

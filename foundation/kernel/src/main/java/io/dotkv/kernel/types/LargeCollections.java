@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The leaves that tie the {@linkplain ElementRows element rows} of a collection to its key. The key's row has a
- * {@linkplain LeafKind#HEAD head}, whose payload is the clock of its writer. Clear marks, swept marks and deadlines are
- * in the collection's control row, because the context of a client can cover any leaf in the key's row.
+ * {@linkplain LeafKind#HEAD head}, whose payload is the clock of its writer. The collection's control row has the clear
+ * marks, the <i>swept marks</i>, which say that a replica has freed the deleted elements, and the <i>deadline</i> at
+ * which all elements expire. These are not in the key's row, because a client's write could replace them there.
  */
 public final class LargeCollections {
 

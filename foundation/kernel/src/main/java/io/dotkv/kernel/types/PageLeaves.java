@@ -19,9 +19,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leaves of a {@link PagedString}. Its pages are the {@linkplain ElementRows element rows} of the kind
- * {@link Kind#STRING}. The {@linkplain StringOrigin origin} identifies the write that began the string. The numbers
- * 20, 21 and 2 below are the type codes in a leaf's path.
+ * The leaves of a {@link PagedString}, which is a string stored in pieces of a fixed size, its <i>pages</i>. The pages
+ * of a short string are in its header, and those of a long one are {@linkplain ElementRows element rows} of the kind
+ * {@link Kind#STRING}. The {@linkplain StringOrigin origin} identifies the write that began the string. The numbers 20,
+ * 21 and 2 below are the type codes in a leaf's path.
  *
  * <pre>
  * in the key's row    20           header: 0, origin, length, how many pages follow, (number, page) for each, padding;

@@ -16,7 +16,10 @@ public final class PlainValue {
 
     private PlainValue() {}
 
-    /** Whether these leaves of a key hold a value that is more than an integer counter. */
+    /**
+     * Whether these leaves of a key have a value that a put has written, or a decimal increment. A key that has only
+     * integer increments is a counter instead of a register.
+     */
     public static boolean isRegister(List<Leaf> leaves) {
         return leaves.stream()
                 .anyMatch(leaf -> leaf.path().isEmpty() || leaf.path().equals(PlainLeaves.DECIMAL));

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A database of ordinary keys, by {@link RunCommands}. */
+/** A database of ordinary keys. It sends its commands to the client API as {@link RunCommands} operations. */
 final class AvailableDatabase implements Database {
 
     private static final int MAX_RUNS = 32;

@@ -180,7 +180,10 @@ public final class Databases {
         return new Requester(api, scheduler, random.fork(), strictNumber(), settings.agreed());
     }
 
-    /** Serves the blocked clients that wait for what a caller has added. Null if there is nothing to wait for. */
+    /**
+     * Serves the blocked clients that wait at the keys to which a caller has added elements. The stage completes when
+     * they are served. Null if no client waits.
+     */
     public @Nullable CompletionStage<?> serveWaiters(Requester caller) {
         SequencedSet<Requester.Place> fed = caller.takeFed();
         if (fed == null) {

@@ -44,7 +44,7 @@ final class LatchedRun {
     private final ProgramRun run;
     private final Keys keyspace;
 
-    /** The steps that have not ended. The run works only on the first step. */
+    /** The program's requests to the run that have not ended, in order. The run works only on the first. */
     private final ArrayDeque<Asked> steps = new ArrayDeque<>(2);
 
     private Scheduler.Cancellable alarm = () -> {};

@@ -178,7 +178,10 @@ final class StrictRun implements Keyspace {
                 });
     }
 
-    /** Runs commands on keys of which the run has copies, until their replies are large. */
+    /**
+     * Runs commands in order, on keys of which the run has copies. It stops early once the replies are large, or the
+     * run has computed for a hundredth of {@link #MAX_NANOS}.
+     */
     List<Executed> runFirst(List<Command> commands, @Nullable String name) {
         origin = name;
         List<Executed> all = new ArrayList<>();

@@ -25,9 +25,12 @@ public sealed interface FromHome {
         }
     }
 
-    /** The commands of a long program that have ended since its last message. */
+    /**
+     * Reports the commands that a program has run since its last report, for the statistics and the slow log of the
+     * client's node.
+     */
     record Calls(long id, List<EndedCall> calls) implements FromHome {}
 
-    /** The last message of a program, with the rest of its commands. */
+    /** The last message about a program: its outcome, and the commands that were not reported yet. */
     record Ended(long id, List<EndedCall> calls, ProgramOutcome outcome) implements FromHome {}
 }

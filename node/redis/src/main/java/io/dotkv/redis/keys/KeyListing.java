@@ -48,7 +48,7 @@ record KeyListing(Session session, int database, Bytes prefix) {
     /** How long one command may list keys. */
     private static final long MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    /** @param kinds none if the key has only types that commands do not see */
+    /** @param kinds the Redis types of the key; empty if Redis commands cannot see the key */
     record Listed(Bytes key, Set<Kind> kinds) {}
 
     /** @param keys at least one, unless it is the last page */

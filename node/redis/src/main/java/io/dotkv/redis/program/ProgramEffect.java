@@ -17,7 +17,7 @@ public sealed interface ProgramEffect {
      * Runs commands or latch requests in order, and passes the results to {@link ProgramRun#executed}. It may stop
      * after any of them.
      *
-     * @param instantMillis 0 for requests on latches
+     * @param instantMillis the wall time at which the commands take place; 0 for latch requests
      * @param staged takes the changes of the commands; null if each command waits until its change is durable
      */
     record Send(
@@ -29,7 +29,8 @@ public sealed interface ProgramEffect {
     record Commit(StagedWrites staged, long instantMillis) implements ProgramEffect {}
 
     /**
-     * Passes announcements to their receivers in order, and then calls {@link ProgramRun#announced}.
+     * Sends the notices of committed changes and the published messages in order, and then calls
+     * {@link ProgramRun#announced}.
      *
      * @param copies the least number of replicas that have confirmed one of the changes
      */

@@ -43,7 +43,7 @@ public final class ProgramRun {
     private enum Task {
         ACQUIRE_COMMON_LATCH,
         ADD_GROUPS,
-        /** Commits if too many changes or announcements wait in memory. */
+        /** Commits if too many changes, notices of changes or published messages wait in memory. */
         MAKE_ROOM,
         /** Picks the postponed removals that must be carried out before the commands of the step. */
         TAKE_SEEN_REMOVALS,
@@ -426,7 +426,10 @@ public final class ProgramRun {
         return latches.maintained(replies, nowNanos);
     }
 
-    /** Keeps an announcement until the changes so far are durable. False if there is no room for it. */
+    /**
+     * Keeps a published message or the notice of a change until the changes so far are durable. False if there is no
+     * room for it.
+     */
     public boolean holdBack(Announcement announcement, long sizeBytes) {
         boolean hasRoom = uncommitted.hasRoomForAnnouncements();
         if (hasRoom) {

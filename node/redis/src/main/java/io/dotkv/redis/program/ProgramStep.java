@@ -25,7 +25,7 @@ public sealed interface ProgramStep {
      */
     record Run(List<Command> commands, @Nullable String origin) implements ProgramStep {}
 
-    /** Makes all changes so far durable, and then passes their announcements to listeners and subscribers. */
+    /** Makes all changes so far durable, and then notifies listeners and sends the messages published so far. */
     record CommitSoFar() implements ProgramStep {}
 
     /** Makes sure that no later change survives a fault without the changes so far. */

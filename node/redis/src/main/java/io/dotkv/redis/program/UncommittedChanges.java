@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The changes of a program that are not durable yet, and the announcements that wait for them. */
+/**
+ * The changes of a program that are not durable yet, and its announcements. An announcement is the notice of a change
+ * for listeners and blocked clients, or a published message. It is sent only after the commit.
+ */
 final class UncommittedChanges {
 
     private static final long MAX_HELD_BYTES = 1 << 20;

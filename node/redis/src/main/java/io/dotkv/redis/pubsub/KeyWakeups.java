@@ -18,7 +18,10 @@ public record KeyWakeups(Bus bus, Scheduler scheduler) implements WakeUps {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
     private static final long LAST_PAUSE_NANOS = 8 * FIRST_PAUSE_NANOS;
 
-    /** If the bus has no room for another subscription, {@code woken} and {@code moved} are never called. */
+    /**
+     * Calls {@code woken} when the key has got elements, and {@code moved} when another node has reported on its
+     * clients that wait for the key. If the bus has no room for another subscription, neither is ever called.
+     */
     @Override
     public Watch watch(int database, Key key, Runnable woken, Runnable moved) {
         Bus.Listening listening = bus.subscribe(topicOf(database, key), new KeyListener(scheduler, woken, moved));

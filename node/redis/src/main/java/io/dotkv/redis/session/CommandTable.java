@@ -22,7 +22,8 @@ public final class CommandTable {
 
     public CommandTable() {
         Verbs.all().stream().filter(verb -> !verb.isInternal()).forEach(verb -> add(CommandSpec.of(verb)));
-        // When these commands are long, their steps remove elements by an internal verb, which has no events.
+        // On a large collection, these commands remove elements in steps, by an internal verb that has no keyspace
+        // notifications. So the steps use the notifications of the command itself.
         Stream.of("lrem", "zremrangebyscore", "zremrangebylex")
                 .forEach(name -> events.put(name, StepEvents.of(Verbs.named(name))));
     }

@@ -278,7 +278,7 @@ public final class Session {
         return databases().clock().monotonicNanos();
     }
 
-    /** See {@link CommandObserver#began}. */
+    /** Tells the session's read listener and the node's {@link CommandObserver} that a command begins. */
     public void began(CommandObserver.Source source, CommandSpec command, Request request) {
         ReadListener listener = reads;
         if (listener != null) {
@@ -287,17 +287,17 @@ public final class Session {
         node.observer().began(this, source, command, request);
     }
 
-    /** See {@link CommandObserver#ended}. */
+    /** Tells the node's {@link CommandObserver} that a command has ended. */
     public void ended(CommandObserver.Source source, CommandSpec command, Request request, Reply reply, long nanos) {
         node.observer().ended(this, source, command, request, reply, nanos);
     }
 
-    /** See {@link CommandObserver#endedAtHome}. */
+    /** Tells the node's {@link CommandObserver} that a command of a forwarded program has ended at the home. */
     public void endedAtHome(EndedCall call) {
         node.observer().endedAtHome(this, call);
     }
 
-    /** See {@link CommandObserver#slowMicros}. */
+    /** The duration from which this node logs a command as slow; negative if it logs none. */
     public long slowMicros() {
         return node.observer().slowMicros();
     }

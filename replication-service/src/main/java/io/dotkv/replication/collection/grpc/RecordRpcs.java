@@ -19,7 +19,10 @@ import io.dotkv.wire.AlgebraCodec;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The commands for the rpcs with which tools copy a stream or hash as it is stored, or write a long string. */
+/**
+ * The commands for the rpcs with which tools copy a stream or hash as it is stored, or write a long string. A
+ * <i>record</i> is one stored element, such as a field of a hash or an entry of a stream.
+ */
 final class RecordRpcs {
 
     private RecordRpcs() {}

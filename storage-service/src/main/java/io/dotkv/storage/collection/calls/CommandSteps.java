@@ -136,7 +136,8 @@ final class CommandSteps {
                             || holds.claims().has(key))) {
                 shard.announce(key);
             }
-            // A refused command has read nothing, and may need a write of another region before it can run.
+            // From now on, writes of other regions wait for this latch. That must not happen after a refused command,
+            // which has read nothing, and may need such a write before it can run.
             if (request.holder() != 0) {
                 latches.used(key);
             }

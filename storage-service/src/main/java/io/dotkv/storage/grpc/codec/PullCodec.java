@@ -164,8 +164,8 @@ public final class PullCodec {
     }
 
     /**
-     * @param sharesBase whether the base that the contexts have in common is sent once for all rows. The events of a
-     *     row's leaves are then left out too
+     * @param sharesBase whether the base that the contexts have in common is sent once for all rows. A row's list of
+     *     events then also omits the dots of its leaves, which the receiver adds again
      */
     public static PullResponse encode(PullMessage message, boolean sharesBase) {
         PullResponse.Builder response = PullResponse.newBuilder();

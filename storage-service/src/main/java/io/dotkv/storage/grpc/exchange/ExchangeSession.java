@@ -92,17 +92,17 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
         return established && !broken.get();
     }
 
-    /** What the silence of the stream says about the peer. */
+    /** Whether the peer seems alive, judged by how long nothing has arrived on the stream. */
     public SilenceDetector.Verdict verdict() {
         return silence.verdict();
     }
 
-    /** The format that the first message of the peer has shown. */
+    /** The peer's format, a version number that tells which features it supports, as given in its first message. */
     int format() {
         return format;
     }
 
-    /** Whether the peer echoes probes and was heard lately. */
+    /** Whether the peer answers probes, which are requests for a sign of life, and has sent something lately. */
     boolean isAnswering() {
         return isEstablished() && silence.isAnswering();
     }

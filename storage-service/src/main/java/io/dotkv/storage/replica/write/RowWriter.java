@@ -101,8 +101,8 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     }
 
     /**
-     * The full answers to pulls that are under way. For the keys that have arrived, they cover more events than the
-     * clock and the rows show.
+     * The full answers to pulls that are under way. For the keys that have arrived, such an answer records which events
+     * the sender had seen. The clock and the rows do not show all of these events yet.
      */
     public FullAnswers answers() {
         return answers;
