@@ -48,7 +48,6 @@ import io.dotkv.replication.evict.Evictor;
 import io.dotkv.replication.feed.Feeds;
 import io.dotkv.replication.home.LocalHome;
 import io.dotkv.replication.link.RegionLinks;
-import io.dotkv.replication.move.FallbackProposer;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.TokenCodec;
@@ -136,7 +135,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         this.commands = new CommandRequests(requests, this.own == null ? (_, _, _, _) -> false : this.own::mayLag);
         this.home = new LocalHome(cluster, ports, () -> topology);
         this.evictor = new Evictor(cluster, requests, ports, commands);
-        this.intake = new RequestIntake(new FallbackProposer(cluster));
+        this.intake = new RequestIntake();
         this.strict = new StrictKeys(requests, ports.random().fork());
         this.feeds = new Feeds(requests, ports.watches(), strict, links::unconfirmed);
         own.ifPresent(storage -> new GroupSweeper(storage, strict, requests, ports.scheduler()).start());

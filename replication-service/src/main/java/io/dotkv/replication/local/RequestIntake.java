@@ -5,7 +5,6 @@ import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.coordinate.HeldRequest;
 import io.dotkv.replication.coordinate.RequestPorts;
-import io.dotkv.replication.move.FallbackProposer;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.TokenCodec.RefusedException;
 import io.dotkv.replication.route.Topology;
@@ -15,16 +14,10 @@ import java.util.function.Function;
 
 /** Admits reads, writes and scans, and begins each when enough replicas can be reached. Any thread. */
 final class RequestIntake {
-    private final FallbackProposer fallbacks;
-
     /** Decodes the token of a request, and gives what begins the request on the topology of that moment. */
     @FunctionalInterface
     interface Decode<T> {
         Function<Topology, CompletionStage<T>> in(Topology topology) throws RefusedException;
-    }
-
-    RequestIntake(FallbackProposer fallbacks) {
-        this.fallbacks = fallbacks;
     }
 
     <T> CompletionStage<Result<T>> serve(Operation.Coordinated operation, RequestPorts port, Decode<Result<T>> decode) {
@@ -47,12 +40,6 @@ final class RequestIntake {
             Topology current,
             Function<Topology, CompletionStage<T>> begin,
             RequestPorts port) {
-        if (current.hasEnough(operation)) {
-            return begin.apply(current);
-        }
-        if (operation instanceof Operation.Write write && write.isSloppy()) {
-            fallbacks.want(current, current.partitionOf(write.key()));
-        }
-        return HeldRequest.hold(operation, current, begin, port);
+        return current.hasEnough(operation) ? begin.apply(current) : HeldRequest.hold(operation, current, begin, port);
     }
 }

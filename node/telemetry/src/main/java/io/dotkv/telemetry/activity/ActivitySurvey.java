@@ -16,7 +16,6 @@ import io.dotkv.proto.node.v1.NodeActivity;
 import io.dotkv.proto.node.v1.NodeServiceGrpc;
 import io.dotkv.wire.UnaryReply;
 import io.grpc.Channel;
-import io.grpc.Status;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -140,11 +139,7 @@ public final class ActivitySurvey {
                         response -> response.getNodes(0).toBuilder()
                                 .setNode(node.name())
                                 .build(),
-                        failure -> marked(
-                                node,
-                                Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
-                                        ? ActivityState.ACTIVITY_STATE_UNSUPPORTED
-                                        : ActivityState.ACTIVITY_STATE_SILENT))
+                        _ -> marked(node, ActivityState.ACTIVITY_STATE_SILENT))
                 .send(
                         NodeServiceGrpc.newStub(channels.apply(node, address)),
                         PEER_TIMEOUT_NANOS,

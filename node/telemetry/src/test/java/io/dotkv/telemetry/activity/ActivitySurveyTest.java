@@ -40,7 +40,7 @@ class ActivitySurveyTest {
     private final List<String> asked = new ArrayList<>();
     private final List<Member> members = new ArrayList<>(List.of(member("n1", Health.ALIVE)));
     private final List<Runnable> ends = new ArrayList<>();
-    private ManagedChannel old;
+    private ManagedChannel refusing;
     private ManagedChannel silent;
     private final ActivitySurvey survey = new ActivitySurvey(
             new OwnActivity(
@@ -48,13 +48,13 @@ class ActivitySurveyTest {
             () -> Optional.of(new ClusterView(SELF, 1, Optional.empty(), members)),
             (_, address) -> {
                 asked.add(address);
-                return address.startsWith("old") ? old : silent;
+                return address.startsWith("refusing") ? refusing : silent;
             },
             clock);
 
     @BeforeEach
     void listen() throws IOException {
-        old = serve(new NodeServiceGrpc.NodeServiceImplBase() {});
+        refusing = serve(new NodeServiceGrpc.NodeServiceImplBase() {});
         silent = serve(new NodeServiceGrpc.NodeServiceImplBase() {
             @Override
             public void getActivity(GetActivityRequest request, StreamObserver<GetActivityResponse> out) {}
@@ -89,12 +89,12 @@ class ActivitySurveyTest {
     }
 
     @Test
-    void membersThatAreDeadOldOrSilentAreMarkedAndAStuckStorageIsLeftOut() throws Exception {
-        members.addAll(
-                List.of(member("dead", Health.DEAD), member("old", Health.ALIVE), member("silent", Health.SUSPECT)));
+    void membersThatAreDeadRefusingOrSilentAreMarkedAndAStuckStorageIsLeftOut() throws Exception {
+        members.addAll(List.of(
+                member("dead", Health.DEAD), member("refusing", Health.ALIVE), member("silent", Health.SUSPECT)));
         // The first call of a channel can take longer than a survey waits.
-        assertThatThrownBy(
-                        () -> NodeServiceGrpc.newBlockingStub(old).getActivity(GetActivityRequest.getDefaultInstance()))
+        assertThatThrownBy(() ->
+                        NodeServiceGrpc.newBlockingStub(refusing).getActivity(GetActivityRequest.getDefaultInstance()))
                 .hasMessageContaining("UNIMPLEMENTED");
 
         GetActivityResponse answer = ask().get(1, TimeUnit.MINUTES);
@@ -104,15 +104,15 @@ class ActivitySurveyTest {
                 .containsExactly(
                         ActivityState.ACTIVITY_STATE_DOWN,
                         ActivityState.ACTIVITY_STATE_ANSWERED,
-                        ActivityState.ACTIVITY_STATE_UNSUPPORTED,
+                        ActivityState.ACTIVITY_STATE_SILENT,
                         ActivityState.ACTIVITY_STATE_SILENT);
         assertThat(answer.getNodes(1)).matches(own -> own.hasRequests() && !own.hasData());
-        assertThat(asked).containsOnly("old:1", "silent:1");
+        assertThat(asked).containsOnly("refusing:1", "silent:1");
     }
 
     @Test
     void callersShareASurveyForATimeThatGrowsWithTheMembers() {
-        members.add(member("old", Health.ALIVE));
+        members.add(member("refusing", Health.ALIVE));
         assertThat(ask()).isSameAs(ask());
         assertThat(asked).hasSize(1);
         for (int number = members.size(); number < 200; number++) {

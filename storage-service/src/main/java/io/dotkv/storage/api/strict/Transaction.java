@@ -42,10 +42,7 @@ public record Transaction(List<Condition> conditions, List<Change> changes) {
     /** Sets the value and the time to live. */
     public record Put(Bytes key, Bytes value, long ttlMillis) implements Change {
 
-        /**
-         * As the time to live: the key keeps its own. A proposer that does not know this refuses it as malformed, and
-         * another is tried. What is stored is the same in either case.
-         */
+        /** As the time to live: the key keeps its own. */
         public static final long KEEP_TTL = -1;
     }
 

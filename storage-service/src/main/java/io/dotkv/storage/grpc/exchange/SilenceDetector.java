@@ -4,8 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Measures how long the peer of a stream has not answered heartbeats. A peer that never echoed a probe is of a version
- * that does not know them, and is not judged.
+ * Measures how long the peer of a stream has not answered heartbeats. A peer is judged only once it has echoed a probe.
  *
  * <p>What this process missed while it did not run itself is no silence of the peer's: after a gap between two looks
  * the silence begins anew.
