@@ -237,9 +237,10 @@ final class AssignedReplicas {
     }
 
     /**
-     * Empties the replicas that hold events of actors which were retired without these replicas. The other replicas may
-     * have agreed to drop some of these events, which would hide values at any replica that got them. The emptied
-     * replicas are filled again by pulls, like those of a lost disk.
+     * Empties the replicas whose data is older than the retirement of an actor, and still has events of that actor, as
+     * after a start from an old disk. The cluster may have discarded some of those events. If they reached other
+     * replicas now, they could hide values that are still valid there. The emptied replicas are filled again by pulls,
+     * like those of a lost disk.
      *
      * @return the state without outdated replicas; null if some of them still take changes, so that the caller has to
      *     try again

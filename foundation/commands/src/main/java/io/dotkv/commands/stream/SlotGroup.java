@@ -19,7 +19,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A consumer group of the stream in a slot. One thread. */
+/**
+ * A consumer group of the stream that a running command works on. The group is read and changed through the command's
+ * {@code Slot}, which has the state of the key and collects the changes. One thread.
+ */
 record SlotGroup(SlotStream stream, Group state, Bytes digest) {
 
     /** The keyspace notifications of a verb whose reply comes from {@link #answer}: one if the consumer is new. */

@@ -103,7 +103,10 @@ final class CommandTask implements Task {
         shared.programs.rounds().submit(this, shards);
     }
 
-    /** Queues the task again after a wait. At a single shard, it is then not refused because the engine is stalled. */
+    /**
+     * Queues the task again after it has waited for a holder of its key. A storage refuses new writes while its engine
+     * is stalled, but a resumed task that needs only one shard skips that check.
+     */
     private void resume() {
         if (shards.size() == 1) {
             first.shard().submit(this);
