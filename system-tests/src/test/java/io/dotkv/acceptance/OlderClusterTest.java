@@ -106,9 +106,7 @@ final class OlderClusterTest {
 
         Calls.await(
                 "n3 is removed",
-                () -> Run.of("cluster", "remove", "n3", "--yes", "-e", first.endpoint())
-                                .exitCode()
-                        == 0);
+                () -> Run.of("cluster", "remove", "n3", "-e", first.endpoint()).exitCode() == 0);
 
         first.awaitServing();
         cluster.node(2).awaitServing();
