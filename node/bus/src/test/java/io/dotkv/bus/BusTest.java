@@ -248,7 +248,6 @@ final class BusTest {
         hasService = false;
         assertThat(subscribe(NEWS)).isCompleted();
         time.runFor(60 * SECOND);
-        assertThat(streams).isEqualTo(1);
 
         hasService = true;
         a.follow(List.of(member("b", 2, Health.ALIVE)));

@@ -25,6 +25,7 @@ import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.ProgramId;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.collection.CommandRunner;
+import io.dotkv.storage.hold.Blocker;
 import io.dotkv.storage.hold.Claims;
 import io.dotkv.storage.hold.Latches;
 import io.dotkv.storage.identity.MemoryIdentityStore;
@@ -93,7 +94,7 @@ final class RacedStorage {
     private static final ManagedStrategyGuarantee STEPS = forClasses(
                     Claims.class.getName(),
                     Latches.class.getName(),
-                    Latches.class.getName() + "$1",
+                    Blocker.class.getName(),
                     StagedProgram.class.getName(),
                     JointRounds.class.getName(),
                     "io.dotkv.storage.shard.OpenBatch",
