@@ -30,8 +30,9 @@ public record PipelineAnswer(Ending ending, List<String> words) {
         if (errors.isEmpty()) {
             return new PipelineAnswer(Ending.DONE, words);
         }
-        Reply last = replies.getLast();
-        boolean isRefused = last instanceof Reply.Failed && !Reply.hasCause(last, Reply.Cause.UNKNOWN);
+        // A client sees only the text of an error.
+        boolean isRefused = replies.getLast() instanceof Reply.Failed last
+                && Reply.Failed.decode(last.text()).cause() != Reply.Cause.UNKNOWN;
         return new PipelineAnswer(isRefused ? Ending.NOT_APPLIED : Ending.UNKNOWN, errors);
     }
 
