@@ -30,9 +30,9 @@ import java.util.function.Consumer;
 
 /**
  * Removes the leaves of a replica that have expired. The removal needs no event and leaves no tombstone: every replica
- * does the same, and the clock covers what is gone. Only a row that concurrent commands have changed may need an event.
- * Strict keys expire by a proposal, so the sweep only queues their rows. A <i>mark</i> here is an entry of the
- * {@link ExpiryIndex}, which says when a row is due.
+ * removes these leaves by itself, and its clock still covers their dots. Only a row that concurrent commands have
+ * changed may need an event. Strict keys expire by a proposal, so the sweep only queues their rows. A <i>mark</i> here
+ * is an entry of the {@link ExpiryIndex}, which says when a row is due.
  *
  * <p>One thread, the shard's; {@link #takeDueGroups} from any.
  */
@@ -42,7 +42,7 @@ public final class ExpirySweep {
     private static final int MOST_GROUPS = 256;
     private static final int MANY_ROWS = 1_000;
 
-    /** A row counts once more for each this many bytes, because a batch holds its rows in memory. */
+    /** A row counts as one more row of the limit for each this many bytes, because a batch holds its rows in memory. */
     private static final int ROW_BYTES = 4 << 10;
 
     private final RowWriter rows;
@@ -91,7 +91,7 @@ public final class ExpirySweep {
         return notices;
     }
 
-    /** From how many rows of clients the sweep has removed values. Any thread. */
+    /** The number of rows, other than internal ones, from which the sweep has removed expired values. Any thread. */
     public long expiredRows() {
         return expiredRows.sum();
     }
@@ -110,8 +110,7 @@ public final class ExpirySweep {
     /**
      * Stages the removals that are due, for up to {@code limit} rows. Returns how many rows it has looked at.
      *
-     * @param passed the wall times up to which expired leaves may be removed, because enough replicas have
-     *     reached these times
+     * @param passed the wall times that enough replicas have reached. Leaves that have expired by then may be removed
      */
     public int sweep(Actor own, long nowMillis, Passed passed, int limit, Consumer<Key> onDamage) {
         long passedMillis = passed.insideMillis();
@@ -179,8 +178,9 @@ public final class ExpirySweep {
     }
 
     /**
-     * Drops the cancels that a row no longer needs, and writes the row again as an event, so that the other replicas
-     * learn which leaves it has lost. If the key has a history, each removal has been an event already.
+     * Writes a row again as an event, without the cancels that it no longer needs, so that the other replicas learn
+     * which leaves it has lost. For a key that keeps a history of versions, each removal has been an event already, so
+     * its row is written only if its cancels change.
      */
     private long restate(Actor own, Key key, long nowMillis) throws DamagedRowException {
         Row row = rows.row(key);
@@ -202,8 +202,8 @@ public final class ExpirySweep {
         spent += (int) (row.weightBytes() / ROW_BYTES);
         long dueMillis = ExpiryIndex.dueMillis(key, row);
         if (dueMillis == 0 || dueMillis > passedMillis) {
-            // In a data folder of format 4, a row's only mark can be at the expiry of a leaf that is now kept longer,
-            // because another attempt of the same write still lives. Such a row needs a new mark.
+            // A leaf stays beyond its expiry while another attempt of the same write lives. In a data folder of format
+            // 4, the row's only mark can be at that expiry, so such a row needs a new mark.
             return row.leaves().size() > 1 || !row.shown().equals(row) ? dueMillis : 0;
         }
         if (KeySpace.isGroup(key)) {
@@ -251,7 +251,7 @@ public final class ExpirySweep {
         return new Row(remaining, row.context());
     }
 
-    /** Whether the share that a reset has removed can get no later version from its actor. */
+    /** Whether the share that a reset has removed is final, which means that its actor can add to it no more. */
     private boolean isOver(Leaf reset) {
         Dot share = Cancels.shareOf(reset);
         return rows.clock().wholeBoots().contains(share)
@@ -259,8 +259,8 @@ public final class ExpirySweep {
     }
 
     /**
-     * When to look again at a row that waits for other replicas. The pause grows with the wait. A wall clock can jump,
-     * so the wait counts for no longer than a peer has been silent.
+     * When to look again at a row that waits for other replicas. The pause grows with the time that the row has waited.
+     * A jump of the wall clock could inflate that time, so it is capped at the longest silence of a peer.
      */
     private long later(long dueMillis, long passedMillis) {
         long waitedMillis = Math.min(passedMillis - dueMillis, peers.silenceMillis());

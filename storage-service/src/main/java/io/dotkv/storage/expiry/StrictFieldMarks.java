@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entries of the {@link ExpiryIndex}, called marks, for the times at which fields of strict hashes expire. No
- * proposal is made when a field expires, so only the mark tells of that expiry. A mark names the hash under a key that
- * no row has, and the sweep drops the mark when it is due.
+ * proposal is made when a field expires, so listeners learn of that expiry only through its mark. The key of a mark is
+ * the name of the hash behind a prefix that no row has. The sweep drops the mark when it is due.
  */
 final class StrictFieldMarks {
     private static final Bytes PREFIX = Key.RESERVED.concat(Bytes.utf8("f"));
 
     private StrictFieldMarks() {}
 
-    /** The strict key that a mark names; null for any other mark. */
+    /** The key of the strict hash that a mark stands for; null if the mark is not one of this class. */
     static @Nullable Bytes hashOf(Mark mark) {
         Bytes name = mark.key().bytes();
         return name.startsWith(PREFIX)
@@ -63,7 +63,7 @@ final class StrictFieldMarks {
                 index.move(mark.key(), 0, mark.millis());
             }
         }
-        // A field that has expired before the change keeps its mark, which may not have been read yet.
+        // A field that has expired before the change keeps its mark, because listeners may not have been told yet.
         long passedMillis = ExpiryIndex.dueMillis(next.map(Proposal::wallMillis).orElse(0L));
         had.stream()
                 .filter(mark -> mark.millis() > passedMillis)
@@ -71,7 +71,7 @@ final class StrictFieldMarks {
         return added;
     }
 
-    /** A quick check that spares nearly all writes the decoding of their group. */
+    /** A quick check, so that nearly no write has to decode the strict keys of its row. */
     private static boolean mayHaveMarks(Row row) {
         for (Leaf leaf : row.leaves()) {
             if (MemoryValue.mayContainExpiringFields(leaf.payload())) {

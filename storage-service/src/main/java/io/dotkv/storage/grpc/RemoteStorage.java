@@ -67,11 +67,7 @@ public final class RemoteStorage implements Storage {
     private final StorageServiceStub stub;
     private final ExchangeLinks links;
 
-    /**
-     * Begins to connect.
-     *
-     * @param peer names the other process in messages: its node or its address
-     */
+    /** Begins to connect. {@code peer} is the node or address by which messages name the other process. */
     public RemoteStorage(String peer, Channel channel, ExchangePorts ports, ExchangeSettings settings) {
         this(peer, ExchangeRoutes.of(channel, ports), settings);
     }
@@ -244,14 +240,13 @@ public final class RemoteStorage implements Storage {
         links.close();
     }
 
-    /** An rpc that changes nothing. */
     private <R, T, Q, M extends Message> CompletionStage<Outcome<R>> reading(
             StorageCall<T> call, Rpc<StorageServiceStub, Q, M> rpc, Q request, UnaryReply.Decode<M, T> result) {
         return call.answeredBy(
                 reply(true, result).send(TraceHeaders.inCurrentSpan(stub), timeoutNanos(call), rpc, request));
     }
 
-    /** An rpc that changes something. It is sent only while the streams are established. */
+    /** Sends an rpc that changes the storage. It is refused unless the streams are established. */
     private <R, T, Q, M extends Message> CompletionStage<Outcome<R>> changing(
             StorageCall<T> call, Rpc<StorageServiceStub, Q, M> rpc, Q request, UnaryReply.Decode<M, T> result) {
         if (!isReachable()) {

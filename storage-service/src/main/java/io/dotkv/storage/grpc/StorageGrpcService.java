@@ -68,11 +68,7 @@ public final class StorageGrpcService implements BindableService {
     private final ProcessInfo facts;
     private final MemoryQuotas memory;
 
-    /**
-     * @param ports gives the ports for each stream, and is called on the thread that has accepted the stream
-     * @param facts the version, format and settings of the process, for its description
-     * @param memory how the process divides its memory
-     */
+    /** @param ports gives the clock and executors for each stream. Called on the thread that has accepted the stream */
     public StorageGrpcService(
             Storage storage,
             Supplier<ExchangePorts> ports,
@@ -175,7 +171,6 @@ public final class StorageGrpcService implements BindableService {
                 .build();
     }
 
-    /** A unary rpc that is one call to the storage. */
     private <Q, M, T> ServerMethodDefinition<Q, M> rpc(
             MethodDescriptor<Q, M> method, UnaryReply.Decode<Q, StorageCall<T>> decode, Function<T, M> encode) {
         return Answering.of(

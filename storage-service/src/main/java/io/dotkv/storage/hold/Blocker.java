@@ -5,7 +5,7 @@ package io.dotkv.storage.hold;
 public interface Blocker {
     /**
      * Runs a task on any thread when the access may be able to go on, and within a second at the latest. The task has
-     * to ask {@link Holders} again, and watches its own deadline.
+     * to ask {@link Holders} again, and to check its own deadline.
      */
     void await(Runnable task);
 

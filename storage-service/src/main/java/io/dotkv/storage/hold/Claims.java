@@ -45,7 +45,6 @@ public final class Claims {
     private long bytes;
     private volatile long taken;
 
-    /** How many claims were taken so far. */
     long taken() {
         return taken;
     }
@@ -54,7 +53,6 @@ public final class Claims {
         return byKey.isEmpty();
     }
 
-    /** Whether elements of the key are claimed. */
     public boolean has(Key key) {
         return byKey.containsKey(key);
     }
@@ -87,9 +85,9 @@ public final class Claims {
     }
 
     /**
-     * Adapts a command to the present claims: a new claim skips the claimed elements, and a command that ends a claim
-     * which this replica does not have removes elements only from a list. It removes no member of a sorted set, because
-     * a client may have added the member again.
+     * Adapts a command to the present claims. A command that takes a claim is made to skip the claimed elements. A
+     * command that ends a claim which this replica does not have still removes elements of a list, whose names are
+     * unique. But it removes no member of a sorted set, because a client may have added that member again.
      *
      * @throws NotServedException if there is no room for another claim
      */
@@ -123,10 +121,7 @@ public final class Claims {
         }
     }
 
-    /**
-     * Corrects the reply of a command that has run beside claims. If the reply is a size, the claimed elements are
-     * subtracted.
-     */
+    /** Subtracts the claimed elements from a reply that is a size. */
     public synchronized Reply corrected(Command command, Reply reply) {
         OfKey all = byKey.get(command.key());
         if (all == null || Claim.isEndedBy(command) || !(reply instanceof Reply.Int(long size))) {
@@ -135,8 +130,8 @@ public final class Claims {
         long claimed = all.claims().stream()
                 .mapToLong(claim -> claim.removal().names().size())
                 .sum();
-        // The size has a lower bound: a list still has what was just pushed, even if a pop of another region has
-        // removed a claimed element.
+        // A list has at least the elements that were just pushed. The difference can be less if a pop in another region
+        // has already removed a claimed element.
         return Reply.of(Math.max(command.arguments().size(), size - claimed));
     }
 

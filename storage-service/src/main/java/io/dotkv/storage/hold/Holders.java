@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * expiry              waits     goes      waits      goes
  *
  * (1) unless the command commutes with the claims
- * (2) unless the program is the open one of the command's own holder
+ * (2) unless the command belongs to that program, and the program still takes writes
  * (3) once the holder has run a command on the key
  * (4) once readers of the engine can see changes of the program
  * </pre>
@@ -49,7 +49,7 @@ public final class Holders {
 
     /** An access that is no command in the queue of a shard. */
     public enum Access {
-        /** A command that reads from memory on the thread of its caller. It waits by going to the shard instead. */
+        /** A command that reads from memory on its caller's thread. Instead of waiting, it is queued at the shard. */
         QUICK_READ,
         EVICTION,
         /** A put, delete or update that begins at this replica. */
@@ -67,7 +67,9 @@ public final class Holders {
 
     /** The atomic programs of a storage. */
     public interface Programs {
-        /** The program that has written a row or another row of its key, unless that is undone or replicated. */
+        /**
+         * The program that has written this row or another row of its key, and is not undone or replicated; or null.
+         */
         @Nullable
         Program writerOf(Key row);
 
@@ -116,10 +118,10 @@ public final class Holders {
     }
 
     /**
-     * Acquires the latch of a command's key if the command has a holder, and tells what the command has to wait for;
-     * null if it may run. On the thread of the shard.
+     * Acquires the latch of a command's key if the command belongs to a program, and tells what the command has to wait
+     * for; null if it may run. On the thread of the shard.
      *
-     * @param holder 0 outside of scripts and transactions
+     * @param holder the number of the command's program; 0 outside of programs
      * @param isUndoable whether the command is a write of an atomic program
      */
     public @Nullable Blocker enter(Holds holds, Command command, long holder, boolean isUndoable, long nowNanos) {
@@ -141,17 +143,17 @@ public final class Holders {
     }
 
     /**
-     * Whether a background job may change a row now. If not, the job tries again later. Such a job runs inside its
-     * replica, so it asks the rollback log, which keeps the old state of each row that an undecided program has
-     * changed. On the thread of the shard.
+     * Whether a background job may change a row now. If not, the job tries again later. Such a job knows only its
+     * replica, and not the {@link Programs} of the storage. So this method asks the replica's rollback log, which keeps
+     * the old state of each row that an undecided program has changed. On the thread of the shard.
      */
     public static boolean mayRewrite(Holds holds, Key row) {
         return !holds.isUndoable().test(row);
     }
 
     /**
-     * Whether the values of a key that have expired may be removed now. The holder of a latch still reads them, because
-     * all its commands take place at one instant. On the thread of the shard.
+     * Whether the expired values of a key may be removed now. The holder of a latch may still read them, because all
+     * its commands use the same wall time. On the thread of the shard.
      */
     public static boolean mayExpire(Holds holds, Key key) {
         return mayRewrite(holds, key) && !holds.latches().isHeld(key);

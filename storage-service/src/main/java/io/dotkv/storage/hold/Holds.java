@@ -6,8 +6,8 @@ import java.util.function.Predicate;
 /**
  * The holders of the keys of one replica. Only {@link Holders} decides whether an access has to wait for them.
  *
- * @param isUndoable whether an open program has changed the key of a row, so that the rollback log has its old state.
- *     Called on the thread of the shard
+ * @param isUndoable whether an atomic program has changed the key of a row, and may still be undone. Called on the
+ *     thread of the shard
  */
 public record Holds(Latches latches, Claims claims, Predicate<Key> isUndoable) {
     public Holds(Predicate<Key> isUndoable) {

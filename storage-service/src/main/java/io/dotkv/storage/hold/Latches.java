@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a replica that transactions hold, and the commands that wait for them. Latches are only in memory. A
- * latch ends when its holder releases it, or has not touched it for {@value Requests.Execute#LATCH_MILLIS} ms.
+ * The latches that programs hold on the keys of a replica, and the tasks that wait for them. Latches are only in
+ * memory. A latch ends when its holder releases it, or has not renewed it for {@value Requests.Execute#LATCH_MILLIS}
+ * ms.
  *
  * <p>Any thread.
  */
@@ -62,7 +63,7 @@ public final class Latches {
         return taken;
     }
 
-    /** Whether a transaction holds the key. A replica without latches answers without a lock. */
+    /** Takes no lock while the replica has no latches. */
     boolean isHeld(Key key) {
         if (!isAnyHeld) {
             return false;
@@ -104,7 +105,6 @@ public final class Latches {
         }
     }
 
-    /** Whether this holder has any key. */
     public boolean isAnyHeldBy(long holder) {
         if (!isAnyHeld) {
             return false;
@@ -119,8 +119,8 @@ public final class Latches {
     }
 
     /**
-     * What a write of another region waits for on a key; null unless the holder of the latch has used the key. Such a
-     * write is woken before all commands.
+     * What a write from another region has to wait for; null unless the key is latched and its holder has
+     * {@linkplain #used used} it. Such a write is woken before all commands.
      */
     @Nullable
     Blocker ifUsed(Key key) {
@@ -147,7 +147,7 @@ public final class Latches {
         return Bytes.EMPTY;
     }
 
-    /** The holder of the key has written it. */
+    /** Notes that the holder of the key has written it. */
     public synchronized void written(Key key) {
         Latch latch = held.get(key);
         if (latch != null) {

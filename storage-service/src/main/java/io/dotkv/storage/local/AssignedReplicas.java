@@ -50,9 +50,7 @@ final class AssignedReplicas {
     private String storageId = "";
     private boolean closed;
 
-    /**
-     * The newest assignment. It can be newer than the one in the state, which changes only with the layout or the boot.
-     */
+    /** The newest assignment. The one in {@link #state} can be older: it changes only with the layout or the boot. */
     private @Nullable Assignment newest;
 
     AssignedReplicas(
@@ -89,7 +87,8 @@ final class AssignedReplicas {
     }
 
     /**
-     * Stores that the storage is a minute older, and returns its age; 0 without an assignment, or once it is closed.
+     * Increments the stored age of the storage, by which a start detects engine files that were put back from an older
+     * copy. Called each minute. Returns the age; 0 without an assignment, or once the storage is closed.
      */
     synchronized long age() {
         if (state.get() == null || closed) {
@@ -181,8 +180,8 @@ final class AssignedReplicas {
     }
 
     /**
-     * Releases partitions that the storage holds no longer, and deletes those that were handed over. Called several
-     * times a second.
+     * Stops the replicas of partitions that the storage holds no longer, and deletes those whose handoff is complete.
+     * Called several times a second.
      */
     synchronized void release() {
         StorageState current = state.get();
@@ -237,13 +236,12 @@ final class AssignedReplicas {
     }
 
     /**
-     * Empties the replicas whose data is older than the retirement of an actor, and still has events of that actor, as
-     * after a start from an old disk. The cluster may have discarded some of those events. If they reached other
-     * replicas now, they could hide values that are still valid there. The emptied replicas are filled again by pulls,
-     * like those of a lost disk.
+     * Empties each replica that has missed the retirement of an actor and still has events of that actor, as after a
+     * start from an old disk. The cluster may have discarded some of these events. If they reached other replicas now,
+     * they could hide values that are still valid there. Pulls fill the emptied replicas again, as after a lost disk.
      *
-     * @return the state without outdated replicas; null if some of them still take changes, so that the caller has to
-     *     try again
+     * @return the state with the emptied replicas; null if some outdated replicas still take changes, so that the
+     *     caller has to try again
      */
     private @Nullable StorageState emptyOutdated(StorageState before, Assignment assignment) {
         List<Replica> outdated = before.held().stream()
@@ -346,7 +344,6 @@ final class AssignedReplicas {
                 .toList();
     }
 
-    /** How many calls the replicas have refused for a reason. Any thread. */
     long refusals(Refusal.Reason reason) {
         return refusals.get(reason);
     }

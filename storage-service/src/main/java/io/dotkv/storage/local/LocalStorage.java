@@ -290,8 +290,8 @@ public final class LocalStorage implements Storage {
     }
 
     /**
-     * Reads pages of a feed. A page is left out if it may show writes of a program that is undone, and its consumer
-     * asks again.
+     * Reads pages of a feed. A page is left out if it may show writes of an atomic program that was undone, or may
+     * still be undone. The consumer of the feed then asks again.
      */
     private CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
         return answer(state -> {
@@ -337,15 +337,12 @@ public final class LocalStorage implements Storage {
                 StorageDescriber.health(quarantine, engine, loss.sentence()))));
     }
 
-    /** An overview of the replicas. It is refused until the storage has its assignment. */
     public CompletionStage<Outcome<StorageOverview>> overview(boolean withSizes) {
         return byReader(state -> Outcome.done(StorageDescriber.overview(
                 state, engine, withSizes, environment.clock().monotonicNanos())));
     }
 
-    /**
-     * Statistics of the queues and refusals. This method waits for no reader thread, so it also answers under overload.
-     */
+    /** Statistics of the queues and refusals. They need no reader thread, so they are available under overload. */
     public StorageStatistics statistics() {
         StorageState state = assigned.state();
         List<ExpirySweep> sweeps = state == null
@@ -384,7 +381,6 @@ public final class LocalStorage implements Storage {
         readers.onDefect(listener);
     }
 
-    /** Sets who is told of keys that change. */
     public void onRows(RowListener listener) {
         shards.forEach(shard -> shard.onRows(listener));
     }
@@ -406,7 +402,6 @@ public final class LocalStorage implements Storage {
                         : CompletableFuture.failedFuture(new IllegalStateException(outcome.trouble())));
     }
 
-    /** Sets who is told of keys that expire. */
     public void onExpiry(ExpiryListener listener) {
         shards.forEach(shard -> shard.onExpiry(listener));
     }

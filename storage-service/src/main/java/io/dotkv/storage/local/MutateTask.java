@@ -49,18 +49,15 @@ final class MutateTask implements Task {
     private @Nullable StampedWrite stamped;
 
     /**
-     * Whether the event is sent to other replicas only when it is durable here. That holds for a repeated attempt,
-     * which carries its whole row. It holds for an addition, and for a put or delete that carries other leaves: a share
-     * holds earlier additions, whose write ids a crash would lose, so that their retries would count twice. It also
-     * holds for a restored row, so that no other replica has the row before this replica is sure to refuse a second
-     * attempt.
+     * Whether the write is sent to other replicas only once it is durable here. There are three cases. A repeated
+     * attempt carries its whole row. An addition, and a put or delete that carries other leaves, can carry a share with
+     * earlier additions: a crash would lose their write ids, so that their retries would count twice. And a row from a
+     * backup must not reach another replica before this replica is sure to refuse a second attempt.
      */
     private boolean durableFirst;
 
-    /** What all tasks of a storage use. */
     record Shared(Quarantine quarantine, Holders holders) {}
 
-    /** @param actor the actor that gives the write its dots */
     MutateTask(
             StorageState.Found found, Actor actor, Shared shared, Requests.Mutate request, MutationListener listener) {
         this.state = found.state();

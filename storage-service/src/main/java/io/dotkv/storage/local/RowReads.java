@@ -50,8 +50,9 @@ final class RowReads {
     }
 
     /**
-     * Returns a row that was read, unless it may show writes of a program that is not over. Read repair would carry
-     * that part of the program to another replica, so the row is then read again when the program is over.
+     * Returns a row that was read, unless it may show writes of an atomic program that is neither undone nor on a
+     * second replica. Read repair would carry only that part of the program to another replica, so the row is then read
+     * again after the program.
      *
      * @param version the {@link Holders#version} before the read
      */

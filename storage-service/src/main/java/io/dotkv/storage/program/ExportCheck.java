@@ -37,10 +37,10 @@ public final class ExportCheck {
     }
 
     /**
-     * The partitions whose data must not leave the storage: those that were read and may show a program which is
-     * undone, or which is not over in time.
+     * Those of the partitions in {@code read} whose data must not leave the storage. The data may show writes of a
+     * program that was undone, or that is not committed within a second of the creation of this check.
      *
-     * @param isForReplica whether a committed program counts as over only when a second replica has it
+     * @param isForReplica whether a second replica must also have the committed program by then
      */
     public CompletionStage<Set<PartitionId>> heldBack(Set<PartitionId> read, boolean isForReplica) {
         List<StagedProgram> seen = programs.listed();

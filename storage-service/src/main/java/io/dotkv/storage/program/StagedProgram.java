@@ -116,7 +116,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
         return heldBytes;
     }
 
-    /** Whether the sender of a commit has seen exactly the writes of this program. */
+    /** Whether a commit names this program, and counts as many writes as the program has made here. */
     synchronized boolean isMeantBy(HomeCall.Commit commit) {
         return hasId(commit.program()) && commit.writes() == writes.size();
     }
@@ -152,10 +152,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
         idleTicks = 0;
     }
 
-    /**
-     * For how many ticks of the timer in {@link StagedPrograms} the program has been in its state without a call of its
-     * holder.
-     */
+    /** The ticks of the timer in {@link StagedPrograms} since the last change of state or call of the holder. */
     synchronized int idleTicks() {
         return idleTicks;
     }

@@ -34,12 +34,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The programs of a storage that are open, or that no second replica is known to have. No part of such a program may
- * reach another replica alone, so {@link Holders} keeps other accesses away from its keys.
+ * The atomic programs of a storage that are <i>open</i>, which means that they still take writes, or that no second
+ * replica is known to have. No part of such a program may reach another replica alone, so {@link Holders} keeps other
+ * accesses away from its keys.
  *
- * <p>A program is undone when its holder releases one of its keys without a commit, or makes no call for {@value
- * #LEASE_TICKS} ticks of a timer, half a second each. No ticks are counted while the process is paused, so such a pause
- * undoes nothing.
+ * <p>An open program is undone when its holder releases one of its keys without a commit, or makes no call for
+ * {@value #LEASE_TICKS} ticks of half a second. No ticks are counted while the process is paused, so a pause undoes
+ * nothing.
  *
  * <p>Any thread; never blocks.
  */
@@ -67,8 +68,8 @@ public final class StagedPrograms implements Holders.Programs {
     private final Map<Key, StagedProgram> byKey = new ConcurrentHashMap<>();
     private final Set<StagedProgram> all = new LinkedHashSet<>();
     /**
-     * The programs that earlier processes have committed. Two programs can have the same key, because an obsolete
-     * record stays on disk for a moment.
+     * The programs that earlier processes have committed. Two of them can have written the same key, because the record
+     * of a program stays on disk for a moment after a second replica has the program.
      */
     private final List<StagedProgram> recovered = new CopyOnWriteArrayList<>();
 
@@ -83,12 +84,11 @@ public final class StagedPrograms implements Holders.Programs {
         this.timer = timer;
     }
 
-    /** The joint rounds in which the tasks of programs and pipelines run, since such a task can use several shards. */
+    /** Runs the tasks of programs and pipelines, which can need several shards. */
     public JointRounds rounds() {
         return rounds;
     }
 
-    /** The rules by which these programs, and the latches and claims of a replica, hold keys. */
     public Holders holders() {
         return holders;
     }
@@ -107,9 +107,7 @@ public final class StagedPrograms implements Holders.Programs {
         }
     }
 
-    /**
-     * Any program that may still be undone at a replica. A change of a whole range of keys waits for such a program.
-     */
+    /** Any program that may still be undone at a replica, or null. A change of a range of keys has to wait for it. */
     public @Nullable StagedProgram undecidedAt(Replica replica) {
         return listed().stream()
                 .filter(program -> program.isUndecided() && program.replicas().containsKey(replica))
@@ -141,8 +139,8 @@ public final class StagedPrograms implements Holders.Programs {
      * registered at its first {@linkplain #wrote write}. On the thread of the key's shard.
      */
     public StagedProgram openFor(long holder, Key key) {
-        // Another thread may just have begun to undo the program. A new program would save the row as it is now, with
-        // the change that is being undone, as the state to return to.
+        // Another thread may just have begun to undo the holder's program. The write still joins that program. A new
+        // program would save the row, with the change that is being undone, as the state to return to.
         StagedProgram writer = writerOf(key);
         if (writer != null && writer.isUndecided() && writer.holder() == holder) {
             return writer;
@@ -158,8 +156,8 @@ public final class StagedPrograms implements Holders.Programs {
     /**
      * Notes that a command of a program has changed rows. On the thread of the shard.
      *
-     * @param delta null if the command has failed after that
-     * @param undoBytes what the rollback log holds for the command
+     * @param delta null if the command has failed after it had changed rows
+     * @param undoBytes the size of the old rows that are kept to undo the command
      */
     public void wrote(
             StagedProgram program, Key key, @Nullable Delta delta, long undoBytes, Replica replica, Shard shard) {
@@ -237,7 +235,7 @@ public final class StagedPrograms implements Holders.Programs {
         return true;
     }
 
-    /** Ends the program in the rollback log of each of its replicas. Returns the first replica. */
+    /** Calls {@code end} for each replica of the program, and has its shard write it. Returns the first replica. */
     private static Map.Entry<Replica, Shard> endAtEach(StagedProgram program, Consumer<Replica> end) {
         SequencedMap<Replica, Shard> replicas = program.replicas();
         replicas.forEach((replica, shard) -> {
@@ -299,8 +297,8 @@ public final class StagedPrograms implements Holders.Programs {
     }
 
     /**
-     * The writes of some programs whose coordinators have not reached a second replica. Later calls list the other
-     * programs.
+     * The writes of committed programs that their coordinators have not brought to a second replica in time. The list
+     * is limited, so the listed programs move to the end, and the next call begins with the others.
      */
     public synchronized List<PackedWrites> unreplicated() {
         List<PackedWrites> found = new ArrayList<>(0);

@@ -46,9 +46,9 @@ final class DuplicateWrites {
     }
 
     /**
-     * Settles the writes of one key. The delta carries the whole row. Otherwise a removal or cancel could reach a
-     * replica that lacks the write which has replaced an attempt, or the addition which is to count, and could outlive
-     * that write.
+     * Removes or cancels the surplus attempts of the writes of one key. The delta carries the whole row. Otherwise a
+     * removal could reach a replica without the write that has replaced the attempt, or a cancel without the addition
+     * that is to count. The removal or cancel could then outlive that write.
      */
     private void settle(Actor own, long wallMillis, Key key, List<WriteId> names) throws DamagedRowException {
         Row row = rows.row(key);

@@ -124,7 +124,6 @@ final class DurableParts {
         return mustSync;
     }
 
-    /** Notes that the last batch is written. */
     void written() {
         staging.written();
         if (hasWrites) {

@@ -58,7 +58,7 @@ public final class LocalWrites {
         this.limits = limits;
     }
 
-    /** Sets the last counter that this process issued when it held the partition before. Call this first. */
+    /** Sets the last counter that this process issued when it held the partition before. Call this before any write. */
     public void continuesAfter(long counter) {
         rows.continuesAfter(counter);
     }
@@ -75,9 +75,7 @@ public final class LocalWrites {
                 || context.latestBoot(own.node()) > own.boot();
     }
 
-    /**
-     * Assigns the actor's next dot to a put, or a delete without payload, and stages it.
-     */
+    /** Assigns the actor's next dot to a put, or to a delete if the write has no payload, and stages the write. */
     public StampedWrite replace(
             Actor own, HybridTime now, Key key, Mutation.Replace<DotSet> write, @Nullable WriteId name, Ranking ranking)
             throws DamagedRowException {
@@ -129,9 +127,9 @@ public final class LocalWrites {
     }
 
     /**
-     * Removes the leaves of data types from a client's context, which may replace only the plain value. A context can
-     * cover such a leaf if the context was read at a replica where a newer leaf had replaced it, or if the context
-     * belongs to another key of the partition.
+     * Removes the dots of typed leaves, such as those of counters and sets, from a client's context, because a put or
+     * delete with a context may replace only the plain value. A context can cover a typed leaf if it was read at a
+     * replica where a newer leaf had replaced that leaf, or if it belongs to another key of the partition.
      */
     private static VersionVector sparingTypes(DotSet context, Row row) {
         if (!hasTypes(row)) {
@@ -166,7 +164,7 @@ public final class LocalWrites {
         }
 
         Delta delta = draft.delta(peers.everywhere(rows.clock()));
-        // The leaves of a restore, and the copies of a renewal, keep their old times. So such writes have no rank.
+        // A restore from a backup and a renewal write leaves with their old times, so these writes have no rank.
         AttemptFacts facts = name == null || update.isRestore() || update.isRenewal()
                 ? null
                 : attemptOf(new Mutation.Typed<>(update), ranking)
@@ -186,8 +184,8 @@ public final class LocalWrites {
      * Stages a delete or an update that concerns element rows, or needs them because the key's row is full. Returns
      * null for any other mutation.
      *
-     * @throws NotServedException when an element row or a control row is damaged, or the replica may lack a later
-     *     expiry
+     * @throws NotServedException if an element row or a control row is damaged, or if this replica may have missed a
+     *     later expiry of the collection
      */
     public @Nullable StampedWrite mutateLarge(Key key, Mutation<DotSet> mutation, LargeUpdates.Origin origin)
             throws DamagedRowException, ImpossibleChangeException {
@@ -207,7 +205,7 @@ public final class LocalWrites {
         return StampedWrite.of(delta, before.liveAt(time.millis()), after);
     }
 
-    /** Whether the values of a key are what a put expects. */
+    /** Whether the values of a key meet the condition of a put, such as that the key is absent. */
     public boolean meets(Key key, Mutation.Replace<DotSet> put, long wallMillis) throws DamagedRowException {
         return !put.dependsOnState()
                 || put.expected()
@@ -226,9 +224,9 @@ public final class LocalWrites {
     }
 
     /**
-     * An earlier attempt whose events have all arrived here, as has its entry in the history if the key keeps a
-     * history. If there is no such attempt, a retry runs the write again. An attempt of this replica always qualifies,
-     * so no actor runs a write twice.
+     * An earlier attempt that can be repeated; null if there is none, so that a retry runs the write again. All its
+     * events must have arrived here, and also its entry in the history if the key keeps a history of versions. An
+     * attempt of this replica always qualifies, so no actor runs a write twice.
      */
     public WriteRecord.@Nullable Try repeatable(@Nullable WriteId name, Key key) {
         return name == null ? null : rows.writes().known(name, rows.clock(), each -> !history.awaits(key, each.dot(0)));

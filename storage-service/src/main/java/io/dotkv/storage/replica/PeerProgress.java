@@ -40,10 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerProgress implements CollectionPorts.Peers {
     private static final long SAMPLE_NANOS = 1_000_000_000L;
 
-    /**
-     * If a peer lacks an event that has been here for this long, the event counts as missing and no longer as on its
-     * way.
-     */
+    /** An event that a peer lacks counts as missing, and no longer as in transit, once it has been here this long. */
     private static final long ON_ITS_WAY_NANOS = 2_000_000_000L;
 
     /** A peer that has not pulled for three usual intervals is taken to be away. */
@@ -64,13 +61,12 @@ public final class PeerProgress implements CollectionPorts.Peers {
     private boolean began;
     private boolean hasReport;
 
-    /** The last wall time that has {@linkplain #passedEverywhere passed everywhere}. */
+    /** The last result of {@link #passedEverywhere}. */
     private long knownMillis;
 
-    /** The own clock at a time. */
     private record Sample(long nanos, DotSet clock) {}
 
-    /** The clock that a peer had at a wall time of that peer. */
+    /** The clock that a peer had at a time of its own wall clock. */
     private record Moment(long wallMillis, DotSet clock) {}
 
     private static final class Peer {
@@ -91,7 +87,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
 
         private long hasAllOfNanos;
         private boolean behind;
-        /** The first own clock that the peer is not known to contain. */
+        /** The oldest sample that the peer's clock is not known to contain. */
         private @Nullable Sample awaited;
 
         private Peer(PartitionClock reported, long beganNanos) {
@@ -107,7 +103,6 @@ public final class PeerProgress implements CollectionPorts.Peers {
         peers.keySet().retainAll(others);
     }
 
-    /** Sets the regions of the other nodes, if the cluster has regions. */
     public synchronized void regional(Optional<HeldPartition.Regional> where) {
         regional = where;
     }
@@ -214,17 +209,16 @@ public final class PeerProgress implements CollectionPorts.Peers {
         return feature.isIn(lowestFormat);
     }
 
-    /** Takes the lowest format that the members of the cluster have announced. */
     public void announced(int format) {
         lowestFormat = format;
     }
 
     /**
      * A wall time that has passed here and for a majority of the replicas in each region; 0 if too few replicas have
-     * reported their time. The own clock has all events that these majorities had at that time, and so has each renewal
-     * that a quorum had stored.
+     * reported their time. The own clock has all events that these majorities had at that time. So this replica knows
+     * each renewal that a quorum had stored by then, and may remove what had expired.
      *
-     * @param isLeftOut whether the region with these peers need not count
+     * @param isLeftOut tells for the peers of another region whether that region is ignored
      */
     synchronized long passedMillis(long ownMillis, DotSet clock, Predicate<List<Integer>> isLeftOut) {
         for (Peer peer : peers.values()) {
@@ -285,10 +279,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
         return needed == 0 ? Long.MAX_VALUE : times[times.length - needed];
     }
 
-    /**
-     * Whether a peer's clock lacks only events that came here so lately that they may still be on their way to the
-     * peer.
-     */
+    /** Whether a peer's clock lacks only events that are so new that they may still be in transit. */
     public synchronized boolean lacksOnlyLatest(DotSet theirs, long nowNanos) {
         return newestFirst.stream()
                 .filter(ours -> nowNanos - ours.nanos() >= ON_ITS_WAY_NANOS)

@@ -47,9 +47,9 @@ import org.jspecify.annotations.Nullable;
  * their events, and through these records the additions to the clock. Nothing is shown to readers before it is durable.
  * Readers use a {@link ReplicaView}, which pairs the clock with the rows that belong to it.
  *
- * <p>Invariants (names from the literature): a dot enters the clock only in the batch in which its own delta enters the
- * rows; every dot of the clock is in the log or pruned; the dot of every leaf is in the clock; what an event has
- * replaced is covered by the row's residual context or by the base of the clock, for ever.
+ * <p>Invariants: A dot enters the clock only in the batch in which its delta enters the rows. Every dot of the clock is
+ * in the log or pruned. The dot of every leaf is in the clock. What an event has replaced stays covered for ever, by
+ * the row's residual context or by the base of the clock.
  *
  * <p>Source: Gonçalves et al., <i>DottedDB</i>, SRDS 2017. This class differs from the paper in three ways. All
  * replicas hold all keys of the partition, so whole clocks are exchanged. The replica remembers which events it has
@@ -86,9 +86,8 @@ public final class Replica {
     /**
      * The state of a replica in the present run of its process.
      *
-     * @param name the name of the replica during this run
-     * @param catchUp whether the replica votes, or when it will
-     * @param placement the placement numbers that the replica knows. Such a number is a version of the layout
+     * @param name identifies the replica to its peers during this run
+     * @param placement the versions of the layout that the replica knows
      */
     record Life(String name, CatchUp catchUp, PlacementRecord placement) {}
 
@@ -139,7 +138,6 @@ public final class Replica {
         }
     }
 
-    /** The holders of the keys of this replica. */
     public Holds holds() {
         return rows.holds();
     }
@@ -152,7 +150,6 @@ public final class Replica {
         return partition;
     }
 
-    /** Whether the replica votes, or when it will. */
     public CatchUp catchUp() {
         return catchUp;
     }
@@ -164,7 +161,7 @@ public final class Replica {
      */
     public boolean abandon() {
         if (isAtRest()) {
-            // The flag is set first, so that a reader in progress finds out that the rows may be gone.
+            // This flag is set first, so that a reader in progress finds out that the rows may be gone.
             forgotten = true;
             readers.show(ReplicaView.NOTHING);
             abandoned = true;
@@ -239,7 +236,6 @@ public final class Replica {
         fence.bootedIn(epoch);
     }
 
-    /** The state from which {@link #fence} is computed. */
     public ReplicaFence fencing() {
         return fence;
     }
@@ -253,7 +249,6 @@ public final class Replica {
         return fence.present();
     }
 
-    /** The replica's part in the protocol for strict keys. */
     public GroupProposer proposer() {
         return proposer;
     }
@@ -264,8 +259,8 @@ public final class Replica {
     }
 
     /**
-     * Runs the timers of the fence, forgets old receipts of strict keys, and answers the calls that have waited too
-     * long for a change of strict keys.
+     * Runs the timers of the fence, forgets old receipts, and answers the calls that have waited too long for a change
+     * of strict keys.
      */
     public void maintainGroups(Clock clock) {
         fence.tick(clock.monotonicNanos());
@@ -282,26 +277,24 @@ public final class Replica {
         memory.share(replicas);
     }
 
-    /** The decoded rows in memory. */
     HotRows hotRows() {
         return rows.hotRows();
     }
 
-    /** Whether the replica keeps ranges of removed elements in memory, so that walks can skip them. */
+    /** Whether the replica remembers ranges of removed elements, so that reads of collections can skip them. */
     public boolean hasGaps() {
         return indexes.hasGaps();
     }
 
     /**
-     * Limits the memory for the ranges of removed elements.
-     *
-     * @param shares how many replicas there are for each one that keeps such ranges
+     * Limits the memory for the ranges of removed elements. {@code shares} is the number of replicas of the shard,
+     * divided by the number of those that {@linkplain #hasGaps have such ranges}.
      */
     public void shareGapMemory(int shares) {
         memory.shareGaps(shares);
     }
 
-    /** The statistics of siblings. Any thread. */
+    /** Any thread. */
     public SiblingCount siblings() {
         return rows.siblings();
     }
@@ -334,12 +327,10 @@ public final class Replica {
         return life.placement().known();
     }
 
-    /** Handles the writes that begin at this replica. */
     public LocalWrites localWrites() {
         return localWrites;
     }
 
-    /** Runs the commands of clients. */
     public CommandRunner commands() {
         return commands;
     }
@@ -352,7 +343,6 @@ public final class Replica {
         return rollback;
     }
 
-    /** Handles the changes that other replicas send. */
     public ReplicatedWrites replicatedWrites() {
         return replicatedWrites;
     }
@@ -379,7 +369,6 @@ public final class Replica {
         return RetiredActors.isOutdated(reading().clock().union(rows.answers().comingFloors()), partition, retirements);
     }
 
-    /** Whether events are staged. */
     public boolean hasNewEvents() {
         return rows.staging().eventCount() > 0;
     }
@@ -408,9 +397,7 @@ public final class Replica {
         return true;
     }
 
-    /**
-     * Whether the last flush has looked at more than rows, their entries in the expiry index, the log, and write ids.
-     */
+    /** Whether the last flush has looked at more than rows, the expiry index, the log, and write ids. */
     boolean hasFlushedRareParts() {
         return parts.hasRare();
     }

@@ -56,10 +56,10 @@ public final class ReplicaMaintenance {
     private boolean isLogHeld;
     private volatile Agreed agreed = new Agreed(Retirements.NONE, null);
 
-    /** What the cluster has agreed on about retired actors, and the actor of this process, once that is known. */
+    /** What the cluster has agreed on about retired actors, and the actor of this process; null without a boot. */
     private record Agreed(Retirements retirements, @Nullable Actor own) {}
 
-    /** The sweeps that remove expired data, and history that is too large. */
+    /** The sweeps that remove expired data, and old versions of keys when their history is too large. */
     record Sweeps(ExpirySweep expiry, HistorySweep history) {}
 
     ReplicaMaintenance(RowWriter rows, ActorRetirement retirement, CatchUp catchUp, Sweeps sweeps, PeerProgress peers) {
@@ -108,8 +108,8 @@ public final class ReplicaMaintenance {
      * @return how many rows were looked at
      */
     public int strip(int limit) {
-        // While a replica catches up by a full answer, its rows are stripped only once, at the end. The same holds for
-        // the rows of any answer to a pull, if they are many.
+        // While a replica catches up by a full answer, its rows are stripped only once, at the end of the answer.
+        // Stripping also waits for the end of any other answer to a pull, if many rows have a residual.
         boolean areMany = rows.residualCount() > MANY_RESIDUALS;
         boolean isCopying =
                 (!catchUp.isVoting() || areMany) && rows.answers().resumePoint().isPresent();
@@ -117,16 +117,12 @@ public final class ReplicaMaintenance {
         return rows.staging().isEmpty() && !isTooEarly ? rows.strip(limit) : 0;
     }
 
-    /**
-     * Sets what the cluster has agreed on about retired actors, for {@link #retire} to act on. Any thread.
-     *
-     * @param own the actor of this process; null while there is no boot
-     */
+    /** Sets what {@link #retire} acts on. {@code own} is null while this process has no boot. Any thread. */
     public void agreed(Retirements retirements, @Nullable Actor own) {
         agreed = new Agreed(retirements, own);
     }
 
-    /** What the other replicas of the partition have. Any thread. */
+    /** Any thread. */
     public PeerProgress peers() {
         return peers;
     }
@@ -157,9 +153,9 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * Stages the next step in the retirement of actors. First this replica promises to accept only those events of the
-     * actors that all replicas have. When all replicas have promised, it adds the floor to its clock, and writes again
-     * the rows that show effects of any other event of these actors. Damaged rows are skipped, and mended elsewhere.
+     * Stages the next step in the retirement of actors. First this replica promises to accept no events of these actors
+     * beyond those that all replicas have. When all replicas have promised, it adds the floor to its clock, and writes
+     * again the rows that show effects of the excluded events. Damaged rows are skipped, and repaired elsewhere.
      */
     public void retire(long nowNanos, long wallMillis) {
         Agreed now = agreed;
@@ -194,8 +190,8 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * Stages a cancel for each share that a clear mark has deleted, and that this batch replaces by a later version,
-     * which still includes the deleted additions. That version and the cancel then become durable together.
+     * Stages a cancel for each share that a clear mark has deleted, if this batch brings a later version of that share.
+     * The later version still includes the deleted additions, so the cancel must become durable together with it.
      */
     void cancelClearedShares() {
         Actor own = sweepingActor();
@@ -260,7 +256,6 @@ public final class ReplicaMaintenance {
         watched = true;
     }
 
-    /** Keeps the log from being pruned while a consumer has read it lately. */
     private void holdLog(long nowNanos) {
         if (watched) {
             watched = false;
@@ -272,7 +267,7 @@ public final class ReplicaMaintenance {
 
     /**
      * The events that a consumer of a feed has seen. The floor of recently retired actors is added if the consumer has
-     * seen exactly those of their events that the retirement has kept. Any thread.
+     * seen all events of these actors that the retirement has kept, and no others. Any thread.
      */
     public DotSet withFloors(FeedPosition position) {
         return retirement.withFloors(position);

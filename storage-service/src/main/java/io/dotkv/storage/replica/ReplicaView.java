@@ -65,8 +65,8 @@ public record ReplicaView(
 
     /** The clock that peers are told, for the replica with this name. */
     PartitionClock partitionClock(PartitionId partition, String name, long fence) {
-        // An unfinished full answer leaves up to one gap in the clock for each row. The resume point covers these
-        // events in a few bytes.
+        // An unfinished full answer leaves up to one gap in the clock for each row. The events of these rows are left
+        // out here, because the resume point tells them in a few bytes.
         DotSet told = voting() || resume.isEmpty()
                 ? clock
                 : clock.minus(resume.get().covered()).union(clock.base());
@@ -83,7 +83,6 @@ public record ReplicaView(
                 votesLocally());
     }
 
-    /** This view for a replica that takes no part in reads. */
     ReplicaView withoutVote() {
         return new ReplicaView(clock, Vote.NONE, logRecords, changes, retired, unnamed, placement, resume);
     }

@@ -67,7 +67,6 @@ final class ShardMaintenance {
         return scheduler.dueNanos();
     }
 
-    /** See {@link JobScheduler#delayNanos}. */
     long delayNanos(JobKind kind) {
         return scheduler.delayNanos(kind);
     }
@@ -79,7 +78,6 @@ final class ShardMaintenance {
         return changed(due);
     }
 
-    /** The replicas that the jobs visit in this second. */
     List<Replica> due() {
         return due;
     }
@@ -93,7 +91,7 @@ final class ShardMaintenance {
             long wallMillis = clock.wallMillis();
             dueSecond = second;
             dueAmong = owned;
-            // hasChanges is asked because other threads change a replica too, as with a new version of its placement.
+            // A replica with changes is due too, because other threads cause changes, such as a new placement.
             due = owned.stream()
                     .filter(replica -> replica.maintenance().isDue(replica.reading(), nowNanos, wallMillis)
                             || replica.hasChanges())
@@ -136,7 +134,7 @@ final class ShardMaintenance {
         };
     }
 
-    /** A job that stages nothing, and also visits the replicas that have nothing due. */
+    /** Makes a job visit all replicas, even those with nothing due. The job must stage nothing. */
     private Job atAll(Job job) {
         return _ -> job.step(dueAmong);
     }

@@ -41,10 +41,10 @@ import org.jspecify.annotations.Nullable;
  * The proposer applies transactions to its own rows, one after the other, and does not wait until a proposal is chosen:
  * each proposal contains those before it.
  *
- * <p>The proposer prepares its ballot once for all keys. When the replica has every event that a majority had when it
- * promised that ballot, the replica has all chosen proposals. Until then each call brings the rows of that majority, as
- * in plain CASPaxos. Older receipts are archived in rows apart from their group. A call does not bring these rows, so a
- * transaction that needs such receipts has to wait.
+ * <p>The proposer prepares its ballot once for all keys. Once the replica has every event that a majority had when it
+ * promised that ballot, the replica has all chosen proposals. Until then each call brings that majority's rows of its
+ * group, as in plain CASPaxos. Older receipts are archived in separate rows, which no call brings, so a transaction
+ * that may need such a receipt is rejected until then.
  *
  * <p>Source: Rystsov, <i>CASPaxos: Replicated State Machines without logs</i>, 2018.
  *
@@ -77,7 +77,7 @@ public final class GroupProposer {
         this.pages = new ArchivedReceipts(rows);
     }
 
-    /** Sets the listener that is told of the keys which proposals leave out because they have expired. */
+    /** Sets the listener that is told when a proposal drops a key because it has expired. */
     public void onExpiry(ExpiryListener listener) {
         onExpiry = listener;
     }
@@ -119,7 +119,7 @@ public final class GroupProposer {
         return rows.clock();
     }
 
-    /** Stages a proposal, unless the newest proposal is of this ballot and the transaction does not change it. */
+    /** Stages a proposal, unless the newest proposal is of this ballot and the transaction changes nothing. */
     public PaxosReply propose(Actor own, Clock clock, PaxosCall call, PaxosCall.Propose step)
             throws DamagedRowException, MalformedException, ImpossibleChangeException {
         Row stored = rows.row(call.key());
@@ -243,8 +243,8 @@ public final class GroupProposer {
     }
 
     /**
-     * Keeps the ballot or takes a higher one. False if the caller first has to learn of a newer version of the agreed
-     * state, or of another proposer.
+     * Keeps the ballot or takes a higher one. Returns false if the coordinator first has to learn of a newer version of
+     * the agreed state, or of another proposer.
      */
     private boolean takeBallot(Actor own, PartitionBallot known, PaxosCall.Propose step, long nowMillis) {
         PartitionBallot promised = promise.ballot();
@@ -275,7 +275,7 @@ public final class GroupProposer {
         return true;
     }
 
-    /** Stages an ordinary delete of the row of an empty group. It covers all proposals that could appear later. */
+    /** Stages an ordinary delete of an empty group's row. Its context covers all proposals that could still arrive. */
     public PaxosReply remove(Actor own, Clock clock, PaxosCall call, PaxosCall.Remove step)
             throws DamagedRowException, MalformedException {
         Row stored = rows.row(call.key());

@@ -27,7 +27,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes a dump in RDB, and says what the file lacks. One thread. */
+/** Writes a dump in RDB, the snapshot format of Redis, and tells the user what the file lacks. One thread. */
 final class RdbDump implements AutoCloseable {
 
     private static final int SHOWN = 10;
@@ -55,8 +55,8 @@ final class RdbDump implements AutoCloseable {
     }
 
     /**
-     * Reads the function libraries, and writes them if they are wanted. A node of an earlier release refuses the read,
-     * so the dump then fails before anything is written.
+     * Writes the function libraries if they are wanted. They are read in any case: a node that is too old for the dump
+     * refuses that read, so the dump fails before anything is written.
      */
     void begin(boolean takesFunctions) {
         List<Bytes> libraries = libraries();
@@ -82,7 +82,7 @@ final class RdbDump implements AutoCloseable {
     /**
      * Writes one database of a dump of all databases. The database in which Redis clients see the strict keys gets
      * those keys. Its ordinary keys, which these clients cannot see, are written only if there are no strict keys,
-     * because a file with one name twice cannot be loaded.
+     * because Redis cannot load a file that has one name twice.
      *
      * @param prefix the prefix of the ordinary keys that are read
      */

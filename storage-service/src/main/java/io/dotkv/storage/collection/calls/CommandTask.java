@@ -39,11 +39,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The shard task for a call that brings commands. It runs the requests of the call in order, and stops before the first
  * one that cannot run. If the requests belong to several shards, the task runs in a
- * {@linkplain JointRounds joint round}, so that they take effect together. If the very first request has to wait for a
- * holder of its key, the task is queued again when the holder may have gone.
+ * {@linkplain JointRounds joint round}. If the very first request has to wait for a holder of its key, the task is
+ * queued again when the holder may have gone.
  *
- * <p>The task answers when all that the commands have seen and done is durable. If the call's durability is deferred,
- * the task does not wait for the changes of its own holder.
+ * <p>The task answers when all that the commands have read and written is durable. The exception is a <i>deferred</i>
+ * call, whose program commits later: the task then does not wait for the changes of that program.
  */
 final class CommandTask implements Task {
 
@@ -62,7 +62,6 @@ final class CommandTask implements Task {
     /** What the first request waits for, until the task has its next turn. */
     private @Nullable Blocker awaited;
 
-    /** What all tasks of a storage use. */
     record Shared(
             Quarantine quarantine, RecentExecutions recent, Caches caches, HomeDrain drain, StagedPrograms programs) {}
 
@@ -81,7 +80,7 @@ final class CommandTask implements Task {
 
     /**
      * The shards that the task needs. A call with a command of many arguments runs only at the shard of its first key,
-     * where it lets other tasks pass.
+     * because that shard can pause the command to run tasks of other partitions.
      */
     private Collection<Shard> shardsOfCommands() {
         if (request.requests().size() == 1 || first.state().shardCount() == 1 || isLong()) {
@@ -126,7 +125,7 @@ final class CommandTask implements Task {
                 .toList();
     }
 
-    /** Earlier writes of the same holder may be deferred, and must not become durable after the writes of this task. */
+    /** Earlier writes of the same program may still wait for its commit, and this task must not overtake them. */
     @Override
     public boolean mayOvertake() {
         return request.holder() == 0 && !request.mode().isDeferred();

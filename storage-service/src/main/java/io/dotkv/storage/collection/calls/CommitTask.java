@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The task that commits a program at all its replicas, in one batch. */
+/** The task that commits an atomic program, in one batch for all replicas of this storage that it has written. */
 final class CommitTask implements Task {
     private static final long TASK_BYTES = 256;
     private static final Outcome<HomeCall.Verdict> UNDONE = Outcome.done(new HomeCall.Verdict.Undone());

@@ -41,7 +41,7 @@ final class HomeDrain {
         this.clock = clock;
     }
 
-    /** Whether a call of commands is to be refused as stale. Latches can always be renewed and released. */
+    /** Whether a call of commands is refused because the home moves. Latches can always be renewed and released. */
     boolean refuses(StorageState state, Requests.Execute request) {
         return latest.get() != null
                 && !request.requests().stream().allMatch(LatchRequest::keepsOrReleases)
@@ -52,7 +52,6 @@ final class HomeDrain {
                         request.requests().getFirst() instanceof Command first && Claim.isEndedBy(first));
     }
 
-    /** Whether a commit is to be refused as stale. */
     boolean refuses(StorageState state, HomeCall.Commit commit) {
         return refuses(state, commit.placement(), commit.holder(), false);
     }
@@ -77,8 +76,8 @@ final class HomeDrain {
     }
 
     /**
-     * Begins a drain under a layout, or renews its lease. The answer is whether the storage is drained, and its clocks
-     * have the changes of all commands.
+     * Begins a drain under a version of the layout, or renews its lease. Completes with true if the storage is drained,
+     * and the changes of all its commands are durable.
      */
     CompletionStage<Boolean> drain(StorageState state, long placement) {
         lease(placement, false);

@@ -152,8 +152,8 @@ public final class CommandCodec {
     }
 
     /**
-     * @param known the requests that were executed. A payload that equals an argument is left out, because the caller
-     *     has it. Empty for a call to the home
+     * @param known the requests that were executed; empty for a {@code HomeCall}. A payload that equals an argument of
+     *     its request is left out of the message, because the caller has that argument
      */
     public static ExecuteResponse encode(List<Execution> executions, List<? extends KeyRequest> known) {
         ExecuteResponse.Builder message = ExecuteResponse.newBuilder();

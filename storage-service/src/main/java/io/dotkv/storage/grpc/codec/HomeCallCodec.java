@@ -44,7 +44,6 @@ public final class HomeCallCodec {
         <T> CompletionStage<Outcome<T>> send(Key key, ExecuteRequest request, Answer<T> answer);
     }
 
-    /** Converts the answer to one kind of call. */
     public interface Answer<T> {
         T decode(Reply reply, long fence) throws MalformedException;
 
@@ -120,10 +119,7 @@ public final class HomeCallCodec {
                 each -> PackedWrites.decode(each instanceof Reply.Bulk(Bytes writes) ? writes : Bytes.EMPTY));
     }
 
-    /**
-     * Decodes the call in a request and gives it to a storage, at the server. Null if the request has ordinary
-     * commands.
-     */
+    /** Decodes the call in a request and gives it to a storage, at the server. Null if it is no {@link HomeCall}. */
     public static @Nullable CompletionStage<Outcome<Execution>> serve(
             ExecuteRequest request, long deadlineNanos, Storage storage) throws MalformedException {
         if (request.getCommandsCount() != 1) {

@@ -164,8 +164,8 @@ public final class PullCodec {
     }
 
     /**
-     * @param sharesBase whether the base that the contexts have in common is sent once for all rows. A row's list of
-     *     events then also omits the dots of its leaves, which the receiver adds again
+     * @param sharesBase whether the base of the sender's clock, which is part of the context of each row, is sent once
+     *     for all rows. A row's list of events then also omits the dots of its leaves, which the receiver adds again
      */
     public static PullResponse encode(PullMessage message, boolean sharesBase) {
         PullResponse.Builder response = PullResponse.newBuilder();
@@ -296,8 +296,8 @@ public final class PullCodec {
                 }
             }
         }
-        // If a row is unreadable, the range of keys is dropped. Otherwise the row would count as deleted, and its
-        // events as seen.
+        // The range tells the receiver that the sender has no other rows within it. So it is dropped if a row is
+        // unreadable. Otherwise that row would count as deleted, and its events as seen.
         Optional<PullMessage.KeyRange> whole =
                 rows.hasWhole() && unreadable.isEmpty() ? Optional.of(decode(rows.getWhole())) : Optional.empty();
         if (whole.isPresent() && !deltas.isEmpty()) {

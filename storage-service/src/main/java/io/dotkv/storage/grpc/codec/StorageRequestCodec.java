@@ -37,9 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/**
- * Converts the requests of the storage layer to messages and back. Invalid messages are refused with an explanation.
- */
+/** Converts the requests of the storage layer to messages and back. */
 public final class StorageRequestCodec {
     private static final int MAX_REQUEST_ID_BYTES = 64;
     private static final int MAX_SCAN_ROWS = 10_000;

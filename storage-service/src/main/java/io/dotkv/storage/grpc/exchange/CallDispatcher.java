@@ -26,10 +26,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Decodes the calls of one stream and gives them to the storage. Each call gets a last answer, even if malformed. */
+/** Decodes the calls of one stream and gives them to the storage. Even a malformed call gets a final answer. */
 final class CallDispatcher {
     /**
-     * A mutation that was delayed in transit for longer than this is not begun. Its sender may have given it up
+     * A mutation that was delayed in transit for longer than this is not begun. Its sender may have cancelled it
      * meanwhile, in a message that has not been read yet.
      */
     private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);

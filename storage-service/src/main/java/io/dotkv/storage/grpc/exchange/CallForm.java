@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * How one kind of request and its answer are sent on the stream.
  *
  * @param isRepeatable whether a request that the peer may have got can be sent again on another stream
- * @param packing null if the kind has no packed form
+ * @param packing null if this kind of request has no {@link Packing packed encoding}
  */
 record CallForm<Q, T>(
         Encoder<Q> encoder,
@@ -66,7 +66,7 @@ record CallForm<Q, T>(
             (call, paxos, now) -> call.setPaxos(PaxosCodec.encode(paxos, now)),
             Reply.AnswerCase.PAXOS,
             (reply, _) -> PaxosCodec.decode(reply.getPaxos()),
-            // A proposal is not sent twice: a refusal of the second copy would hide that the first was proposed.
+            // A proposal is not sent twice: a refusal of the second copy would hide that the first may take effect.
             paxos -> !(paxos.step() instanceof PaxosCall.Propose),
             null);
 

@@ -13,26 +13,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams to one storage. All calls of a partition are sent on the same stream, so they arrive in the order in
+ * The streams to one storage. All calls on a single key use the stream of its partition, so they arrive in the order in
  * which they were sent: deltas in the order of their dots, and a read after the write that preceded it. The storage
  * counts as reachable only while all streams are established.
  *
- * <p>Commands on several keys take the stream of the first key. They read only this replica, so they must not overtake
- * a delta for another of their keys, which the other replicas may have acknowledged. So the commands wait for the
- * answers to such deltas.
+ * <p>Commands on several keys take the stream of the first key. They read only the replicas of this storage, so they
+ * must not overtake a delta for another of their keys, whose write a quorum of other replicas may have acknowledged. So
+ * the commands wait for the answers to such deltas.
  *
  * <p>Any thread.
  */
 public final class ExchangeLinks {
-    /** Maps a key to a slot, and the elements of a collection to the slot of their key. */
+    /** Hashes a key to a slot of {@link #unanswered}. The element rows of a collection get the slot of their key. */
     private static final Partitioning SLOTS = new Partitioning(8192);
 
     private final List<ExchangeLink> links;
     private final Supplier<Partitioning> partitioning;
     private final ExchangePorts ports;
     /**
-     * For each stream and slot, the answer to the last delta, until that answer comes. It shows that all earlier deltas
-     * of the stream have arrived too.
+     * For each stream and slot, the future answer to the last delta; null once it has come. That answer shows that all
+     * earlier deltas of the stream have arrived too.
      */
     private final AtomicReferenceArray<@Nullable CompletableFuture<?>> unanswered;
 
@@ -47,13 +47,12 @@ public final class ExchangeLinks {
         links.forEach(ExchangeLink::start);
     }
 
-    /** Sends a call on one key, and returns it. */
     public <C extends PendingCall> C send(Key key, C call) {
         links.get(streamOf(key)).send(call);
         return call;
     }
 
-    /** Sends a call that brings a delta, and returns it. */
+    /** Sends a delta, and remembers it until its answer comes, so that commands can wait for it. */
     public <T> SingleCall<?, T> sendDelta(Key key, SingleCall<?, T> call) {
         int stream = streamOf(key);
         if (links.size() > 1) {
@@ -72,7 +71,7 @@ public final class ExchangeLinks {
         return call;
     }
 
-    /** Sends a call that brings these commands, and returns it. */
+    /** Sends commands once the deltas that other streams carry for their keys are answered. */
     public <C extends PendingCall> C sendCommands(List<? extends KeyRequest> commands, C call) {
         int stream = streamOf(commands.getFirst().key());
         List<CompletableFuture<?>> ahead = links.size() > 1 ? deltasBeside(stream, commands) : List.of();
@@ -113,7 +112,7 @@ public final class ExchangeLinks {
         return stream * SLOTS.partitions() + SLOTS.partitionOf(key).number();
     }
 
-    /** The format of the peer. All streams end at the same process, so the first stream tells it. */
+    /** The version number that tells which features the peer supports. All streams end at the same process. */
     public int format() {
         return links.getFirst().format();
     }

@@ -184,7 +184,6 @@ final class ExchangeReply {
             this.onEnd = onEnd;
         }
 
-        /** Notes that nobody waits for the mutation any more. */
         void giveUp() {
             givenUp = true;
         }

@@ -102,7 +102,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
         return format;
     }
 
-    /** Whether the peer answers probes, which are requests for a sign of life, and has sent something lately. */
+    /** Whether the peer answers probes, which are heartbeats, and has sent something lately. */
     boolean isAnswering() {
         return isEstablished() && silence.isAnswering();
     }
@@ -152,9 +152,9 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
     }
 
     /**
-     * Ends the calls whose time is over, tells the peer of calls that were given up, and asks the peer for a sign of
-     * life. A silent peer is sent nothing else. So a queued call can still move to another stream, and if its time runs
-     * out, it surely was not executed.
+     * Ends the calls whose deadline has passed, tells the peer of calls that their callers have given up, and sends a
+     * probe if one is due. A silent peer is sent no calls. So a queued call can still move to another stream, and if
+     * its time runs out, it surely was not executed.
      */
     public void sweep(long nowNanos, long idleProbeNanos) {
         boolean wasSilent = !silence.isAlive();

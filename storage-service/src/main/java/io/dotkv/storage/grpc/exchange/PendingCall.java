@@ -83,7 +83,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         return new SingleCall<>(CallForm.EXECUTE, request, request.deadlineNanos());
     }
 
-    /** A {@link HomeCall}, which its codec has encoded like a call that brings commands. */
+    /** A {@link HomeCall}, which {@link HomeCallCodec} has encoded as a request with one command. */
     public static <T> SingleCall<?, T> home(
             ExecuteRequest request, HomeCallCodec.Answer<T> answer, long deadlineNanos) {
         CallForm<ExecuteRequest, T> form = new CallForm<>(
@@ -138,7 +138,6 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         return false;
     }
 
-    /** The bytes that the call adds to a message. */
     final int size() {
         return size;
     }
@@ -172,7 +171,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         }
     }
 
-    /** Takes an answer: the first of the two answers of a mutation, or the answer that ends the call. */
+    /** Takes a reply. It ends the call, unless it is the first reply to a mutation, which tells the assigned dots. */
     final void answered(Reply reply) throws MalformedException {
         switch (reply.getAnswerCase()) {
             case ASSIGNED -> assigned(reply);
@@ -210,7 +209,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
 
     abstract Call.Builder encode(Call.Builder call, long nowNanos);
 
-    /** The packed form of the call; null if it has none. */
+    /** The call in the compact encoding without protobuf; null if it has no such encoding. */
     @Nullable
     PackedRecord pack(long nowNanos) {
         return null;
@@ -231,8 +230,8 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
     }
 
     /**
-     * A mutation. Its lock makes sure that the listener hears of the assigned dots and of the end in this order, and
-     * never at the same time.
+     * A mutation. Its lock makes sure that the listener hears first of the assigned dots and then of the end, and never
+     * of both at once.
      */
     public static final class OfMutate extends PendingCall {
         private final Requests.Mutate request;

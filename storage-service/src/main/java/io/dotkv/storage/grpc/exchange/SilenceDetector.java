@@ -4,32 +4,33 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Measures how long the peer of a stream has not answered heartbeats. A peer is judged only once it has echoed a probe.
+ * Measures how long the peer of a stream has sent nothing. A <i>probe</i> is a heartbeat that the peer echoes. A peer
+ * counts as alive until it has echoed its first probe, and is judged only from then on.
  *
- * <p>What this process missed while it did not run itself is no silence of the peer's: after a gap between two looks
- * the silence begins anew.
+ * <p>A pause of this process must not count as silence of the peer. So the measurement begins anew after a long gap
+ * between two calls of {@link #look}.
  *
- * <p>One thread at a time looks, one hears and one sends; any may ask for the verdict.
+ * <p>{@link #look}, {@link #heard} and {@link #nextProbe} may run concurrently, each on one thread at a time. Any
+ * thread may ask for the verdict.
  */
 public final class SilenceDetector {
-    /** How often a sign of life is asked for. */
     static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** After so long the connection is doubted, and a second one is opened beside it. */
+    /** After this much silence the connection may be dead, and a second one is opened beside it. */
     static final long DOUBT_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
 
     /**
-     * After so long commands pass the peer over. It has then been paused for more than a second, which it notices
-     * itself, or has been cut off.
+     * After this much silence, commands go to another replica. The peer has then been cut off, or paused for more than
+     * a second, so that it refuses the commands that reach it late.
      */
     static final long SILENT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_300);
 
-    /** After so long the peer counts as unreachable. */
+    /** After this much silence the peer counts as unreachable. */
     static final long LOST_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private static final long GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-    /** The same after a rest. A peer that answers was then still heard within {@link #DOUBT_NANOS}. */
+    /** The longest gap between two looks after {@link #tryRest}. It is too short to make a live peer doubtful. */
     private static final long RESTING_GAP_NANOS = DOUBT_NANOS - PROBE_NANOS;
 
     private boolean mayRest;
@@ -38,27 +39,21 @@ public final class SilenceDetector {
     private long silentSinceNanos;
     private long probedNanos;
     private final AtomicLong probe = new AtomicLong();
-    /** Of the sender; a wrong look from another thread costs an empty run. */
+    /** Written only by the sending thread. A stale read by another thread merely wakes the sender for nothing. */
     private volatile long probeSent;
 
     private volatile boolean echoes;
     private volatile long heardNanos;
     private volatile Verdict verdict = Verdict.ALIVE;
 
-    /** What to think of the stream. */
     public enum Verdict {
-        /** It works, as far as is known. */
         ALIVE,
-        /** Its connection may be dead. */
         DOUBTFUL,
-        /** Its peer may hang. */
         SILENT,
 
-        /** Its peer does not answer. */
         LOST
     }
 
-    /** Nothing was heard before. */
     SilenceDetector(long nowNanos) {
         lookedNanos = nowNanos;
         silentSinceNanos = nowNanos;
@@ -74,12 +69,11 @@ public final class SilenceDetector {
         return verdict == Verdict.ALIVE;
     }
 
-    /** Whether the peer echoes probes and was heard lately. */
     boolean isAnswering() {
         return echoes && isAlive();
     }
 
-    /** The peer sent a message, maybe with the echo of a probe. Returns whether that ends a silence. */
+    /** Notes a message of the peer. Returns whether it ends a silence. */
     boolean heard(boolean isEcho, long nowNanos) {
         heardNanos = nowNanos;
         if (isEcho) {
@@ -93,9 +87,9 @@ public final class SilenceDetector {
     }
 
     /**
-     * Judges, and asks for a probe when one is due; to be called several times within {@link #DOUBT_NANOS}.
+     * Updates the verdict, and asks for a probe if one is due. Call this several times within {@link #DOUBT_NANOS}.
      *
-     * @param idleNanos how long to wait with the next probe after one was answered, if that is longer than usual
+     * @param idleNanos the pause between an answered probe and the next one, if it exceeds {@link #PROBE_NANOS}
      */
     Verdict look(long nowNanos, long idleNanos) {
         boolean isAnswered = heardNanos - probedNanos > 0;
@@ -126,8 +120,9 @@ public final class SilenceDetector {
     }
 
     /**
-     * Whether the next look may come as late as the next probe, and is then taken to. That holds while each probe is
-     * answered before the next, so a silence is still looked at closely before its first verdict.
+     * Returns whether the caller may put off the next {@link #look} until the next probe is due, and if so expects that
+     * longer gap. This is allowed only while each probe is answered before the next, so a silent peer is still checked
+     * often.
      */
     boolean tryRest() {
         isResting = mayRest;
@@ -142,7 +137,7 @@ public final class SilenceDetector {
         return probe.get() != probeSent;
     }
 
-    /** The number of the probe to be sent now, of which there is none twice; 0 when none is due. */
+    /** The unique number of the probe to send now; 0 if none is due. */
     long nextProbe() {
         long newest = probe.get();
         if (newest == probeSent) {

@@ -34,9 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class WriteIdTable {
     public static final int GENERATION_MINUTES = 20;
 
-    /**
-     * A generation ends early when it has this many records, divided by the number of replicas on the node.
-     */
+    /** A generation ends early when it has this many records, divided by the number of replicas on the node. */
     private static final int LARGE_RECORDS = 2_000_000;
 
     private static final int MOST_DUPLICATES = 10_000;
@@ -65,9 +63,7 @@ public final class WriteIdTable {
      */
     private @Nullable WriteId absent;
 
-    /**
-     * A write that has events of several attempts: its key, and the generation in which the second attempt was found.
-     */
+    /** A write with several attempts: its key, and the generation in which the second attempt was found. */
     private record Duplicate(Key key, int generation) {}
 
     public WriteIdTable(EngineKeys keys, Engine engine) {
@@ -109,9 +105,9 @@ public final class WriteIdTable {
     }
 
     /**
-     * What is known of a write.
+     * The record of a write; {@link WriteRecord#NONE} if the write is unknown.
      *
-     * @throws DamagedDataException if its record is unreadable; so do not call this in the middle of a change
+     * @throws DamagedDataException if the record is unreadable, so do not call this in the middle of a change
      */
     public WriteRecord find(WriteId name) {
         WriteRecord record = staged.get(name);
@@ -141,10 +137,7 @@ public final class WriteIdTable {
         return known(name, clock, _ -> true);
     }
 
-    /**
-     * The first earlier attempt of a write whose events are all in this clock, and that passes a test; null if there is
-     * none.
-     */
+    /** The first attempt of a write whose events are all in this clock, and that passes a test; otherwise null. */
     public WriteRecord.@Nullable Try known(WriteId name, DotSet clock, Predicate<WriteRecord.Try> test) {
         for (WriteRecord.Try each : find(name).tries()) {
             if (each.dots().stream().allMatch(clock::contains) && test.test(each)) {
@@ -206,9 +199,7 @@ public final class WriteIdTable {
         unsettled.remove(name);
     }
 
-    /**
-     * Notes that the row of a key changes, so that its writes with several attempts are checked again for surplus ones.
-     */
+    /** Notes that the row of a key changes, so that its writes are checked again for surplus attempts. */
     public void unsettle(Key key) {
         Set<WriteId> names = ofKey.get(key);
         if (names != null) {
@@ -284,7 +275,6 @@ public final class WriteIdTable {
         ofKey.values().removeIf(Set::isEmpty);
     }
 
-    /** Notes that the last batch is written. */
     public void written() {
         staged.clear();
         newDuplicates.clear();

@@ -16,8 +16,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says when the sweep may remove the leaves of a row. A leaf goes at the {@linkplain KeyExpiry expiry of its key},
- * which can differ from the expiry that is stored in the leaf. Pure.
+ * Says when the expiry sweep may remove the leaves of a row. A leaf goes at the
+ * {@linkplain KeyExpiry expiry of its key}, which can differ from the expiry that is stored in the leaf. This class
+ * changes nothing.
  */
 public final class DueLeaves {
     private final Row row;
@@ -75,7 +76,7 @@ public final class DueLeaves {
     /**
      * The leaves that a sweep at a wall time must keep.
      *
-     * @param isOver tells for the cancel of a reset whether the removed share can get no later version from its actor
+     * @param isOver tells for the cancel of a reset whether the actor of the removed share can add to it no more
      */
     public List<Leaf> remainingAt(long wallMillis, Predicate<Leaf> isOver) {
         Row live = kept.remainingAt(wallMillis);
@@ -98,8 +99,8 @@ public final class DueLeaves {
     }
 
     /**
-     * Whether the sweep of this row must be an event. That is so if a replica that lacks some leaves of the row would
-     * sweep the other leaves differently, because replicas with equal clocks could then differ for ever.
+     * Whether the sweep of this row must be an event. It must if a replica that lacks some leaves of the row would
+     * sweep the other leaves differently. Without an event, replicas with equal clocks could then differ for ever.
      */
     public boolean needsEvent(List<Leaf> remaining, long wallMillis) {
         Row after = new Row(remaining, row.context());
@@ -113,8 +114,8 @@ public final class DueLeaves {
     }
 
     /**
-     * Stores the key's expiry in the leaves. The renewal gets a time just before the newest leaf that sets the expiry,
-     * so that this leaf still decides.
+     * Returns the leaves with the expiry of their key stored in each, by a renewal. The renewal gets a time just before
+     * that of the newest leaf that has set the key's expiry, so that this leaf still decides the expiry.
      */
     public List<Leaf> renewed(List<Leaf> remaining, Dot event) {
         Leaf setter = KeyExpiry.setterIn(row.leaves());

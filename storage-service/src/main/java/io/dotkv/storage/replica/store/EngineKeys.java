@@ -186,17 +186,17 @@ public final class EngineKeys extends RebuildKeys {
         return place(ELEMENT_INDEX, control.bytes().array());
     }
 
-    /** What the entries in the order of a large collection begin with. */
+    /** The prefix of the entries of kind 18 for one large collection. */
     public byte[] elementOrder(Key control) {
         return place(ELEMENT_ORDER, control.bytes().array());
     }
 
-    /** What the listed digests of a large collection begin with. */
+    /** The prefix of the entries of kind 19 for one large collection. */
     public byte[] elementDigests(Key control) {
         return place(ELEMENT_DIGESTS, control.bytes().array());
     }
 
-    /** What the counts and the lists of the consumer groups of a stream begin with. */
+    /** The prefix of the entries of kind 20 for one stream. */
     public byte[] streamGroups(Key control) {
         return place(STREAM_GROUPS, control.bytes().array());
     }

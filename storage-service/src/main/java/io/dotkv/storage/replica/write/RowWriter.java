@@ -108,7 +108,6 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         return answers;
     }
 
-    /** The holders of the keys of the replica. */
     public Holds holds() {
         return holds;
     }
@@ -125,17 +124,15 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         return plainPuts;
     }
 
-    /** The statistics of siblings. Any thread. */
+    /** Any thread. */
     public SiblingCount siblings() {
         return siblings;
     }
 
-    /** The table by which retries are recognised. */
     public WriteIdTable writes() {
         return writes;
     }
 
-    /** The write ids of events. */
     public WriteIds writeIds() {
         return writeIds;
     }
@@ -214,8 +211,8 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
 
     /**
      * Joins a delta of another replica. A replica that has missed a renewal removes the leaf at its old expiry, without
-     * an event. No pull would tell that removal to the replicas that keep the leaf. So if the join drops a renewed
-     * leaf, the row is later written again as an event.
+     * an event, so no pull would tell that removal to the replicas that keep the leaf. If the join drops a renewed
+     * leaf, the row is therefore marked to be written again as an event.
      */
     private void joinForeign(Delta delta, Row before, boolean isWrite) {
         DotSet known = clock();
@@ -275,11 +272,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
                 && recent.isAllCovered(delta.key(), clock(), delta.context());
     }
 
-    /**
-     * Stages a delta for a row that was read.
-     *
-     * @return the row after it
-     */
+    /** Stages the join of a delta with the present row, and returns the resulting row. */
     public Row join(Delta delta, Row before) {
         // What is covered is judged by the clock as it was before the delta's own events enter it.
         DotSet cover = before.context().union(clock());
@@ -317,8 +310,9 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     }
 
     /**
-     * Writes a row anew with these leaves alone, as an event that covers all that the row covers. The event carries the
-     * whole row, because the removal of a leaf must not reach a replica without the leaves that have superseded it.
+     * Writes a row anew with only these leaves, as an event whose context is that of the whole row. The event carries
+     * all these leaves, because the removal of a leaf must not reach a replica without the leaves that have superseded
+     * it.
      */
     @Override
     public void rewrite(Actor own, Key key, Row row, List<Leaf> leaves) {
@@ -327,9 +321,9 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     }
 
     /**
-     * Strips up to {@code limit} rows that have a residual, and stages the changes. Rows without leaves may be ten
-     * times as many, because a pull leaves one such row for each element that a sweep has deleted. Damaged rows are
-     * skipped, because their readers report them.
+     * Strips up to {@code limit} rows that have a residual, and stages the changes. While the rows have no leaves, up
+     * to ten times as many are stripped, because a pull leaves one such row for each element that a sweep has deleted.
+     * Damaged rows are skipped, because their readers report them.
      *
      * @return how many rows were looked at, at most the limit
      */
@@ -371,7 +365,6 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         return !clock().containsAll(pulledUnder);
     }
 
-    /** How many rows have a residual context. */
     public int residualCount() {
         return recent.residualCount();
     }

@@ -40,7 +40,7 @@ import java.util.function.Predicate;
 public final class PaxosCalls {
     private static final int DUE_AT_ONCE = 64;
 
-    /** The most calls that await a proposal. Further calls are answered at once. */
+    /** The most calls that may wait for a change of strict keys. Further calls are answered at once. */
     private static final int MOST_WAITING = 16_384;
 
     private final Function<Requests.Read, CompletionStage<Outcome<Row>>> reads;
@@ -136,7 +136,7 @@ public final class PaxosCalls {
                 });
     }
 
-    /** The call registers for changes before it reads, so it misses none. */
+    /** Waits for a version above that of the step. It registers for changes before it reads, so it misses none. */
     private CompletionStage<Outcome<PaxosReply>> await(StorageState.Found found, PaxosCall call, PaxosCall.Await step) {
         if (!waiting.tryAcquire()) {
             return prepare(found, call);
@@ -197,9 +197,9 @@ public final class PaxosCalls {
     }
 
     /**
-     * Completes when the proposal of an accept is durable. If this replica is the proposer, it has staged the proposal
-     * before, after the same checks, so it only waits for the batch of its last proposal. A new task at the shard would
-     * also wait for the batch after that one.
+     * Completes when the proposal that an accept brings is durable. The proposer's own replica gets an accept with an
+     * empty row, because it has already checked and staged the proposal. So it only waits for the batch of its last
+     * proposal. A new task at the shard would also wait for the batch after that one.
      */
     private CompletionStage<Outcome<Boolean>> store(StorageState.Found found, Actor own, PaxosCall call, Row row) {
         Replica replica = found.replica();

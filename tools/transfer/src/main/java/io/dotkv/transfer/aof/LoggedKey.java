@@ -22,8 +22,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key in memory while a log is replayed. Nothing expires meanwhile, because a later command of the log may have
- * removed the expiry before it was due. One thread.
+ * A key in memory while the append-only file of a Redis server, its log, is replayed. Nothing expires meanwhile,
+ * because a later command of the log may have removed the expiry before it was due. One thread.
  */
 public final class LoggedKey {
 
@@ -44,9 +44,7 @@ public final class LoggedKey {
         return Optional.ofNullable(loss);
     }
 
-    /**
-     * Empties the key, and marks its content as unknown. If the content is unknown already, the earlier reason stays.
-     */
+    /** Empties the key, and marks its content as unknown. If it is unknown already, the earlier reason stays. */
     void lose(String why) {
         run("del");
         loss = loss == null ? why : loss;
@@ -93,8 +91,8 @@ public final class LoggedKey {
     }
 
     /**
-     * Runs a verb that reads the clock, at the present time. An expiry that has passed is removed for the command and
-     * put back afterwards, unless the command sets a new one.
+     * Runs a verb at the present time instead of the frozen one. So that the key does not vanish, an expiry that has
+     * passed is removed for the command, and put back afterwards unless the command sets a new one.
      */
     Reply runNow(String verb, List<Bytes> arguments) {
         long nowMillis = System.currentTimeMillis();

@@ -23,9 +23,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The databases of a Redis server, in memory, on which the commands of its log are replayed. A command that cannot be
- * replayed marks its keys as {@linkplain LoggedKey#loss lost}. Keys that later commands compute from lost keys are lost
- * too. One thread.
+ * The databases of a Redis server, in memory, on which the commands of its log (append-only file) are replayed. A
+ * command that cannot be replayed marks its keys as {@linkplain LoggedKey#loss lost}. Keys that later commands compute
+ * from lost keys are lost too. One thread.
  */
 final class LoggedKeys {
 
@@ -204,9 +204,7 @@ final class LoggedKeys {
         }
     }
 
-    /**
-     * Servers log expiries as absolute times, but a file that another tool has written may have relative times to live.
-     */
+    /** Servers log absolute expiries, but a file from another tool may have times to live, which count from now. */
     private static void runVerb(LoggedCommand command, LoggedKey key) {
         Verb verb = Verbs.find(command.name());
         CommandException.unless(verb != null && !verb.isInternal(), "ERR unknown command");

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs the stream commands that need more than one verb, or an internal one. Most run at the present time, because they
- * record when consumers were seen.
+ * Replays the stream commands of an append-only file that need more than one verb, or an internal verb, whose name
+ * begins with a dot. Most run at the present time, because they record when consumers were seen.
  */
 final class LoggedStreams {
 
@@ -32,7 +32,7 @@ final class LoggedStreams {
         }
     }
 
-    /** In a log every trim is exact, but it may still have the {@code LIMIT} of an approximate one. */
+    /** A server logs each trim as exact, but may leave the {@code LIMIT} of an approximate one, which is ignored. */
     private static void addAndTrim(LoggedCommand command, LoggedKey key) {
         List<Bytes> trim = new ArrayList<>();
         List<Bytes> add = new ArrayList<>();

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /** Writes strict keys, each with one put. A collection is one value, in the encoding that the strict database reads. */
 final class StrictTarget implements ImportTarget {
 
-    /** The most bytes that a group of strict keys holds. */
+    /** The most bytes of a group, which is the set of strict keys that share a row. */
     private static final int MAX_BYTES = 2 << 20;
 
     private static final Key ANY = Key.of("any");
@@ -64,7 +64,7 @@ final class StrictTarget implements ImportTarget {
                 throw new NotImported(NotImported.Why.REFUSED, error);
             }
         }
-        // A hash ends with its last field, if that is before the expiry of its key.
+        // With the key's expiry set, endMillis is the earlier of that expiry and that of a hash's last field.
         key.expiresAt()
                 .ifPresent(time -> value.run(
                         new Command(Verbs.PEXPIREAT, ANY, List.of(Argument.of(time.toEpochMilli()))),
@@ -84,8 +84,8 @@ final class StrictTarget implements ImportTarget {
     }
 
     /**
-     * Fails unless the nodes can read streams and fields with an expiry in strict keys. A strict put takes any bytes,
-     * and an older node would show such a value as a string. An older node refuses the read that this method makes.
+     * Fails unless the nodes support streams and expiring fields in strict keys. A strict put takes any bytes, and a
+     * node without that support would show such a value as a string. Such a node refuses the read that is made here.
      */
     private void requireUpgrade(SourceKey key, String name) {
         try {
