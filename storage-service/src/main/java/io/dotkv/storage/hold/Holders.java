@@ -67,9 +67,7 @@ public final class Holders {
 
     /** The atomic programs of a storage. */
     public interface Programs {
-        /**
-         * The program that has written this row or another row of its key, and is not undone or replicated; or null.
-         */
+        /** The program that has written any row of this row's key, and is not undone or replicated; or null. */
         @Nullable
         Program writerOf(Key row);
 

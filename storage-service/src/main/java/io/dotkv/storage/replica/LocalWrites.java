@@ -164,7 +164,7 @@ public final class LocalWrites {
         }
 
         Delta delta = draft.delta(peers.everywhere(rows.clock()));
-        // A restore from a backup and a renewal write leaves with their old times, so these writes have no rank.
+        // The leaves of a restore from a backup, or of a renewal, keep their old times. So these writes have no rank.
         AttemptFacts facts = name == null || update.isRestore() || update.isRenewal()
                 ? null
                 : attemptOf(new Mutation.Typed<>(update), ranking)

@@ -50,7 +50,6 @@ public final class SilenceDetector {
         ALIVE,
         DOUBTFUL,
         SILENT,
-
         LOST
     }
 
