@@ -20,7 +20,6 @@ public final class ClusterMessages {
         };
     }
 
-    /** Says that a node is no longer a member, and how it can join as a new node. */
     public static String of(DepartedMember gone) {
         String how =
                 gone.how() == DepartedMember.How.LEFT ? "left the cluster permanently" : "was removed from the cluster";
@@ -29,13 +28,12 @@ public final class ClusterMessages {
                 + "away and choose another name";
     }
 
-    /** Says that the region of a node was given up, and how to save the writes that only this node has. */
+    /** Says that the operator has declared the region of a node lost, and how to save that node's writes. */
     public static String givenUp(DepartedMember gone, ClusterState state) {
         return "the region " + state.regions().named(gone.number()) + " was given up, so node " + gone.node()
                 + " is refused for ever. Its data folder is kept. To save the writes that never arrived, start it where it cannot reach the other regions, and run \"dotkv dump --local --missing-from FILE\"";
     }
 
-    /** Says why the cluster register could not agree on a change. */
     public static String undecided(int acceptors) {
         return acceptors == 0
                 ? "the cluster has not formed yet, so no change can be agreed on"
@@ -45,12 +43,10 @@ public final class ClusterMessages {
                         + "and membership changes wait until enough acceptors are back";
     }
 
-    /** Tells a node that is no longer a member why it stops. */
     public static String ofOwn(DepartedMember gone) {
         return "This node stops: " + of(gone) + ".";
     }
 
-    /** Says that members run a release which this build cannot work with, and names the ways to upgrade. */
     public static String tooOld(List<NodeId> members) {
         return "these members last ran a release before " + Feature.OLDEST_RELEASE + ": "
                 + members.stream().map(NodeId::name).collect(Collectors.joining(", "))

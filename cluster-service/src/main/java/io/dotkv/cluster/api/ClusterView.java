@@ -24,20 +24,18 @@ public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement
         members = members.stream().sorted(Comparator.comparing(Member::node)).toList();
     }
 
-    /** The identity of the member that has this view. */
     public NodeIdentity identity() {
         return new NodeIdentity(agreement.map(Agreement::clusterId).orElse(""), self.name());
     }
 
-    /** The member of that name, if it is known. */
     public Optional<Member> member(NodeId node) {
         int index = Collections.binarySearch(Lists.transform(members, Member::node), node);
         return index < 0 ? Optional.empty() : Optional.of(members.get(index));
     }
 
     /**
-     * The members whose last known format is before {@link Feature#OLDEST_FORMAT}, in order of name. A member whose
-     * record has not arrived yet is not listed.
+     * The members of the agreed state whose last known {@linkplain Feature message format} is older than
+     * {@link Feature#OLDEST_FORMAT}, in order of name. A member without an entry in {@code members} is not listed.
      */
     public List<NodeId> tooOld() {
         return members.stream()
@@ -50,10 +48,10 @@ public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement
     }
 
     /**
-     * The lowest {@linkplain Feature format} that the members of the agreed state have announced.
+     * The lowest {@linkplain Feature message format} that the members of the agreed state have announced.
      *
-     * @param used the format that the caller has used so far. It is assumed for a member of which {@code members} has
-     *     no entry yet, so that a joining node does not switch features off for a moment
+     * @param used the format that the caller has used so far. This format is assumed for a member that has no entry in
+     *     {@code members} yet, so that a joining node does not switch features off for a moment
      */
     public int format(int used) {
         return agreement.stream()

@@ -11,18 +11,16 @@ import java.util.TreeSet;
  * incarnations the worse health wins. The result has the higher boot number, and the highest format that is known for
  * the winning incarnation. If both records report the same suspicion, the result has the accusers of both.
  *
- * @param node the name of the member
  * @param incarnation a version number that only the member itself raises: at each start, and to refute a suspicion
- * @param health whether the member is believed to be alive, suspect, dead or stopped
  * @param addresses the addresses of the member's layers
  * @param instance a random id that the member creates with its cluster data, and that tells two nodes of one name apart
  * @param boot the highest known boot number of the member's storage, 0 for none
- * @param noticedBy who noticed the last change of health
+ * @param noticedBy the name of the node that noticed the last change of health
  * @param reason why the health has changed, as text for operators
  * @param sinceMillis the wall time at the node that holds this record when the health changed, in milliseconds since
  *     1970; never sent
  * @param accusers the nodes that have each found that a suspect does not answer, in order of name. Only the first
- *     {@value #MAX_ACCUSERS} are kept, since more make no difference. Empty unless the member is a suspect
+ *     {@value #MAX_ACCUSERS} are kept. Empty unless the member is a suspect
  * @param format the version of the messages between nodes that this incarnation understands, or
  *     {@link Feature#UNKNOWN_FORMAT} if the member announces none
  */
@@ -172,7 +170,6 @@ public record Member(
         return millis == sinceMillis ? this : with(boot, millis, accusers, format);
     }
 
-    /** Whether this suspicion has reached {@link #MAX_ACCUSERS} accusers. */
     public boolean isConfirmed() {
         return accusers.size() >= MAX_ACCUSERS;
     }
@@ -182,12 +179,10 @@ public record Member(
         return inState(incarnation, Health.SUSPECT, noticedBy, reason, List.of());
     }
 
-    /** The address of the member's cluster layer; empty if the record has none. */
     public String clusterAddress() {
         return addresses.cluster().orElse("");
     }
 
-    /** Whether the member is believed to run: alive, or only suspected. */
     public boolean isLive() {
         return health == Health.ALIVE || health == Health.SUSPECT;
     }

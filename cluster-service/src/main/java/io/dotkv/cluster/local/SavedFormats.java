@@ -17,15 +17,18 @@ import java.util.TreeMap;
 
 /**
  * The {@linkplain Feature formats} of the other members: the version of the messages that each understands. They are
- * saved on disk so that a starting node knows them even for members that are down. The formats have a document of their
- * own, which is saved before the document of the members.
+ * saved on disk so that a starting node knows them even for members that are down. The formats are one <i>document</i>,
+ * a unit that {@link ClusterStore} saves, and are saved before the document that lists the members.
  *
  * @param ofOthers the format of a member without an entry
  */
 record SavedFormats(List<SavedFormats.Announced> entries, int ofOthers) {
     static final SavedFormats NONE = new SavedFormats(List.of());
 
-    /** Replaces a damaged document. No member counts as too old here, since that would keep this node from serving. */
+    /**
+     * Replaces a damaged document. Each member gets the oldest supported format, because a member that counts as too
+     * old would keep this node from serving.
+     */
     private static final SavedFormats DAMAGED = new SavedFormats(List.of(), Feature.OLDEST_FORMAT);
 
     private static final int MAX_NAME_BYTES = 4_096;

@@ -36,7 +36,6 @@ final class StateLoader {
         this.ports = ports;
     }
 
-    /** Decodes one kind of document. */
     interface Form<T> {
         T decode(byte[] content) throws MalformedException;
     }
@@ -67,7 +66,7 @@ final class StateLoader {
                 ? Optional.empty()
                 : Optional.of(decoded(chosen.get(), RegisterFormat::decodeAccepted));
         KeptGrants grants = grants();
-        // The acceptor's record is saved first, so a members document without that record means lost promises.
+        // The acceptor's record is saved first. If only the members are on disk, Paxos promises have been lost.
         AcceptorRecord acceptor = acceptor(state.instance(), members.isPresent());
         ports.store().save(Document.MEMBERS, state.encode());
         return new Start(state.with(SavedFormats.read(ports.store())), agreed, acceptor, grants, randomLong());
@@ -89,7 +88,7 @@ final class StateLoader {
 
     /**
      * Whether the disk has the record of an acceptor that has done anything. An empty record proves nothing, because a
-     * new disk gets an empty record before it gets the members document.
+     * new disk gets an empty record before the members are saved.
      */
     private boolean hasPromised() throws IOException {
         Optional<Saved> saved = ports.store().load(Document.ACCEPTOR);

@@ -21,7 +21,10 @@ import java.util.Optional;
 public final class JoinAdmission {
     private final MemberTable table;
     private final long longestDoubtNanos;
-    /** When each member first failed to answer at its known address. Only used while this node does not probe. */
+    /**
+     * When each member first failed to answer at its known address. Used only until this node has joined, because this
+     * node does not detect dead members by probing before then.
+     */
     private final Map<NodeId, Long> silentSinceNanos = new HashMap<>();
 
     /**
@@ -58,7 +61,6 @@ public final class JoinAdmission {
         }
     }
 
-    /** Refuses a node that has left the cluster or was removed. */
     void checkDeparted(Member sender) {
         table.departure(sender).ifPresent(gone -> {
             ClusterState state = table.state().orElseThrow();
@@ -68,7 +70,6 @@ public final class JoinAdmission {
         });
     }
 
-    /** Refuses members of another cluster. */
     public void checkCluster(String clusterId) {
         if (isOfOtherCluster(clusterId)) {
             throw new PeerRefusedException(
@@ -81,7 +82,6 @@ public final class JoinAdmission {
         return !clusterId.isEmpty() && !table.clusterId().isEmpty() && !clusterId.equals(table.clusterId());
     }
 
-    /** Refuses a call that is meant for another node. */
     void checkTarget(NodeId target) {
         if (!target.equals(self())) {
             throw new PeerRefusedException(Reason.NOT_THIS_NODE, "this is node " + self() + ", not " + target);
@@ -105,9 +105,7 @@ public final class JoinAdmission {
         return sender.node().equals(self.node()) && isSame(sender, self) && sender.incarnation() <= self.incarnation();
     }
 
-    /**
-     * Whether two records are of one and the same process, or of two that ran one after the other in the same place.
-     */
+    /** Whether two records have the same data folder and address, as those of one node before and after a restart. */
     private static boolean isSame(Member one, Member other) {
         return one.instance().equals(other.instance()) && one.clusterAddress().equals(other.clusterAddress());
     }
@@ -143,8 +141,8 @@ public final class JoinAdmission {
         boolean isOverdue = !probes
                 && now.nanos() - silentSinceNanos.computeIfAbsent(incumbent.node(), _ -> now.nanos())
                         >= longestDoubtNanos;
-        // This also applies to the same instance at another address: a node on a copy of the data must not win because
-        // the original was busy for a moment.
+        // The newcomer also waits if it has the incumbent's instance: a node on a copy of the data must not take the
+        // name because the original was busy for a moment.
         if (incumbent.health() != Health.DEAD && !isOverdue) {
             throw new PeerRefusedException(
                     Reason.NAME_IN_DOUBT,

@@ -67,7 +67,10 @@ public final class MemberTable {
                     || !before.get().addresses().equals(after.addresses());
         }
 
-        /** Whether operators and other layers see the change. They see all changes except a further accuser. */
+        /**
+         * Whether operators and other layers see the change. They see every change except that one more node reports a
+         * member that is already a suspect.
+         */
         boolean isVisible() {
             return before.isEmpty()
                     || isDurable()
@@ -113,7 +116,6 @@ public final class MemberTable {
         members.values().forEach(member -> hash.replace(null, member, kept));
     }
 
-    /** Takes over an agreed state, and {@linkplain #keep keeps} its members. */
     void learn(Agreement agreed) {
         agreement = agreed;
         keep(agreed.state().members().stream().map(RegisteredMember::node).toList());
@@ -124,7 +126,7 @@ public final class MemberTable {
         return agreement == null ? "" : agreement.clusterId();
     }
 
-    /** Whether there is an agreement, and each of its members is known to run a release that is not too old. */
+    /** Whether an agreed state is known, and all its members are known to run a release that this build supports. */
     public boolean isUpgraded() {
         return agreement != null
                 && agreement.nodes().stream()
@@ -132,7 +134,7 @@ public final class MemberTable {
                                 get(node).filter(member -> !member.isTooOld()).isPresent());
     }
 
-    /** The members of the agreement that are known to run a release which is too old. */
+    /** The members of the agreed state that are known to run a release which is too old for this build. */
     public List<NodeId> tooOld() {
         return agreement == null
                 ? List.of()
@@ -141,7 +143,6 @@ public final class MemberTable {
                         .toList();
     }
 
-    /** The version of the agreement that is known, 0 for none. */
     public long agreedVersion() {
         return agreement == null ? 0 : agreement.state().version();
     }
@@ -242,14 +243,12 @@ public final class MemberTable {
         return List.copyOf(members.values());
     }
 
-    /** The members that are alive, including this node. */
     public List<Member> alive() {
         return members.values().stream()
                 .filter(member -> member.health() == Health.ALIVE)
                 .toList();
     }
 
-    /** The record of this node. */
     public Member own() {
         return get(self).orElseThrow();
     }
@@ -263,7 +262,6 @@ public final class MemberTable {
         return gone.isEmpty() ? List.of() : List.copyOf(gone.values());
     }
 
-    /** The other members that are alive. */
     public List<Member> aliveOthers() {
         if (aliveOthers == null) {
             aliveOthers = others(member -> member.health() == Health.ALIVE);

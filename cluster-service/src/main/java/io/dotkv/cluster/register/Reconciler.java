@@ -175,7 +175,7 @@ final class Reconciler {
 
     /**
      * Proposes the region of this member. A member that starts without a region option keeps its region. The first
-     * region of a cluster is proposed only when no member is too old to read regions.
+     * region of a cluster is proposed only when all members run a release that can read regions in the agreed state.
      */
     private List<RegisterEffect> name(RegisteredMember self, ClusterState state, String option, Now now) {
         String named = state.regions().named(self.number());
@@ -186,7 +186,7 @@ final class Reconciler {
                 : List.of();
     }
 
-    /** A member that wants to leave does so when others have its partitions and its place among the acceptors. */
+    /** Proposes that this member leaves, once it has handed over its partitions and is no longer an acceptor. */
     private List<RegisterEffect> leave(RegisteredMember self, ClusterState state, Now now) {
         isLeaving = self.role().leaving();
         hasHandedOver = state.isFreeToLeave(self);
@@ -198,7 +198,7 @@ final class Reconciler {
     private List<RegisterEffect> keepAcceptors(ClusterState state, Now now) {
         if (metNanos == Long.MAX_VALUE) {
             // A member that was alive before this node's start may be dead by now. The pause gives time to detect that,
-            // because a dead acceptor is worse than none.
+            // so that no dead member is made an acceptor.
             metNanos = now.nanos();
             upkeep.pauseUntil(now.nanos() + SETTLE_NANOS);
         }

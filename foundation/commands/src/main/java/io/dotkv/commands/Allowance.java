@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 /**
  * What one command may return or change at once: {@value #MAX_ITEMS} items and {@value #MAX_BYTES} bytes. A command
  * that exceeds a limit is refused without a change, and the Redis port then runs it
- * {@linkplain io.dotkv.commands.steps in steps} if it can. One thread.
+ * {@linkplain io.dotkv.commands.steps in steps} if it can. Used by one thread.
  */
 public final class Allowance {
 
@@ -21,9 +21,9 @@ public final class Allowance {
      */
     public static final int MAX_IDS = 16_000;
 
-    // The cause TOO_LONG is recognized by these texts. They must differ from those of a node of release 1.2 (format 6).
-    // Such a node runs the rest of a pipeline after it has refused a command, so running that command again in steps
-    // would change the order.
+    // Reply.Failed.decode recognizes the cause TOO_LONG by the next three texts. They must differ from the texts of a
+    // node of release 1.2 (format 6). Such a node runs the rest of a pipeline after it has refused a command, so
+    // running that command again in steps would change the order.
     public static final Reply.Failed REPLY_TOO_LARGE = new Reply.Failed(
             "ERR the reply would have more than 250000 items or 16 MiB: ask for fewer elements", Reply.Cause.TOO_LONG);
     public static final Reply.Failed CHANGE_TOO_LARGE = new Reply.Failed(
@@ -60,7 +60,6 @@ public final class Allowance {
         return new Allowance(CHANGE_TOO_LARGE);
     }
 
-    /** Whether a text is that of one of the three errors for a command that is too long. */
     static boolean isRefusal(String text) {
         return Stream.of(CHANGE_TOO_LARGE, REPLY_TOO_LARGE, SEARCH_TOO_LONG)
                 .anyMatch(each -> each.text().equals(text));

@@ -37,8 +37,8 @@ public enum Behavior {
      */
     ADDS_DECIMAL(Effect.READ_WRITE, Retry.SAME_REPLICA, Waiters.LEFT, OldValue.READ),
     /**
-     * Merges into the old value, as {@code PFADD} does. Undoing a second attempt would also undo what other commands
-     * have added to that value.
+     * Merges into the old value, as {@code PFADD} does. It is retried only at the same replica, because undoing a
+     * second attempt would also undo what other commands have added to that value.
      */
     UNITES(Effect.WRITE, Retry.SAME_REPLICA, Waiters.LEFT, OldValue.READ);
 
@@ -49,7 +49,7 @@ public enum Behavior {
         SAME_REPLICA
     }
 
-    /** What a change means for the clients that are blocked on the key. */
+    /** Whether clients that are blocked on the key are woken after a change, or are left waiting. */
     enum Waiters {
         LEFT,
         WOKEN

@@ -4,16 +4,17 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import java.util.List;
 
-/**
- * A verb with its key and the words after it.
- */
+/** A verb with its key and the arguments after the key. */
 public record Command(Verb verb, Key key, List<Bytes> arguments) implements KeyRequest {
 
     public static Command of(Verb verb, Key key, Bytes... arguments) {
         return new Command(verb, key, List.of(arguments));
     }
 
-    /** Runs the handler. The slot's edit is to be applied unless the reply is an error. */
+    /**
+     * Runs the verb, which collects its changes in {@link Slot#edit}. The caller must apply those changes unless the
+     * reply is an error.
+     */
     public Reply run(Slot slot) {
         if (!verb.takes(arguments.size())) {
             return CommandException.arity(verb.name()).reply();
@@ -25,7 +26,10 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) implements KeyR
         }
     }
 
-    /** The effect decides the role that a user needs. {@code SET} and {@code ZADD} read only with some options. */
+    /**
+     * Whether the command reads, writes or does both, which decides the role that a user needs. {@code SET} and
+     * {@code ZADD} read only with some options.
+     */
     public Verb.Effect effect() {
         return verb.behavior(arguments).effect;
     }

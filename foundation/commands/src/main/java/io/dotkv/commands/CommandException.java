@@ -6,7 +6,7 @@ public final class CommandException extends RuntimeException {
     public static final String SEVERAL_KINDS = "ERR the key holds several types; move each by itself";
     public static final String WRONG_TYPE = "WRONGTYPE Operation against a key holding the wrong kind of value";
 
-    /** A verb does not know the name of its key, so the Redis port adds the rest of this error. */
+    /** The error code for a missing consumer group. The Redis port adds the text, which needs the key's name. */
     public static final String NO_GROUP = "NOGROUP";
 
     private final transient Reply.Failed reply;
@@ -29,14 +29,12 @@ public final class CommandException extends RuntimeException {
         return new CommandException("ERR wrong number of arguments for '" + verb + "' command");
     }
 
-    /** Ends the command with this error if {@code isWell} is false. */
     public static void unless(boolean isWell, String text) {
         if (!isWell) {
             throw new CommandException(text);
         }
     }
 
-    /** Ends the command with this error and its cause if {@code isWell} is false. */
     public static void unless(boolean isWell, Reply.Failed error) {
         if (!isWell) {
             throw new CommandException(error);

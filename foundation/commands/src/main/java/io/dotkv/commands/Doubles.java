@@ -12,7 +12,7 @@ public final class Doubles {
 
     public static final String NOT_A_FLOAT = "ERR value is not a valid float";
 
-    /** The most bytes of a number. */
+    /** The longest text that is read as a number. */
     static final int MAX_BYTES = 5 * 1024 - 1;
 
     static final Pattern DECIMAL = Pattern.compile("[+-]?(?:\\d++\\.?\\d*+|\\.\\d++)(?:[eE][+-]?\\d++)?");
@@ -51,7 +51,6 @@ public final class Doubles {
         return parse(word, NOT_A_FLOAT);
     }
 
-    /** Parses a number, and ends the command with {@code error} if the word is not one. */
     public static double parse(Bytes word, String error) {
         return asDouble(word).orElseThrow(() -> new CommandException(error));
     }

@@ -26,8 +26,8 @@ public enum EventClass {
     }
 
     /**
-     * The usual notifications of a verb: the named one in this class, and then {@code del} if the command has removed
-     * the last element.
+     * The usual notifications of a verb: the event {@code name} in this class, and then {@code del} if the command has
+     * removed the key's last element.
      */
     public Verb.Events event(String name) {
         KeyEvent event = new KeyEvent(this, name);

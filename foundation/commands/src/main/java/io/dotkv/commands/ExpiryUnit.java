@@ -44,7 +44,7 @@ public enum ExpiryUnit {
         return millisOf(amount, nowMillis, verb);
     }
 
-    /** A time as the nearest amount of this unit. */
+    /** Converts a time in milliseconds since 1970 to the nearest amount of this unit, as {@code TTL} reports it. */
     public long amountOf(long millis, long nowMillis) {
         long exact = isRelative ? Math.max(0, millis - nowMillis) : millis;
         return Long.divideUnsigned(exact + unitMillis / 2, unitMillis);

@@ -2,13 +2,10 @@ package io.dotkv.commands;
 
 import io.dotkv.kernel.Key;
 
-/**
- * What a coordinator asks of the replica of one key. Requests of all three kinds can share a call, and run in order.
- */
+/** What a coordinator asks of the replica of one key. One call can mix all three kinds, which then run in order. */
 public sealed interface KeyRequest permits Command, LatchRequest, ConfirmRequest {
     Key key();
 
-    /** Whether the request can change the value of its key. */
     default boolean writes() {
         return false;
     }

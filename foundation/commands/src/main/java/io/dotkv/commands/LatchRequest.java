@@ -14,13 +14,12 @@ import io.dotkv.kernel.Key;
 public record LatchRequest(Action action, Target target, Key key, Bytes note) implements KeyRequest {
     public static final int MAX_NOTE_BYTES = 128;
 
-    /** What is done to the latch, and what the replica replies. */
     public enum Action {
         /** Waits until the latch is free, and acquires it. The reply is the wall time of the replica. */
         ACQUIRE,
         /**
          * Acquires the latch if it is free, and otherwise replies nil. On success the reply is the storage's number of
-         * shards, which the coordinator uses to split later pipelines.
+         * shards, which the coordinator needs to split later pipelines by shard.
          */
         TRY_ACQUIRE,
         /**
@@ -30,13 +29,12 @@ public record LatchRequest(Action action, Target target, Key key, Bytes note) im
         RENEW,
         RELEASE;
 
-        /** Whether the action can give its holder a further latch. */
         public boolean acquires() {
             return this == ACQUIRE || this == TRY_ACQUIRE;
         }
     }
 
-    /** Which latch is meant. The coordinator resolves this, so a replica gets only {@link #KEY}. */
+    /** Which latch is meant. The coordinator replaces each target by a key, so a replica gets only {@link #KEY}. */
     public enum Target {
         KEY,
         /** The latch of the key's {@code {tag}}, or of the key if it has no tag. */
@@ -45,22 +43,18 @@ public record LatchRequest(Action action, Target target, Key key, Bytes note) im
         COMMON
     }
 
-    /** A request without a note. */
     public LatchRequest(Action action, Target target, Key key) {
         this(action, target, key, Bytes.EMPTY);
     }
 
-    /** A request for the latch of the key itself. */
     public LatchRequest(Action action, Key key) {
         this(action, Target.KEY, key);
     }
 
-    /** Whether a request of any kind is this action on a latch. */
     public static boolean is(Action action, KeyRequest request) {
         return request instanceof LatchRequest latch && latch.action == action;
     }
 
-    /** Whether a request of any kind only renews or releases a latch. */
     public static boolean keepsOrReleases(KeyRequest request) {
         return request instanceof LatchRequest latch && !latch.action.acquires();
     }

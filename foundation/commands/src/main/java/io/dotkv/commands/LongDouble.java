@@ -21,7 +21,6 @@ public record LongDouble(@Nullable BigDecimal exact) {
     private static final int MAX_DECIMAL_EXPONENT = 4_950;
     private static final int DECIMALS = 17;
 
-    /** Parses a number, and ends the command with {@code error} if the word is not one. */
     public static LongDouble parse(Bytes word, String error) {
         String text = Doubles.textOf(word);
         if (Doubles.INFINITY.matcher(text).matches()) {
@@ -61,7 +60,7 @@ public record LongDouble(@Nullable BigDecimal exact) {
         return Bytes.utf8(text.substring(0, text.charAt(end - 1) == '.' ? end - 1 : end));
     }
 
-    /** Rounds to the significant bits, ties to even. Null if that overflows. */
+    /** Rounds to 64 significant bits, ties to even. Null if the result is too large for a {@code long double}. */
     private static @Nullable BigDecimal nearest(BigDecimal value) {
         BigInteger numerator = value.unscaledValue().abs().multiply(BigInteger.TEN.pow(Math.max(0, -value.scale())));
         BigInteger denominator = BigInteger.TEN.pow(Math.max(0, value.scale()));

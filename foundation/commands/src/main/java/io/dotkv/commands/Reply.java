@@ -15,7 +15,6 @@ public sealed interface Reply {
     Reply NIL = new Nil(false);
     Reply NIL_ARRAY = new Nil(true);
 
-    /** A line of text. */
     record Status(String text) implements Reply {}
 
     /**
@@ -61,7 +60,6 @@ public sealed interface Reply {
         }
     }
 
-    /** Why a command has failed. */
     enum Cause {
         /** The command or script is wrong, or does not fit the value of its key. */
         COMMAND,
@@ -73,7 +71,6 @@ public sealed interface Reply {
         UNKNOWN
     }
 
-    /** Whether a reply is an error with that cause. */
     static boolean hasCause(Reply reply, Cause cause) {
         return reply instanceof Failed failed && failed.cause == cause;
     }
@@ -105,7 +102,7 @@ public sealed interface Reply {
         PAIRS,
         /** A message that answers no request. */
         PUSH,
-        /** Keys and values in turn. Unlike the other shapes, it is {@link #PAIRS} in RESP2. */
+        /** Keys and values in turn. It is a map in RESP3, and is the only shape that is {@link #PAIRS} in RESP2. */
         PAIRED_MAP;
 
         /** The shape that RESP3 or RESP2 shows for this one. */

@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
  */
 public final class Sampling {
 
-    /** Up to this size, each element is exactly as likely as any other. */
+    /** A collection of at most this size is always walked from its start, so all elements are equally likely. */
     private static final int WALKED_SIZE = 128;
 
     private static final int MOST_SEEKS = 64;
@@ -36,7 +36,7 @@ public final class Sampling {
         this.random = new SplittableRandom(new SplittableRandom(id.high()).nextLong() ^ id.low());
     }
 
-    /** The count of {@code HRANDFIELD} and {@code ZRANDMEMBER}, which one option may follow. */
+    /** Parses the count of {@code HRANDFIELD} or {@code ZRANDMEMBER}. Only {@code option} may follow the count. */
     public static long countBefore(String option, List<Bytes> words) {
         long count = Argument.signedCount(words.getFirst());
         if (words.size() > 2
@@ -73,7 +73,7 @@ public final class Sampling {
         long[] different = Arrays.stream(draws).sorted().distinct().toArray();
         List<Element> pool = distinct(different.length, size);
         if (pool.isEmpty()) {
-            // The size of a large collection counts elements that have just expired.
+            // The pool can be empty, because the size of a large collection includes elements that have just expired.
             return List.of();
         }
         return Arrays.stream(draws)

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * What a running command works with: the state of its key, and the edit that collects its changes.
  *
  * @param nowMillis the wall time
- * @param id random, and the same for each attempt of the command. Ids of list elements and random choices follow from
- *     it
+ * @param id a random id that is the same for each attempt of the command. The ids of new list elements and all random
+ *     choices are derived from this id
  * @param maxValueBytes the size limit of a string that is written whole, a field's value or a list element
  * @param writer the {@linkplain #writerOf number} of the actor that writes the edit; 0 if the key has no concurrent
  *     writers, as is the case for a strict key
@@ -40,7 +40,7 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
                 : -(((long) actor.node() << Integer.SIZE) | actor.boot());
     }
 
-    /** The number of a writer's node. */
+    /** The node number within a number from {@link #writerOf}. */
     public static long nodeOf(long writer) {
         return writer >> BOOT_BITS;
     }
@@ -123,7 +123,6 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
         return part.length == count ? part : Arrays.copyOf(part, (int) count);
     }
 
-    /** Writes some bytes into the string. */
     public void patchString(Patches.Type type, long offset, Bytes part) {
         checkStringLength(offset);
         checkStringLength(offset + part.length());

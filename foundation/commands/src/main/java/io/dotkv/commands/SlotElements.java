@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/** The collection of one kind in a slot: reads and changes it within the limits of a command. One thread. */
+/**
+ * Reads and changes the collection of a running command's key, within the {@link Allowance} of that command. The
+ * <i>kind</i> is the Redis type of the collection, such as hash or list. Used by one thread.
+ */
 public final class SlotElements {
 
     private final Slot slot;
@@ -82,14 +85,13 @@ public final class SlotElements {
         return exists ? slot.state().count(kind, range) : 0;
     }
 
-    /** The first or last element, if there is one. */
     @Nullable
     public Element end(boolean isLast) {
         Iterator<Element> walk = walk(Range.ALL, isLast, 0).iterator();
         return walk.hasNext() ? walk.next() : null;
     }
 
-    /** The first elements of a walk, for a reply. */
+    /** The first {@code most} elements of a walk. Refuses the command if they do not fit into one reply. */
     public static List<Element> take(Iterable<Element> walk, long most) {
         Allowance allowance = Allowance.ofReply();
         List<Element> taken = new ArrayList<>();
@@ -101,7 +103,7 @@ public final class SlotElements {
         return taken;
     }
 
-    /** Removes elements from one end, and skips the elements that the edit has already removed. */
+    /** Removes elements from one end, and skips the elements that are already marked as removed in the slot's edit. */
     public List<Element> pop(boolean isLast, long most) {
         Iterable<Element> walk = walk(Range.ALL, isLast, 0);
         SequencedMap<Bytes, Edit.Change> gone = slot.edit().elements();
@@ -170,9 +172,7 @@ public final class SlotElements {
         expectWritten(slot.edit().elements().size());
     }
 
-    /**
-     * Fails early if a removal has more elements than the storage takes in one write. A strict key has no such limit.
-     */
+    /** Fails early if the storage could not remove so many elements in one write. Strict keys have no such limit. */
     private void expectWritten(long elements) {
         CommandException.unless(elements <= Allowance.MAX_WRITTEN || slot.writer() == 0, Allowance.CHANGE_TOO_LARGE);
     }

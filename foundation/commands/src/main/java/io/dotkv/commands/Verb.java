@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What can be done with one key. Each verb exists once, in {@link Verbs}. */
+/** An operation on one key, such as {@code GET}. Each verb has one instance, in {@link Verbs}. */
 public final class Verb {
 
     /** What a command does to its key, which decides the role that a user needs. */
@@ -17,7 +17,7 @@ public final class Verb {
         READ_WRITE
     }
 
-    /** A pure function of its arguments. */
+    /** Runs a command. The reply and the changes that it collects in the slot depend only on the two parameters. */
     @FunctionalInterface
     public interface Handler {
 
@@ -60,9 +60,7 @@ public final class Verb {
         return new Verb(name, arity, _ -> Behavior.READS, Events.NONE, handler);
     }
 
-    /**
-     * A reading verb that only asks about its key, as {@code TTL} does. A cache does not count it as a use of the key.
-     */
+    /** A verb that reads only facts about its key, as {@code TTL} does. Eviction does not count it as a use. */
     public static Verb inspector(String name, int arity, Handler handler) {
         Verb verb = reader(name, arity, handler);
         verb.inspects = true;
@@ -73,7 +71,7 @@ public final class Verb {
         return new Verb(name, arity, _ -> behavior, events, handler);
     }
 
-    /** @param behavior takes any arguments, also malformed ones, and always gives a behavior that writes */
+    /** @param behavior must accept any arguments, even malformed ones, and always return a behavior that writes */
     public static Verb writer(
             String name, int arity, Function<List<Bytes>, Behavior> behavior, Events events, Handler handler) {
         return new Verb(name, arity, behavior, events, handler);
@@ -107,7 +105,7 @@ public final class Verb {
         return writes;
     }
 
-    /** Whether a cache counts a command with this verb as a use of its key. */
+    /** Whether a command with this verb counts as a use of its key when keys are chosen for eviction. */
     public boolean isUse() {
         return !inspects;
     }

@@ -9,7 +9,8 @@ import java.util.TreeMap;
 public final class CancelLeaves {
     /**
      * The first payload byte of a cancel, and of a share that stores its span. In a cancel, the second byte is 0. A
-     * plain amount cannot be mistaken for either, because no amount of several bytes begins with 127.
+     * share that stores only its amount cannot be mistaken for either, because no amount of several bytes begins with
+     * 127.
      */
     public static final byte ESCAPE = 0x7f;
 
@@ -33,8 +34,8 @@ public final class CancelLeaves {
     }
 
     /**
-     * Lets each cancel live as long as the last share of its counter. A cancel without a share is left out, because a
-     * cancel alone makes no key or element exist.
+     * Gives each cancel the latest expiry among the shares of its counter. A cancel without a share is left out,
+     * because a cancel alone makes no key or element exist.
      */
     static List<Leaf> followingShares(List<Leaf> leaves) {
         if (!isAmong(leaves)) {

@@ -16,7 +16,7 @@ public enum Feature {
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 7;
 
-    /** The format of the last release. It is the oldest whose nodes can work in a cluster with this build. */
+    /** The format of the last release. Nodes with an older format cannot work in a cluster with this build. */
     public static final int OLDEST_FORMAT = 6;
 
     /** The version of the release that has {@link #OLDEST_FORMAT}, for messages. */

@@ -9,13 +9,11 @@ import org.jspecify.annotations.Nullable;
  * leaf, and the leaf of a dot is the same everywhere, except for its expiry. The expiry is a last-writer-wins register
  * that exists as long as the leaf does.
  *
- * @param dot the event that wrote it
- * @param path the place inside the key; empty for a register
+ * @param path the place inside the key; empty for the plain value of the key
  * @param time when the coordinating replica took the write
- * @param payload the value
  * @param expiresMillis the wall time from which readers no longer see the leaf, in milliseconds since 1970; 0 if it
  *     does not expire. A later time than {@link #LAST_MILLIS} is reduced to that limit
- * @param renewal what set the expiry; null if the write itself did
+ * @param renewal the event that set the expiry; null if the write itself did
  * @param role says whether the leaf's own expiry applies, or the expiry of its key
  */
 public record Leaf(
@@ -32,7 +30,7 @@ public record Leaf(
     /** About how much a leaf, a row or a delta takes in memory beside keys, paths and payloads. */
     static final int OVERHEAD_BYTES = 64;
 
-    /** The order in which people see siblings: newest hybrid time first, the dot decides between equals. */
+    /** The order in which clients see siblings: newest hybrid time first, and at equal times the higher dot first. */
     public static final Comparator<Leaf> NEWEST_FIRST =
             Comparator.comparing(Leaf::time).thenComparing(Leaf::dot).reversed();
 
@@ -46,7 +44,7 @@ public record Leaf(
         expiresMillis = boundedExpiry(expiresMillis);
     }
 
-    /** The expiry that a leaf gets for a time, which is read as unsigned. */
+    /** Limits an expiry, read as an unsigned number, to {@link #LAST_MILLIS}. */
     public static long boundedExpiry(long millis) {
         return Long.compareUnsigned(millis, LAST_MILLIS) > 0 ? LAST_MILLIS : millis;
     }
@@ -56,7 +54,7 @@ public record Leaf(
         this(dot, path, time, payload, expiresMillis, renewal, ExpiryRole.OWN);
     }
 
-    /** A leaf as it is written. */
+    /** A leaf whose expiry was never renewed. */
     public Leaf(Dot dot, Bytes path, HybridTime time, Bytes payload, long expiresMillis) {
         this(dot, path, time, payload, expiresMillis, null);
     }
@@ -66,7 +64,6 @@ public record Leaf(
         this(dot, path, time, payload, 0);
     }
 
-    /** This leaf with another expiry, and the renewal that has set it. */
     public Leaf expiring(long millis, @Nullable Renewal by) {
         return new Leaf(dot, path, time, payload, millis, by, role);
     }
@@ -92,7 +89,6 @@ public record Leaf(
         return LAST_RENEWED.compare(this, other) >= 0 ? this : other;
     }
 
-    /** Whether these events include the write and the renewal. */
     public boolean isWithin(DotSet events) {
         return events.contains(dot) && (renewal == null || events.contains(renewal.dot()));
     }
@@ -114,12 +110,10 @@ public record Leaf(
         return new Leaf(dot, path, time, other, expiresMillis, renewal, role);
     }
 
-    /** The length of path and payload. */
     public long sizeBytes() {
         return (long) path.length() + payload.length();
     }
 
-    /** The length of the paths and payloads of some leaves. */
     public static long sizeBytes(List<Leaf> leaves) {
         long bytes = 0;
         for (int index = 0; index < leaves.size(); index++) {

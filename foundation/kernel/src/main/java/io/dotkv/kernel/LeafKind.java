@@ -1,8 +1,8 @@
 package io.dotkv.kernel;
 
 /**
- * What a leaf is for. No kind is stored: {@link #of} concludes the kind from path and payload, without allocating.
- * Code that treats several kinds differently switches over this type, so the compiler finds it when a kind is added.
+ * What a leaf is for. No kind is stored: {@link #of} derives the kind from path and payload, without allocating. Code
+ * that treats kinds differently switches over this type, so the compiler finds that code when a kind is added.
  *
  * <p>Which code writes, reads and frees each kind, and how to add a kind: {@code docs/internals/convergence.md}.
  */
@@ -13,7 +13,7 @@ public enum LeafKind {
     SHARE,
     /** Takes from a counter the additions that retries have made twice. */
     SURPLUS_CANCEL,
-    /** Takes the amount of a removed share from the later versions of that share. */
+    /** Subtracts the amount of a removed share from later versions of that share, which still include the amount. */
     RESET_CANCEL,
     /** Says that a command has given a key or a field the expiry of this leaf. */
     EXPIRY_MARK,
@@ -23,13 +23,13 @@ public enum LeafKind {
     HEAD,
     /** Deletes the leaves of element rows that the clock in its payload covers. */
     CLEAR_MARK,
-    /** Ends all elements of a large collection when this leaf expires. */
+    /** Holds the expiry of a large collection: when this leaf expires, all elements count as gone. */
     DEADLINE,
     /** Records that a replica has freed the deleted leaves in the element rows. Its payload is that replica's clock. */
     SWEPT_MARK,
     /**
-     * Describes a string that is stored in pages: the write that began it, its length, and the pages themselves if the
-     * string is short.
+     * Describes a string that is stored in pieces, called <i>pages</i>: the write that began the string, its length,
+     * and the pages themselves if the string is short.
      */
     HEADER,
     /** A page of a long string, in an element row. */
@@ -72,8 +72,8 @@ public enum LeafKind {
         if (last < 0 || (path[last] != COUNTER && path[last] != DECIMAL)) {
             return false;
         }
-        // The last byte can also be the end of a set's element. It is a type code only if it directly follows the last
-        // name in the path.
+        // The last byte can also be the end of a set's element. It names a data type only if it directly follows the
+        // last name of a map's field or a sorted set's member in the path.
         int at = 0;
         while (at < last && (path[at] == MAP || path[at] == SORTED_SET)) {
             int nameBytes = 0;

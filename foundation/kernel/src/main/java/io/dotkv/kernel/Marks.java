@@ -38,7 +38,6 @@ public final class Marks {
         return LeafKind.of(leaf).isRecord();
     }
 
-    /** The mark that stands for a removed value. */
     public static Leaf removalOf(Leaf value, Dot dot, long wallMillis) {
         return new Leaf(
                 dot, REMOVAL.concat(placeOf(value)), PlainLeaves.rankOf(value), sortable(value.dot()), wallMillis);
@@ -60,8 +59,8 @@ public final class Marks {
             return false;
         }
         int order = PlainLeaves.rankOf(value).compareTo(mark.time());
-        // The header of a string in pages keeps the time of the value that the string began as. With equal times, the
-        // header is therefore a later change of the removed value, and is not hidden.
+        // A string that is stored in pieces has a header leaf, which keeps the time of the value that the string began
+        // as. With equal times, the header is therefore a later change of the removed value, and is not hidden.
         return order < 0
                 || (order == 0
                         && !value.path().equals(PlainLeaves.HEADER)
@@ -69,16 +68,16 @@ public final class Marks {
     }
 
     /**
-     * The path at which a value competes with others for being the newest. The header of a string in pages competes
-     * with the plain values.
+     * The path at which a value competes with others for being the newest. The header leaf of a string that is stored
+     * in pieces competes with the plain values, whose path is empty.
      */
     private static Bytes placeOf(Leaf value) {
         return PlainLeaves.isOfValue(value.path()) ? Bytes.EMPTY : value.path();
     }
 
     /**
-     * Whether a value that a Redis command has written is superseded: the other leaves have a newer value of a command
-     * at its path, or a removal mark that hides it.
+     * Whether a value that a Redis command has written is superseded: {@code others} has a newer value that a Redis
+     * command has written at the same path, or a removal mark that hides the value.
      */
     public static boolean hasLost(Leaf value, List<Leaf> others) {
         for (Leaf other : others) {

@@ -43,7 +43,7 @@ public final class ShownLeaves {
         return CancelLeaves.followingShares(shown);
     }
 
-    /** Whether a clear mark deletes a leaf. Records of removals are kept, since concurrent writes may still arrive. */
+    /** Whether a clear mark deletes a leaf. Removal marks and reset cancels stay, for late concurrent writes. */
     public static boolean isDeleted(Leaf leaf, DotSet cleared) {
         return !cleared.isEmpty() && cleared.contains(leaf.dot()) && !Marks.isRecord(leaf);
     }

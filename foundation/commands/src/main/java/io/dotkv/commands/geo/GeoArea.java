@@ -34,7 +34,7 @@ sealed interface GeoArea {
                     center.latitude() + north);
         }
 
-        /** Whether this rectangle reaches beyond another in a direction, given as two steps of -1, 0 or 1. */
+        /** Whether this rectangle reaches the edge of {@code other} in a direction. Each offset is -1, 0 or 1. */
         boolean leaves(Extent other, int eastward, int northward) {
             return (eastward == 0 || (eastward > 0 ? east >= other.east : west <= other.west))
                     && (northward == 0 || (northward > 0 ? north >= other.north : south <= other.south));

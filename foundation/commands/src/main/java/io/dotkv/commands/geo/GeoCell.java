@@ -55,7 +55,7 @@ record GeoCell(int level, long column, long row) {
                 .toList();
     }
 
-    /** Cells get narrow towards the poles, so larger ones are taken there. */
+    /** The level whose cells suit a search radius. Cells narrow towards the poles, so larger ones are used there. */
     private static int levelFor(double meters, GeoPoint center) {
         int halvings = 0;
         while (halvings < Integer.SIZE && Math.scalb(meters, halvings) < HALF_EQUATOR_METERS) {
@@ -74,7 +74,7 @@ record GeoCell(int level, long column, long row) {
                 && high.north() >= wanted.north();
     }
 
-    /** A step over an edge of the map leads to the opposite edge. */
+    /** The neighbouring cell at these offsets. A step over an edge of the map leads to the opposite edge. */
     private GeoCell moved(int east, int north) {
         long mask = (1L << level) - 1;
         return new GeoCell(level, east == 0 ? column : (column + east) & mask, north == 0 ? row : (row + north) & mask);

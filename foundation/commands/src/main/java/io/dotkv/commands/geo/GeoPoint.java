@@ -10,8 +10,8 @@ import java.math.RoundingMode;
 import java.util.List;
 
 /**
- * A place in degrees, on a sphere of the size of the Earth. The score of a place is the number of its finest
- * {@link GeoCell}.
+ * A position in degrees, on a sphere of the size of the Earth. Its score in a sorted set is the number of the finest
+ * {@link GeoCell} that contains it.
  */
 record GeoPoint(double longitude, double latitude) {
 
@@ -47,14 +47,14 @@ record GeoPoint(double longitude, double latitude) {
         return GeoCell.of(this, GeoCell.FINEST_LEVEL).number();
     }
 
-    /** The nearest place that can be stored. */
+    /** The nearest position that can be stored. */
     GeoPoint onMap() {
         return new GeoPoint(
                 Math.clamp(longitude, -MAX_LONGITUDE, MAX_LONGITUDE),
                 Math.clamp(latitude, -MAX_LATITUDE, MAX_LATITUDE));
     }
 
-    /** The standard geohash, whose map reaches the poles. A score has too few bits for its eleventh digit. */
+    /** The standard geohash, whose map reaches the poles. Its eleventh digit is 0, since a score has only 52 bits. */
     String geohash() {
         long number = GeoCell.of(this, GeoCell.FINEST_LEVEL, 90).number();
         StringBuilder digits = new StringBuilder();
@@ -81,7 +81,7 @@ record GeoPoint(double longitude, double latitude) {
         return Reply.array(List.of(replyOf(longitude), replyOf(latitude)));
     }
 
-    /** Valkey writes 17 decimals, which are fewer than a double has near 0. */
+    /** Rounds to 17 decimals, as Valkey does. Only a coordinate near 0 has more decimals than that. */
     private static Reply replyOf(double degrees) {
         return new Reply.Real(
                 Math.abs(degrees) >= 1

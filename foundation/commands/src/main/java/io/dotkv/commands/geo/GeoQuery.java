@@ -14,17 +14,14 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * Parses the arguments of a search for places. It checks them in the same order as Valkey, so that both report the same
- * error first.
- */
+/** Parses the arguments of a geo search, in Valkey's order of checks, so that both report the same error first. */
 final class GeoQuery {
 
     /** How a command names its area. */
     enum Syntax {
-        /** A place and a radius come first. */
+        /** The first arguments are a longitude, a latitude and a radius. */
         RADIUS,
-        /** A member and a radius come first. */
+        /** The first arguments are a member and a radius. */
         MEMBER_RADIUS,
         /** Options give both the center and the shape. */
         SEARCH

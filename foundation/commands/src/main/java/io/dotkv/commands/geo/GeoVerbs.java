@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The verbs for a sorted set whose scores are {@linkplain GeoPoint places}. The internal verbs do the search of a
- * command that stores its result. They reply with the name and the encoded score of each member to store.
+ * The verbs for a sorted set whose scores are {@linkplain GeoPoint positions}. The internal verbs, whose names begin
+ * with a dot, search for a command that stores its result. They reply with each member's name and encoded score.
  */
 public final class GeoVerbs {
 

@@ -42,7 +42,7 @@ public final class FieldExpiryVerbs {
             writer("hgetex", -5, EXCHANGES, FieldExpiryVerbs::eventsOfGet, FieldExpiryVerbs::get),
             writer("hsetex", -6, CHANGES, FieldExpiryVerbs::eventsOfSet, FieldExpiryVerbs::set));
 
-    // What a reply says of one field.
+    // The codes that a reply has for each field, as in Valkey.
     private static final long ABSENT = -2;
     private static final long PERSISTENT = -1;
     private static final long UNCHANGED = 0;

@@ -26,9 +26,7 @@ record FieldList(List<Bytes> options, List<Bytes> counted) {
         throw new CommandException(WRONG_COUNT);
     }
 
-    /**
-     * The fields of a command without options. In such a command, Valkey accepts any word instead of {@code FIELDS}.
-     */
+    /** The fields of a command without options. There Valkey accepts any word instead of {@code FIELDS}. */
     static List<Bytes> withoutOptions(List<Bytes> words, String wrongCount) {
         CommandException.unless(Argument.integer(words.get(1)) == words.size() - 2, wrongCount);
         return words.subList(2, words.size());
@@ -45,7 +43,7 @@ record FieldList(List<Bytes> options, List<Bytes> counted) {
                 .toList();
     }
 
-    /** The words after the count, of which each field has {@code width}. */
+    /** The words after the count. Each field takes {@code width} words. */
     private List<Bytes> fields(int width) {
         long count = Argument.integer(counted.getFirst());
         List<Bytes> rest = counted.subList(1, counted.size());

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The options of {@code HGETEX} and {@code HSETEX}.
  *
  * @param given the names of the given options, in lower case
- * @param unit of the new expiry, if there is one
+ * @param unit the unit of {@code amount}; null if the options give no expiry time
  */
 record FieldOptions(List<String> given, @Nullable ExpiryUnit unit, Bytes amount) {
 

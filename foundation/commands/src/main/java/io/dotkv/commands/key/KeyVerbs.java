@@ -61,7 +61,6 @@ public final class KeyVerbs {
 
     private KeyVerbs() {}
 
-    /** What {@code TYPE} calls a kind, or an absent key. */
     public static String typeName(@Nullable Kind kind) {
         return kind == null ? "none" : kind.typeName();
     }

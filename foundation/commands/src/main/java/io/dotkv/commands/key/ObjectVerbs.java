@@ -31,8 +31,8 @@ public final class ObjectVerbs {
     public static final Verb MEMORY = Verb.inspector(".memory", 3, ObjectVerbs::memory);
 
     /**
-     * Replies with the seconds since the last use. The handler fails for an existing key, because only a replica tracks
-     * uses. The replica replaces that error with the number.
+     * Replies with the seconds since the key's last use. The handler fails for an existing key, because only a replica
+     * tracks uses. The replica replaces that error with the number.
      */
     public static final Verb IDLE_TIME = Verb.inspector(".idletime", 2, ObjectVerbs::untracked);
 
@@ -57,7 +57,7 @@ public final class ObjectVerbs {
 
     private static final long SAMPLED_BYTES = 1 << 20;
 
-    // The defaults of Redis.
+    // The default limits up to which Redis uses its compact encodings.
     private static final int EMBEDDED_BYTES = 44;
     private static final int PACKED_MEMBERS = 128;
     private static final int PACKED_FIELDS = 512;
@@ -92,7 +92,7 @@ public final class ObjectVerbs {
         return Reply.of(contentBytes(state, kind, samples) + OVERHEAD_BYTES * state.size(kind));
     }
 
-    /** The bytes of what clients have put into a collection, judged by its first elements. */
+    /** Estimates the bytes that clients have put into a collection, from the sizes of its first elements. */
     private static long contentBytes(KeyState state, Kind kind, int samples) {
         Iterator<Element> elements = state.walk(kind, Range.ALL, false, 0);
         long bytes = 0;

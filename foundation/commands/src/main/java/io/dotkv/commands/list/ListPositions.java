@@ -44,7 +44,7 @@ public final class ListPositions {
                 steps + (end == null ? 0 : ByteBuffer.wrap(end.rank().array()).getLong() ^ Long.MIN_VALUE));
     }
 
-    /** A short rank that puts an element of any name between two neighbours. Null if it would be too long. */
+    /** A short rank that puts an element of any name between two neighbours. Null if no short enough rank fits. */
     static @Nullable Bytes between(Element before, Element after) {
         byte[] low = before.order().array();
         byte[] high = after.order().array();

@@ -7,9 +7,7 @@ import io.dotkv.kernel.collections.Element;
 import java.util.Iterator;
 import java.util.List;
 
-/**
- * A search of {@code LPOS} or {@code LREM}, to which the caller passes the elements of a list one by one. One thread.
- */
+/** A search of {@code LPOS} or {@code LREM}. The caller passes it one element at a time. Used by one thread. */
 public final class ListSearch {
 
     private static final long ALL = 0;
@@ -17,7 +15,7 @@ public final class ListSearch {
 
     private final Bytes value;
 
-    /** Which match is the first hit, counted from 1. If it is negative, the search begins at the tail. */
+    /** The {@code RANK} option: the number of the first match that counts, from 1. Negative to search backwards. */
     private long rank = 1;
 
     private long mostHits = ONE_INDEX;
@@ -62,7 +60,7 @@ public final class ListSearch {
         return rank < 0;
     }
 
-    /** Whether the reply is one index, and no array. */
+    /** Whether the reply is a single index instead of an array, as for {@code LPOS} without {@code COUNT}. */
     public boolean isForOneIndex() {
         return mostHits == ONE_INDEX;
     }

@@ -32,7 +32,7 @@ public final class ListSearchVerbs {
                     .removing(Kind.LIST),
             reader("lpos", -3, ListSearchVerbs::positions));
 
-    /** The limit exists because a search delays all other keys of its partition. */
+    /** The most elements that one search examines, because a search delays all other keys of its shard. */
     private static final int MAX_SEARCHED = 1_000_000;
 
     private ListSearchVerbs() {}
@@ -66,8 +66,8 @@ public final class ListSearchVerbs {
     }
 
     /**
-     * The rank for a new element between two neighbours. Thousands of insertions at one position use up the ranks
-     * there. The elements on the shorter side of the list then get new ranks further out.
+     * The rank, or sort key, for a new element between two neighbours. Thousands of insertions at one position use up
+     * the ranks there. The elements on the shorter side of the list then get new ranks further out.
      */
     private static Bytes rankAt(SlotElements list, long index, @Nullable Element before, @Nullable Element after) {
         if (before == null || after == null) {

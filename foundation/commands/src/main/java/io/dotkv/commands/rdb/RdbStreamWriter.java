@@ -44,8 +44,8 @@ final class RdbStreamWriter {
 
         /**
          * The id up to which all entries count as delivered, which is all that RDB stores of a group's progress. In
-         * DotKV, an undelivered entry can arrive from another replica with an id below the group's cursor. This id then
-         * moves back before that entry, so that the restored group delivers it.
+         * DotKV, an undelivered entry can arrive from another replica with an id below the highest delivered one. This
+         * id then moves back before that entry, so that the restored group delivers the entry.
          */
         StreamId cursor;
 
@@ -66,9 +66,9 @@ final class RdbStreamWriter {
         }
 
         /**
-         * The count of read entries, from which the restored group derives its lag. The stored count is not exact if
-         * the group has met entries out of order, or if two replicas have changed it concurrently. The count is then
-         * computed here.
+         * The count of read entries, from which the restored group derives its lag; -1 if {@link #cursor} has moved
+         * back. The stored count is not exact if the group has met entries out of order, or if two replicas have
+         * changed the group concurrently. The count is then computed here.
          */
         long entriesRead(long entriesAdded) {
             if (!cursor.equals(group.cursor())) {

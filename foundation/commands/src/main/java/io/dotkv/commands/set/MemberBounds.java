@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 interface MemberBounds {
 
-    /** Null if nothing can lie between the bounds. */
+    /** The range of the sorted set that the bounds select; null if nothing can lie between the bounds. */
     @Nullable
     Range in(SlotElements sorted);
 

@@ -13,13 +13,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of {@code ZRANGE} and its older forms.
+ * The options of {@code ZRANGE} and of its older forms, such as {@code ZRANGEBYSCORE}.
  *
- * @param limit negative for none
+ * @param limit the most members to return; negative for no limit
  */
 public record MemberQuery(By by, boolean isReverse, boolean hasScores, long offset, long limit) {
 
-    /** What the two bounds are. */
     public enum By {
         INDEX,
         SCORE,

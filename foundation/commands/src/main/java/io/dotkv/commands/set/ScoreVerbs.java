@@ -30,7 +30,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The verbs of sorted sets that name their members. */
+/** The verbs of sorted sets whose arguments name the members, such as {@code ZADD} and {@code ZSCORE}. */
 public final class ScoreVerbs {
 
     public static final List<Verb> ALL = List.of(
@@ -95,7 +95,6 @@ public final class ScoreVerbs {
         return List.of(new KeyEvent(ZSET, increments(words) ? "zincr" : "zadd"));
     }
 
-    /** Whether the words of a {@code ZADD} ask for the new score. */
     private static boolean increments(List<Bytes> words) {
         EnumSet<AddOption> options = EnumSet.noneOf(AddOption.class);
         readOptions(words, options);

@@ -26,7 +26,7 @@ final class ArgumentSteps extends Steps {
      */
     private static final Set<String> OPTIONS_OF_ADD = Set.of("nx", "xx", "gt", "lt", "ch");
 
-    /** With these options, {@code HSETEX} decides for all its fields together. */
+    /** With one of these options, {@code HSETEX} sets all its fields or none, so it cannot run in steps. */
     private static final Set<String> CONDITIONS = Set.of("nx", "xx", "fnx", "fxx");
 
     /** The commands whose reply is that of the last step. All others sum up counts, or list items. */
@@ -44,7 +44,7 @@ final class ArgumentSteps extends Steps {
     private final List<Bytes> words;
     private final Layout layout;
 
-    /** The index of the first word that no step has had yet. */
+    /** The index of the first argument that no finished step has covered. */
     private int from;
 
     private ArgumentSteps(Command command, Layout layout) {
@@ -118,8 +118,8 @@ final class ArgumentSteps extends Steps {
     public List<Command> trials() {
         List<Command> all = new ArrayList<>();
         for (int at = layout.first; command.verb().writes() && at < words.size(); at = endOfStep(at)) {
-            // Trials run on an absent key, where XDEL and XACK do not parse their ids. The internal verb .xnews
-            // does parse them, so it is tried instead.
+            // A trial checks the arguments by running them on an absent key. XDEL and XACK do not parse their ids
+            // there, so the internal verb .xnews, which does parse them, is tried instead.
             all.add(namesIds() ? step(Verbs.XNEWS, List.of(), words.subList(at, endOfStep(at))) : stepAt(at));
         }
         return all;

@@ -10,12 +10,12 @@ import java.util.List;
 
 /**
  * The steps of a command whose first two arguments are indexes of a list or sorted set. The first step asks for the
- * size, which gives negative indexes their meaning. The steps that read or remove are the same command with other
- * indexes.
+ * size, which gives negative indexes their meaning. Each step that reads or removes is the original command with a
+ * smaller range of indexes.
  *
  * <p>The key is latched during the steps, but the latch can be lost in a fault. Another client may then trim the key
  * too, and the indexes computed earlier would remove elements that should stay. So the size is read again before each
- * removal, and the command fails if another client has changed it.
+ * removal, and the command fails if another client has changed the size.
  */
 final class IndexSteps extends Steps {
 

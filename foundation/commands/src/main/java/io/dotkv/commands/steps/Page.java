@@ -13,10 +13,10 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * A reply of {@link Verbs#PAGE}.
+ * A reply of {@link Verbs#PAGE}: some consecutive elements of a collection.
  *
  * @param next the cursor of the next page; empty after the last
- * @param size of the whole collection
+ * @param size the number of elements in the whole collection
  */
 public record Page(Bytes next, long size, List<Element> elements) {
 

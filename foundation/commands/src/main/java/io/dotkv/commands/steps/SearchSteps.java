@@ -10,9 +10,7 @@ import io.dotkv.kernel.collections.Kind;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The steps of {@code LPOS} and {@code LREM}. They read the list in pages, and {@code LREM} removes each page's hits.
- */
+/** The steps of {@code LPOS} and {@code LREM}, which read the list in pages. {@code LREM} removes after each page. */
 final class SearchSteps extends Steps {
 
     private final ListSearch search;

@@ -97,12 +97,11 @@ public abstract class Steps {
         return reply;
     }
 
-    /** About how much memory the items hold that the steps have collected for the reply. */
+    /** About how much memory is held by the items that the steps have collected for the reply. */
     public final long heldBytes() {
         return heldBytes;
     }
 
-    /** Ends the command, because it cannot go on. */
     public void fail(Reply.Failed error) {
         end(error);
     }
@@ -124,7 +123,7 @@ public abstract class Steps {
         heldBytes += Reply.weightBytes(item);
     }
 
-    /** Collects the items of a step's reply, takes over its shape, and returns how many elements they stand for. */
+    /** Collects the items and the shape of a step's reply, and returns the number of elements in that reply. */
     final int collectAll(Reply ofStep) {
         Reply.Items some = (Reply.Items) ofStep;
         shape = some.shape();

@@ -10,11 +10,11 @@ import java.util.List;
  * Computes the state in which a consumer group delivers its latest entries again, because the records that list them as
  * pending may be lost. This class writes nothing. Used by one thread.
  *
- * <p>The record of a group reflects all deliveries so far, including a delivery that got no answer and is on one disk
- * only. If that disk is lost, the entries of that delivery count as delivered without being pending, and so look
- * acknowledged. A replica sees from its clock that it lacks events that came before the group's record. Making an entry
- * pending takes one event. So if the first missing event lies n events before that record, at most the latest n
- * deliveries are <i>in doubt</i>.
+ * <p>The stored record of a group reflects all deliveries so far, including a delivery that got no answer and is on one
+ * disk only. If that disk is lost, the entries of that delivery count as delivered without being pending, and so look
+ * acknowledged. A replica sees from its clock that it lacks events that came before the write of the group's record.
+ * Making an entry pending takes one event. So if the first missing event lies n events before that write, at most the
+ * latest n deliveries are <i>in doubt</i>.
  */
 final class DoubtedDeliveries {
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The entries that {@code XREAD} returns. The iteration stops before an entry that has arrived ahead of an earlier
  * entry of the same <i>writer</i>, the actor that added both. The reader would otherwise go on from the later id, and
- * never get the earlier entry. One thread.
+ * never get the earlier entry. Used by one thread.
  *
  * <p>The iteration does not stop at such an entry if another writer has added an entry with a higher id. During a cut,
  * the missing entry cannot arrive, and stopping would hide all newer entries of the reader's own region. Besides, with

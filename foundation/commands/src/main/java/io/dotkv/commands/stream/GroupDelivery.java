@@ -69,12 +69,11 @@ final class GroupDelivery {
         return !entries.isEmpty() && !entries.getFirst().id().isAbove(group.cursor());
     }
 
-    /** Whether no further entry would fit. Otherwise the entries are all that the search has found. */
+    /** Whether no further entry would fit into this delivery. If false, it has all entries that the search found. */
     boolean isFull() {
         return isFull || entries.size() == most;
     }
 
-    /** Whether the search for late entries has used up its look-ups. */
     boolean hasGivenUp() {
         return hasGivenUp;
     }
@@ -89,7 +88,7 @@ final class GroupDelivery {
     /**
      * Finds late entries that have survived a concurrent deletion of the key. Each writer has a record that counts its
      * entries, and {@link #findLate} searches only up to that count. The deletion can remove that record and miss some
-     * of the entries. These are older than all entries added since, so the search begins at the lowest id.
+     * of the entries. The survivors are older than all entries added since, so the search begins at the lowest id.
      */
     private void findUncounted() {
         Entry first = stream.first();
@@ -125,8 +124,8 @@ final class GroupDelivery {
     }
 
     /**
-     * A number up to which all entries of a writer are trimmed, or not above the group's start id. There can be
-     * millions of these entries, so they are passed as one range.
+     * A number up to which the group need not deliver a writer's entries: each is trimmed, or not above the id that the
+     * group was told to start after. There can be millions of these entries, so they are passed as one range.
      */
     private long lastSkipped(Writer writer) {
         if (!stream.hasAllOf(writer)) {
@@ -150,8 +149,7 @@ final class GroupDelivery {
             Origin origin = entry.origin();
             Long before = previous.put(origin.token(), origin.number());
             if (before != null && before + 1 < origin.number() && !stream.mayArrive(origin)) {
-                // Passes the deleted entries in between. Otherwise each of them would split the range of passed
-                // numbers.
+                // Marks the deleted entries in between as passed, so that the passed numbers stay one range.
                 passed.add(origin.token(), before, origin.number());
             }
             Origin below = new Origin(origin.token(), origin.number() - 1);

@@ -6,12 +6,12 @@ import io.dotkv.kernel.collections.StreamRecord.Group;
 import io.dotkv.kernel.collections.StreamRecord.Origin;
 
 /**
- * How many entries a group has read, and how many it has left.
+ * How many entries a consumer group has read, and its <i>lag</i>: how many entries it still has to deliver.
  *
  * <p>Valkey derives both from a counter of deliveries, which is right only if entries arrive in the order of their ids.
- * So the counter is used only for a stream to which one actor adds entries, and in which no entry was
- * {@linkplain GroupDelivery late}. For such a stream, {@code XINFO} shows nil for either number in the same cases as in
- * Valkey. In any other stream, the lag is the number of entries that the group still has to deliver.
+ * So the counter is used only if one actor adds all entries, and no entry has arrived after the group had delivered a
+ * higher id. For such a stream, {@code XINFO} shows nil for either number in the same cases as in Valkey. In any other
+ * stream, the undelivered entries are counted by a {@link GroupDelivery}.
  */
 record GroupLag(Reply read, Reply lag) {
 
@@ -90,7 +90,7 @@ record GroupLag(Reply read, Reply lag) {
         return read != UNKNOWN && (stream.length() == 0 || deleted.equals(StreamId.ZERO) || cursor.isAbove(deleted));
     }
 
-    /** How many entries were ever added up to an id. That is known only at the two ends of the stream. */
+    /** How many entries were ever added up to an id. {@link #UNKNOWN} except at the two ends of the stream. */
     private static long addedUpTo(SlotStream stream, StreamId id) {
         if (id.isAbove(stream.lastId())) {
             return UNKNOWN;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer group of the stream that a running command works on. The group is read and changed through the command's
- * {@code Slot}, which has the state of the key and collects the changes. One thread.
+ * {@code Slot}, which has the state of the key and collects the changes. Used by one thread.
  */
 record SlotGroup(SlotStream stream, Group state, Bytes digest) {
 
@@ -75,7 +75,6 @@ record SlotGroup(SlotStream stream, Group state, Bytes digest) {
         return stream.groupIndex().pendingCount(digest);
     }
 
-    /** How many entries are pending, for each consumer that has any. */
     SortedMap<Bytes, Long> pendingCounts() {
         SortedMap<Bytes, Long> counts = new TreeMap<>();
         Allowance names = Allowance.ofReply();

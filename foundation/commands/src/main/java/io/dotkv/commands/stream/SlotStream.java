@@ -25,8 +25,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stream in a slot, as {@link StreamRecord}s. Walks and totals show the stream as it was when the command began. A
- * <i>writer</i> is an actor that has added entries, and has a record that counts them. Used by one thread.
+ * The stream that a running command works on, as {@link StreamRecord}s. Walks and totals show the stream as it was when
+ * the command began. A <i>writer</i> is an actor that has added entries, and has a record that counts them. An
+ * <i>origin</i> names an entry by its writer and its number among that writer's entries. Used by one thread.
  */
 final class SlotStream {
 
@@ -69,7 +70,7 @@ final class SlotStream {
         return slot.nowMillis();
     }
 
-    /** The writer that runs the command; 0 if the key has no concurrent writers. */
+    /** The {@linkplain Slot#writerOf number} of the actor that runs the command; 0 without concurrent writers. */
     long ownWriter() {
         return slot.writer();
     }
@@ -114,7 +115,6 @@ final class SlotStream {
         return Math.max(length(), Math.min(meta().addedOffset(), Long.MAX_VALUE - written) + written);
     }
 
-    /** The sum of the writers' counts. */
     long written() {
         return writers().stream().mapToLong(Writer::count).sum();
     }
@@ -124,7 +124,6 @@ final class SlotStream {
         return idOf(first());
     }
 
-    /** The lowest entry. */
     @Nullable
     Entry first() {
         if (!isFirstRead) {
@@ -170,10 +169,7 @@ final class SlotStream {
         return get(Entry.class, StreamRecords.entryName(origin));
     }
 
-    /**
-     * The entry with an id. It is first looked up directly by {@code origin}, its writer and its number among that
-     * writer's entries. If that fails, it is searched by id.
-     */
+    /** The entry with an id. It is first looked up directly by {@code origin}, and if that fails searched by id. */
     @Nullable
     Entry entry(StreamId id, Origin origin) {
         Entry named = entry(origin);
@@ -197,14 +193,14 @@ final class SlotStream {
     }
 
     /**
-     * How many events the actor that wrote a record has issued, from the first one that this replica lacks up to that
-     * record. It is 0 if this replica lacks none of them.
+     * The number of events from the first one that this replica lacks up to the event that wrote a record. Only events
+     * of the actor that wrote the record count. The result is 0 if this replica lacks none of them.
      */
     long eventsSinceGap(StreamRecord record) {
         return slot.state().eventsSinceGap(Kind.STREAM, StreamRecords.nameOf(record));
     }
 
-    /** Whether the record of a writer counts an entry. */
+    /** Whether this replica has the record of the entry's writer, with a count that includes the entry. */
     boolean isCounted(Origin origin) {
         return writers().stream()
                 .anyMatch(writer -> writer.token() == origin.token() && writer.count() >= origin.number());
@@ -294,9 +290,7 @@ final class SlotStream {
         return entries.hasNext() ? entries.next() : null;
     }
 
-    /**
-     * Writes a record. The size limit of a value applies only to entries, because only they hold data of the client.
-     */
+    /** Writes a record. The size limit of a value applies only to entries, because only they hold client data. */
     void put(StreamRecord record) {
         Element element = StreamRecords.encode(record);
         if (record instanceof Entry) {

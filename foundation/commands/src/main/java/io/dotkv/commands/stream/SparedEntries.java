@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entries that a trim with {@code MINID} keeps although they are below its bound, because a consumer group still
- * needs them. An entry is <i>late</i> if it has arrived after the group had delivered a higher id. One thread.
+ * needs them. An entry is <i>late</i> if it has arrived after the group had delivered a higher id. Used by one thread.
  *
  * <p>A consumer typically trims up to an id that its group has delivered, in order to remove the entries that the group
- * is done with. In Valkey these are all entries below that id. Here three kinds of entries below it can be unfinished:
+ * is done with. In Valkey these are all entries below that id. In DotKV three kinds of them can be unfinished:
  *
  * <ul>
  *   <li>A late entry waits for its delivery.
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *       another replica, where the consumer has seen a higher cursor.
  * </ul>
  *
- * Valkey trims entries that are pending or above a cursor. So entries of the last two kinds are kept only if there are
- * signs that several replicas change the stream concurrently.
+ * Valkey trims entries that are pending or above a cursor. To match Valkey, entries of the last two kinds are kept only
+ * if there are signs that several replicas change the stream concurrently.
  */
 final class SparedEntries {
 
@@ -60,8 +60,8 @@ final class SparedEntries {
     }
 
     /**
-     * Null if no group needs the entry. Otherwise the id up to which this entry and the following entries are kept.
-     * Checking each of them would make every trim walk the backlog of a group.
+     * Null if no group needs the entry. Otherwise the id up to which this entry and all following entries are kept
+     * unchecked, because checking each of them would make every trim walk the backlog of a group.
      */
     @Nullable
     StreamId upTo(Entry entry) {

@@ -115,8 +115,8 @@ public final class StreamGroupVerbs {
     }
 
     /**
-     * A group at the position that the arguments give. {@code $} skips the entries that this replica knows of. An entry
-     * that arrives later is delivered, whatever its id.
+     * A group at the position that the arguments give. {@code $} skips only the entries that this replica knows of. An
+     * entry that arrives later from another replica is delivered, whatever its id.
      */
     private static Group placed(SlotStream stream, List<Bytes> words, Options options, Function<Bytes, StreamId> idOf) {
         Bytes name = SlotGroup.checked(words.getFirst());

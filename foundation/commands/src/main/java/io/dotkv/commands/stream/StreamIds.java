@@ -17,10 +17,10 @@ public final class StreamIds {
             "ERR The ID specified in XADD is equal or smaller than the target stream top item";
     private static final int MAX_BYTES = 127;
 
-    /** An actor generates sequence numbers that are its {@link Slot#writerOf} number plus a multiple of this. */
+    /** The sequence part of a generated id is the {@link Slot#writerOf} number of its actor plus a multiple of this. */
     private static final long STRIDE = 1L << 40;
 
-    /** Lua and JavaScript compute exactly with the numbers below this. */
+    /** Generated sequence numbers stay below this bound, so that Lua and JavaScript compute exactly with them. */
     private static final long SEQUENCE_BOUND = 1L << 53;
 
     private StreamIds() {}
@@ -60,16 +60,11 @@ public final class StreamIds {
         return excluded.previous();
     }
 
-    /** Whether a word consists of just this character. */
     static boolean is(Bytes word, char sign) {
         return word.length() == 1 && word.array()[0] == sign;
     }
 
-    /**
-     * The id that a client has asked for.
-     *
-     * @param isSequenceOpen for the form {@code 5-*}
-     */
+    /** The id that a client has given to {@code XADD}. {@code isSequenceOpen} is true for the form {@code 5-*}. */
     record Requested(StreamId id, boolean isSequenceOpen) {
 
         static Requested of(Bytes word) {

@@ -39,8 +39,8 @@ public final class StreamInfoVerbs {
     }
 
     /**
-     * Clients expect the fields about the radix tree, although DotKV has no such tree. These fields report the number
-     * of the blocks that an approximate trim works with.
+     * Clients expect the fields about the radix tree, although DotKV has no such tree. These fields report the length
+     * of the stream in blocks of {@link StreamTrim#BLOCK} entries.
      */
     private Reply ofStream(List<Bytes> words) {
         long blocks = Math.ceilDiv(stream.length(), StreamTrim.BLOCK);

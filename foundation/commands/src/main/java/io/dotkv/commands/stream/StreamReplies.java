@@ -11,7 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the parts of one reply about a stream, and keeps them within the limits of a reply. One thread. */
+/** Makes the parts of one reply about a stream, and keeps them within the limits of a reply. Used by one thread. */
 final class StreamReplies {
 
     private long items;
@@ -75,7 +75,6 @@ final class StreamReplies {
         return new Fields();
     }
 
-    /** A map from names to values. */
     final class Fields {
         private final List<Reply> all = new ArrayList<>();
 

@@ -11,13 +11,13 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The trimming options of {@code XADD} and {@code XTRIM}, and one step of what they ask for. One thread. */
+/** Parses the trimming options of {@code XADD} and {@code XTRIM}, and runs one step of the trim. Used by one thread. */
 final class StreamTrim {
 
     /** An approximate trim removes whole blocks of this many entries, so that most commands remove nothing. */
     static final int BLOCK = 100;
 
-    /** With a small {@code MAXLEN}, a block has half of that length, but at least this many entries. */
+    /** With a small {@code MAXLEN}, a block has {@code MAXLEN / 2} entries, but at least this many. */
     private static final int SMALLEST_BLOCK = 10;
 
     /**
@@ -59,7 +59,6 @@ final class StreamTrim {
         return at + 1;
     }
 
-    /** Refuses options that do not fit together. */
     void check(boolean isOptional) {
         CommandException.unless(
                 isAsked() || limit <= 0,
@@ -96,8 +95,7 @@ final class StreamTrim {
         if (first == null) {
             return allowed;
         }
-        // A trim that stops at its LIMIT leaves the stream longer than MAXLEN anyway, so it uses full blocks, as Redis
-        // does.
+        // A trim that stops at its LIMIT stays above MAXLEN anyway, so it uses full blocks, as Redis does.
         int block = minId == null && allowed == excess ? Math.clamp(maxLength / 2, SMALLEST_BLOCK, BLOCK) : BLOCK;
         long spared = Math.min(allowed, (first.origin().number() - 1 + allowed) % block);
         return spared * StreamReplies.bytesOf(first) < BLOCK_BYTES ? allowed - spared : allowed;

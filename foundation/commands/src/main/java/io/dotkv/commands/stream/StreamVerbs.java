@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * verbs:
  *
  * <ul>
- *   <li>{@code .xread ID COUNT} replies with the entries above an id, and with that id, in which {@code $} is resolved.
- *       It returns fewer entries if the reply is full.
+ *   <li>{@code .xread ID COUNT} replies with the entries above an id, and with that id. For {@code $} the replied id is
+ *       the stream's last id. The verb returns fewer entries if the reply is full.
  *   <li>{@code .xnews ID...} replies 1 if {@code .xread} would find an entry for one of the ids, and otherwise 0.
  *   <li>{@code .xtrim REMOVED OPTION...} takes one step of a trim whose earlier steps have removed {@code REMOVED}
  *       entries. It replies with the new total, and with 1 if another step has to follow.
@@ -148,8 +148,8 @@ public final class StreamVerbs {
         trim.check(false);
         SlotStream stream = new SlotStream(slot);
         StreamTrim.Step step = trim.removeLowest(stream, trim.due(stream, null, before));
-        // A trim that has skipped entries or emptied the stream may have removed the highest entry, so the stream's
-        // last id is stored separately.
+        // A trim that has kept entries for a consumer group, or has emptied the stream, may have removed the highest
+        // entry. The stream's last id is then stored separately, so that new ids stay above it.
         if (step.removed() > 0 && (step.hasSpared() || step.removed() == stream.length())) {
             raiseFloor(stream, stream.lastId());
         }
@@ -213,8 +213,9 @@ public final class StreamVerbs {
                 added < 0 ? old.addedOffset() : added - stream.written()));
         for (Group group : stream.list(Group.class, StreamRecords.GROUPS)) {
             if (group.cursor().isAbove(id)) {
-                // New entries can now get ids below the last id that this group has delivered. The group is reset so
-                // that it does not deliver them as entries that have arrived late from another replica.
+                // New entries can now get ids below the last id that this group has delivered. The group is reset to
+                // start after that id. Otherwise it would deliver them as entries that have arrived late from another
+                // replica.
                 stream.put(Group.after(group.name(), group.cursor(), group.entriesRead()));
             }
         }

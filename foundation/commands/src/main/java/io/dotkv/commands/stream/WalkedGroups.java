@@ -17,7 +17,7 @@ import java.util.stream.StreamSupport;
 
 /**
  * Answers questions about the consumer groups of a stream that has no stored index, such as a strict key, by walking
- * its records. One thread.
+ * the stream's records. Used by one thread.
  */
 record WalkedGroups(SlotStream stream) implements GroupIndex {
 

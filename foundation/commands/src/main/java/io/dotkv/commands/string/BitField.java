@@ -28,7 +28,7 @@ record BitField(boolean isSigned, int bits, long offset) {
         }
     }
 
-    /** @param offset in bits, or after {@code #} in fields of this width */
+    /** @param offset a number of bits, or {@code #n} for n times the width of the field */
     static BitField parse(Bytes type, Bytes offset) {
         String name = Argument.shown(type);
         CommandException.unless(
@@ -63,7 +63,7 @@ record BitField(boolean isSigned, int bits, long offset) {
         }
     }
 
-    /** The number that {@code SET} means: for an unsigned field, a negative one stands for its 64 bits. */
+    /** The value that {@code SET} assigns. For an unsigned field, the 64 bits of the number are read as unsigned. */
     BigInteger assigned(long number) {
         return isSigned ? BigInteger.valueOf(number) : new BigInteger(Long.toUnsignedString(number));
     }

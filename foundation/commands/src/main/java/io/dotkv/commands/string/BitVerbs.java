@@ -138,7 +138,7 @@ public final class BitVerbs {
         IndexRange range = IndexRange.of(start, Math.max(stop, -units), units);
         long end = (range.first() + range.count()) * unitBits;
         long found = find(slot, bit == 1, range.first() * unitBits, end);
-        // Without an end, the string counts as followed by zeros.
+        // If the client gives no end index, the string counts as followed by zeros.
         return Reply.of(found < end || (bit == 0 && !hasEnd && range.count() > 0) ? found : -1);
     }
 

@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The verbs for a string that is a {@link HyperLogLog}. Commands on several keys read each source by {@code .pfget},
- * and add the union to a destination by {@code .pfmerge}.
+ * The verbs for a string that is a {@link HyperLogLog}. Commands on several keys read each source with the internal
+ * verb {@code .pfget}, and add the union to a destination with {@code .pfmerge}.
  */
 public final class HyperLogLogVerbs {
 

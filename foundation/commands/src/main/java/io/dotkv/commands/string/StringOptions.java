@@ -54,8 +54,8 @@ public record StringOptions(
     }
 
     /**
-     * Parses the options of {@code MSETEX}, and checks the expiry time. They are the options of {@code SET} that do not
-     * read the old value.
+     * Parses the options of {@code MSETEX}, and checks the expiry time. {@code MSETEX} takes the options of {@code SET}
+     * except {@code GET} and {@code IFEQ}.
      */
     public static StringOptions ofSeveralKeys(List<Bytes> words, long nowMillis) {
         StringOptions options = parse(words.iterator(), true);
@@ -80,7 +80,7 @@ public record StringOptions(
         return option;
     }
 
-    /** The time that the options name, or 0. */
+    /** The expiry in milliseconds since 1970; 0 if the options give no expiry time. */
     long expiresMillis(long nowMillis, String verb) {
         return amount == null
                 ? 0
@@ -88,8 +88,8 @@ public record StringOptions(
     }
 
     /**
-     * The behavior of a {@code SET} with these options. With an absolute expiry it depends on the old value: if the
-     * time has passed, the command deletes the key, and notifies only if the key existed.
+     * The behavior of a {@code SET} with these options. With an absolute expiry, the command depends on the old value:
+     * if the time has passed, it deletes the key, and sends a keyspace notification only if the key existed.
      */
     Behavior behaviorOfSet() {
         if (returnsOld || condition.equals("ifeq")) {

@@ -20,11 +20,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pop in two steps, between which its reply goes to the client. The first step is a planned {@link Removal}, whose
- * elements the replica reserves in its memory. Without the second step, the elements become free again.
+ * A pop in two steps, between which its reply goes to the client. The first step finds the elements to pop, as a
+ * {@link Removal}, and the replica reserves them in its memory. Without the second step, they become free again.
  *
  * <pre>
- * .claim TOKEN POP COUNT name...    plans the pop as .plan does, but skips the named elements
+ * .claim TOKEN POP COUNT name...    replies as .plan of Removal does, but skips the named elements
  * .endclaim TOKEN POP name...       removes the named elements, and ends the claim
  * </pre>
  *
@@ -71,7 +71,6 @@ public record Claim(Bytes token, Bytes pop, Removal removal) {
         return command.verb().equals(END) && END.takes(command.arguments().size());
     }
 
-    /** The token in the command of either step. */
     public static Bytes tokenOf(Command step) {
         return step.arguments().getFirst();
     }
@@ -87,7 +86,7 @@ public record Claim(Bytes token, Bytes pop, Removal removal) {
 
     /**
      * The second step, for a replica that does not have the claim. It removes no member of a sorted set, because a
-     * client may have added the member again. It does remove list elements, because their names are unique.
+     * client may have added the member again. It does remove list elements, because each has a unique id as its name.
      */
     public static Command withoutClaim(Command ending) {
         Verb pop = Verbs.find(Argument.shown(ending.arguments().get(POP_AT)));
@@ -118,8 +117,8 @@ public record Claim(Bytes token, Bytes pop, Removal removal) {
     }
 
     /**
-     * Whether a later command may run before the claimed elements are removed, provided that the size in its reply is
-     * corrected.
+     * Whether a later command may run before the claimed elements are removed. If that command replies with the size of
+     * the key, the caller must {@linkplain Removal#corrected subtract} the claimed elements.
      */
     public boolean commutesWith(Command later) {
         if (isTakenBy(later)) {

@@ -26,8 +26,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key in memory, which holds one kind at a time. Sets and hashes are walked in the order in which their elements were
- * added. One thread.
+ * The whole value of one key in memory. The key has one Redis type, its <i>kind</i>, at a time. Sets and hashes are
+ * walked in the order in which their elements were added. Used by one thread.
  */
 public final class MemoryValue implements KeyState {
 
@@ -77,7 +77,7 @@ public final class MemoryValue implements KeyState {
         return ValueFormat.hasStreamOrFieldExpiry(stored);
     }
 
-    /** Whether a stored hash with a field that expires may be somewhere within these bytes. */
+    /** Whether these bytes may contain, at any offset, the stored form of a hash that has an expiring field. */
     public static boolean mayContainExpiringFields(Bytes bytes) {
         byte[] all = bytes.array();
         byte[] mark = ValueFormat.EXPIRING_HASH_MARK.array();
@@ -133,7 +133,7 @@ public final class MemoryValue implements KeyState {
                 && byName.sequencedValues().stream().anyMatch(field -> field.expiresMillis() != 0);
     }
 
-    /** When nothing is left, because the key or the last field of its hash expires; 0 for never. */
+    /** The time at which the key is gone, because it expires or the last field of its hash does; 0 for never. */
     public long endMillis() {
         if (fieldsDueMillis == Long.MAX_VALUE) {
             return expiresMillis;
@@ -148,7 +148,7 @@ public final class MemoryValue implements KeyState {
         return expiresMillis == 0 ? last : Math.min(last, expiresMillis);
     }
 
-    /** Whether a command or an expiry has changed the key since this object was made. */
+    /** Whether a command has changed the key, or the key has expired, since this object was made. */
     public boolean isChanged() {
         return changes > 0;
     }
@@ -168,8 +168,8 @@ public final class MemoryValue implements KeyState {
     }
 
     /**
-     * Removes the expired fields. The key does not count as changed, because a user who may only read could not store
-     * the change.
+     * Removes the expired fields. The key does not count as changed, because a changed key has to be stored, and the
+     * user may only be allowed to read.
      */
     private void expireFields(long nowMillis) {
         Edit due = new Edit();

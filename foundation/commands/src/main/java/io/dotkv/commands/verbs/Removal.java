@@ -24,17 +24,16 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command such as {@code LPOP} or {@code ZREM} would do. A transaction that has latched the key can act on the
- * reply at once, and remove exactly these elements later.
+ * The <i>plan</i> of a command such as {@code LPOP} or {@code ZREM}: its reply, and the elements that it would remove.
+ * A transaction that has latched the key can act on the reply at once, and remove exactly these elements later.
  *
  * <pre>
- * .plan VERB argument...    reply, deletesKey, hasExpiry and names, or nil if too large. It changes nothing
- * .remove KIND name...      how many of the named elements it has removed
+ * .plan VERB argument...    replies with reply, deletesKey, hasExpiry and names, or nil if too large. Changes nothing
+ * .remove KIND name...      removes the named elements, and replies with how many it has removed
  * </pre>
  *
- * @param names of the elements; empty if the command would change nothing
+ * @param names the names of the elements to remove; empty if the command would change nothing
  * @param deletesKey whether the removal leaves the key empty
- * @param hasExpiry whether the key expires
  */
 public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletesKey, boolean hasExpiry) {
 
@@ -78,7 +77,7 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
         return new Executed(reply, names.isEmpty() ? Executed.Effect.NONE : effect, 0);
     }
 
-    /** Whether a later command on the key may run first, with its reply {@linkplain #corrected corrected}. */
+    /** Whether a later command may run before this removal, if its reply is then {@linkplain #corrected corrected}. */
     public boolean commutesWith(Command later) {
         Verb verb = later.verb();
         if (verb.equals(Verbs.LPUSH) || verb.equals(Verbs.RPUSH)) {

@@ -35,9 +35,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The internal verbs that read and write a key of any kind in parts. A kind is the name of a {@link Kind}. An element
- * is three words: name, rank and value. A string is one element with only a value. The <i>rank</i> is the score
- * in a sorted set, the position in a list or stream, or the expiry of a field of a hash.
+ * The internal verbs that read and write a key of any type in parts. {@code KIND} is the name of a {@link Kind}. An
+ * element is three words: name, rank and value. A string is one element with only a value. The <i>rank</i> is the score
+ * in a sorted set, the position in a list or stream, or the expiry of a field of a hash. Each verb replies with:
  *
  * <pre>
  * .describe [KIND [ALONE]]                 kind or nil, size or length, expiry. ALONE refuses a key of several kinds
@@ -45,13 +45,12 @@ import org.jspecify.annotations.Nullable;
  * .pop KIND COUNT [REV]                    the elements of a first page, which it removes
  * .load KIND REPLACE EXPIRY element...     the new size. REPLACE is 0 or 1; EXPIRY is a time, 0 for none, -1 to keep it
  * .pagetomove KIND CURSOR COUNT CONTEXT    a page, and the context of all pages so far. The first CONTEXT is empty
- * .delmoved KIND CONTEXT                   whether the key existed. It deletes what those pages have read
+ * .delmoved KIND CONTEXT                   whether the key existed. It deletes what .pagetomove has read
  * </pre>
  *
- * <p>The size of a stream counts all its records, and {@code .describe} adds the number of its entries.
- *
- * <p>The options are for ordered kinds: {@code REV}, {@code SKIP} with a number of elements, and {@code FROM}
- * and {@code TO} with the bounds of a {@link Range}.
+ * <p>The size of a stream also counts the records of its consumer groups and other bookkeeping, so {@code .describe}
+ * appends the number of entries. The options of {@code .page} are for ordered kinds: {@code REV}, {@code SKIP} with a
+ * number of elements, and {@code FROM} and {@code TO} with the bounds of a {@link Range}.
  */
 final class TransferVerbs {
 
@@ -264,7 +263,7 @@ final class TransferVerbs {
         return Reply.of(write(kind, triples, new SlotElements(slot, kind, extendsOld), slot));
     }
 
-    /** Loads any string that commands can make, also a string beyond the limit of a value. */
+    /** Loads any string that commands can build, even one that exceeds the size limit of a value. */
     private static Reply loadString(Bytes string, Slot slot) {
         if (string.length() > slot.maxValueBytes()) {
             slot.patchString(Patches.Type.WHOLE, 0, string);
@@ -274,9 +273,7 @@ final class TransferVerbs {
         return Reply.of(string.length());
     }
 
-    /**
-     * A large value is written in parts. Only the first part, which replaces the key, causes a keyspace notification.
-     */
+    /** Of the parts in which a value is loaded, only the first, which replaces the key, causes a notification. */
     private static List<KeyEvent> eventsOfLoad(List<Bytes> words, Executed executed) {
         if (executed.hasDeleted()) {
             return List.of(KeyEvent.DEL);

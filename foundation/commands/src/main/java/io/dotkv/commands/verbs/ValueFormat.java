@@ -38,7 +38,6 @@ final class ValueFormat {
 
     private static final char EXPIRING_HASH = 'H';
 
-    /** What a hash with a field that expires begins with. */
     static final Bytes EXPIRING_HASH_MARK = MARK.concat(Bytes.wrap(new byte[] {EXPIRING_HASH}));
 
     private ValueFormat() {}
@@ -104,7 +103,7 @@ final class ValueFormat {
                     }
                 }
             } catch (BufferUnderflowException | IllegalArgumentException _) {
-                // Another client has written bytes that only begin like a collection.
+                // The bytes begin with the mark but are malformed, so they are read as a plain string.
             }
         }
         Edit edit = new Edit();

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 public final class Verbs {
 
     /**
-     * Replies with {@link io.dotkv.kernel.collections.KeyState#version}. The database adds a number that differs after
-     * each change of the key, so that {@code WATCH} also notices a change that was undone.
+     * Replies with {@link io.dotkv.kernel.collections.KeyState#version}. The replica appends a number that differs
+     * after each change of the key, so that {@code WATCH} also notices a change that was undone.
      */
     public static final Verb VERSION =
             Verb.inspector(".version", 2, (_, slot) -> Reply.of(slot.state().version()));
@@ -132,7 +132,7 @@ public final class Verbs {
 
     private Verbs() {}
 
-    /** The verb with a name in lower case, if there is one. */
+    /** The verb with a name in lower case; null if there is none. */
     public static @Nullable Verb find(String name) {
         return BY_NAME.get(name);
     }

@@ -8,12 +8,10 @@ import java.util.List;
 /**
  * The amount that an update added to one counter.
  *
- * @param path of the counter inside its key
- * @param step the number of the step within the update, from 0
- * @param amount negative for a subtraction
+ * @param path the path of the counter inside its key
+ * @param step the index of this addition in {@link Update#steps}
  */
 public record Addition(Bytes path, int step, long amount) {
-    /** The additions of an update, in order. */
     public static List<Addition> of(Update update) {
         List<Addition> additions = new ArrayList<>();
         for (int step = 0; step < update.steps().size(); step++) {

@@ -12,12 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The payloads of {@linkplain Cancels cancels}.
+ * The payloads of {@linkplain Cancels cancels}. A reset cancel subtracts a removed share, and a surplus cancel
+ * subtracts additions that a retry has made twice.
  *
  * <pre>
  * reset cancel    byte 127, byte 0, byte 0, one entry, byte 1
- * surplus cancel  byte 127, byte 0, varint number of entries, the entries; then the bytes 128 and 0 if the shares are
- *                 increments of a value, and else the byte 1
+ * surplus cancel  byte 127, byte 0, varint number of entries, the entries; then the bytes 128 and 0 if the shares come
+ *                 from a command such as INCR, and else the byte 1
  * entry           the first dot, varint distance to the last dot, the amount
  * </pre>
  */
@@ -25,11 +26,9 @@ final class CancelEncoding {
     private CancelEncoding() {}
 
     /**
-     * The payload of a cancel.
-     *
      * @param entries the one entry of a reset cancel, or the entries of a surplus cancel
      * @param isOfIncrements whether the shares come from a command such as {@code INCR}. The payload then ends with the
-     *     same marker as theirs, so that the cancel also counts as part of the key's string
+     *     same two bytes as those shares, so that the cancel also counts as part of the key's string
      */
     static Bytes encode(List<Cancels.Entry> entries, boolean isOfIncrements) {
         ByteWriter writer = new ByteWriter(8 + 16 * entries.size());

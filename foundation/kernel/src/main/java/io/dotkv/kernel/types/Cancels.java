@@ -22,13 +22,13 @@ import java.util.stream.Collectors;
 
 /**
  * Subtracts additions from counters: <i>surplus</i> additions, which a retry has made twice, and additions that a reset
- * has removed. A <i>cancel</i> is a leaf beside the shares that lists dots with their amounts. A reader subtracts a
- * listed amount once, however many cancels list it, and only while the {@linkplain Spans span} of a share contains the
- * dot of that amount. So any number of replicas can cancel the same addition.
+ * has removed. A <i>cancel</i> is a leaf beside the shares whose <i>entries</i> list dots with their amounts. A reader
+ * subtracts a listed amount once, however many cancels list it, and only while the {@linkplain Spans span} of a share
+ * contains the dot of that amount. So any number of replicas can cancel the same addition.
  *
- * <p>Many entries of one share become one entry for the range of their dots, so that a cancel stays small. Each dot
- * within such a range counts as cancelled. If a further surplus addition is later found within the range, it is
- * therefore not subtracted. That is a smaller error than subtracting an addition twice.
+ * <p>If one share has too many entries, they become one entry for the range of their dots, so that a cancel stays
+ * small. Each dot within such a range counts as cancelled. If a further surplus addition is later found within the
+ * range, it is therefore not subtracted. That is a smaller error than subtracting an addition twice.
  *
  * <p>A <i>reset</i> cancel has one entry, for the whole span of the share that was removed. Of several resets, only the
  * one with the highest last dot counts, and other entries within its range are ignored. A reset cancel is written as
@@ -50,7 +50,6 @@ public final class Cancels {
     /** An amount to subtract from what an actor has added with its dots from {@code first} to {@code last}. */
     record Entry(Actor actor, long first, long last, BigDecimal amount, boolean isReset) {}
 
-    /** Whether a leaf is the share of an actor in a counter, a score or a decimal. */
     public static boolean isShare(Leaf leaf) {
         return LeafKind.of(leaf) == LeafKind.SHARE;
     }
@@ -76,9 +75,7 @@ public final class Cancels {
         return ElementLeaves.isDecimal(share.path()) || ElementLeaves.kindOf(share) == Kind.SORTED_SET;
     }
 
-    /**
-     * The dot of the share that a reset cancel has taken away; the cancel's own dot if its payload cannot be decoded.
-     */
+    /** The dot of the share that a reset cancel subtracts; the cancel's own dot if its payload cannot be decoded. */
     public static Dot shareOf(Leaf reset) {
         return CancelEncoding.decode(reset.payload()).stream()
                 .map(entry -> new Dot(entry.actor, entry.last))
@@ -154,9 +151,7 @@ public final class Cancels {
         return after;
     }
 
-    /**
-     * The entries of a new cancel; none if the present cancels already subtract as much, and do not expire too early.
-     */
+    /** The entries of a new cancel; none if the present cancels subtract as much and do not expire too early. */
     private static List<Entry> withSurplus(List<Leaf> ofCounter, List<Surplus> surplus) {
         List<Entry> listed = entriesIn(ofCounter);
         List<Entry> wanted = new ArrayList<>(listed);
@@ -234,7 +229,7 @@ public final class Cancels {
     /**
      * The leaves that readers see, in a form in which no leaf refers to a dot or to another leaf: cancels are
      * subtracted from the shares, shares have no spans, and each leaf has an expiry of its own. A restore needs this
-     * form, because it gives the leaves new dots. Backups have it too, so that earlier releases can read them.
+     * form, because it gives the leaves new dots. Backups use this form too, so that earlier releases can read them.
      */
     public static List<Leaf> applied(List<Leaf> stored) {
         List<Leaf> leaves = ShownLeaves.of(stored);
