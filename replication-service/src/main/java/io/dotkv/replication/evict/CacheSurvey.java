@@ -52,7 +52,7 @@ final class CacheSurvey {
         wasBusy = true;
     }
 
-    /** Drops the last answers. No database has a limit any more, so the sizes would become outdated. */
+    /** Drops the last answers, which would become outdated while no database has a limit. */
     void forget() {
         answers = Collections.emptySortedMap();
     }
@@ -97,10 +97,7 @@ final class CacheSurvey {
                 });
     }
 
-    /**
-     * Merges fresh answers with the earlier ones. A storage that has not answered in time still has its keys, so its
-     * earlier answer stays.
-     */
+    /** A storage that has not answered in time still has its keys, so its earlier answer stays. */
     private SortedMap<NodeId, StorageFullness> newest(Set<ReplicaClient> asked, Map<NodeId, StorageFullness> fresh) {
         SortedMap<NodeId, StorageFullness> newest = new TreeMap<>(answers);
         newest.putAll(fresh);
@@ -114,7 +111,7 @@ final class CacheSurvey {
 
     /**
      * The sizes of the caches outside the own partitions, one for each storage and database. Each partition counts
-     * once, although two storages can report it while the choice of its victims passes from one to the other.
+     * once, although two storages can report it while the job of evicting its keys passes from one to the other.
      */
     private static List<CacheSize> sizesBeside(Set<PartitionId> own, Map<NodeId, StorageFullness> known) {
         Set<PartitionId> counted = new TreeSet<>(own);

@@ -55,10 +55,7 @@ record KeyTransferRpcs(RequestIds requestIds) {
         return new Decoded<>(check.passed(run), all -> all.flatMap(KeyTransferRpcs::replaced), true, id);
     }
 
-    /**
-     * @param standIn is decoded in place of the keys of an invalid request, so that the caller's role is checked as for
-     *     a valid request
-     */
+    /** @param standIn replaces the keys of an invalid request, so that the caller's role is still checked */
     private static <Q> List<Command> commands(
             List<Q> keys, Q standIn, RequestCheck check, Function<Q, Command> decode) {
         if (keys.isEmpty() || keys.size() > RunCommands.MAX_COMMANDS) {

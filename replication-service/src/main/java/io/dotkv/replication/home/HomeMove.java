@@ -47,9 +47,9 @@ final class HomeMove {
      * Takes the home over from the replica that runs the commands now. The answer is whether the cluster has agreed to
      * the move.
      *
-     * @param isStillRight whether the move is still wanted. It is asked once a majority of the cluster register has
-     *     answered. If the network is split, that answer may come only after it has healed, when the reason for the
-     *     move is gone
+     * @param isStillRight whether the move is still wanted. This is checked once a majority of the cluster register has
+     *     answered. If the network is split, that answer may come only after the network has healed, when the reason
+     *     for the move is gone
      */
     CompletionStage<Boolean> takeFrom(ReplicaClient present, BooleanSupplier isStillRight) {
         return ifSo(
@@ -134,7 +134,6 @@ final class HomeMove {
         return ports.clock().monotonicNanos() + CALL_NANOS;
     }
 
-    /** Asks again and again, until the answer is true or the time has passed. */
     private CompletionStage<Boolean> until(long untilNanos, Supplier<CompletionStage<Boolean>> condition) {
         return condition.get().thenCompose(holds -> {
             if (holds || ports.clock().monotonicNanos() - untilNanos >= 0) {

@@ -126,9 +126,7 @@ public final class RegionLinks implements LinkReceiver {
         Objects.requireNonNull(parts).sender.send(write, targets);
     }
 
-    /**
-     * Notes that a replica may lack a write from another region than its own, so that the replica is told to pull soon.
-     */
+    /** Notes that a replica may lack a write made outside its region, so that the replica is told to pull soon. */
     public void unconfirmed(ReplicaClient replica) {
         Parts current = parts;
         if (current != null && replica.isReachable()) {
@@ -183,7 +181,6 @@ public final class RegionLinks implements LinkReceiver {
         }
     }
 
-    /** Sends no more heartbeats. */
     public void close() {
         isClosed = true;
     }

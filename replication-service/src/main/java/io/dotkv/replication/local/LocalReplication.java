@@ -98,11 +98,9 @@ public final class LocalReplication implements Replication, AutoCloseable {
     private volatile @Nullable Failure unfinishedUpgrade;
 
     /**
-     * A layer that begins to work at once.
+     * Creates the layer, which begins to work at once.
      *
-     * @param cluster tells which members the cluster has
-     * @param own the storage of the member that the cluster layer speaks for, in this process or another; empty when
-     *     this layer only coordinates
+     * @param own this node's storage, in this process or another; empty if this layer only coordinates
      * @param directory the storages of the other members
      * @param prompt asks the replication layers of other members to pull
      */
@@ -144,8 +142,8 @@ public final class LocalReplication implements Replication, AutoCloseable {
     }
 
     /**
-     * Checks periodically for changes that bring no new view: a storage tells its format when its stream opens, and a
-     * storage can fall silent.
+     * Checks periodically for changes that bring no new view: a storage tells its format version when its stream opens,
+     * and a storage can fall silent.
      */
     private void look() {
         if (requests.admission().isClosed()) {
@@ -212,7 +210,6 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return strict;
     }
 
-    /** The part of the layer that knows and moves the home. */
     public LocalHome home() {
         return home;
     }
@@ -221,7 +218,6 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return new Backups(requests, strict);
     }
 
-    /** The evictions of this node. */
     public Evictions evictions() {
         return evictor;
     }
@@ -274,9 +270,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return new ContentRead(read, requests, this::row).page(token);
     }
 
-    /**
-     * Reads a row with its expired leaves, because the expiry of a large collection is stored as a leaf that expires.
-     */
+    /** Reads a row with its expired leaves, because a large collection stores its expiry as a leaf that expires. */
     private CompletionStage<Result<JoinedRow>> row(Operation.Read read) {
         evictor.used(read.key());
         return unusedRow(read);
@@ -295,7 +289,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return commands.commit(operation);
     }
 
-    /** Reads a row, and does not count that as a use of its key. */
+    /** Reads a row, but does not count the read as a use of the key, which would delay the key's eviction. */
     private CompletionStage<Result<JoinedRow>> unusedRow(Operation.Read read) {
         return intake.serve(read, requests, current -> {
             DotSet session = read.session().isPresent()
@@ -372,7 +366,6 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return current == null ? KeyspaceSettings.DEFAULT : current.agreement().settings();
     }
 
-    /** What this layer does and has done. */
     public ReplicationStatus status() {
         return counters.status(
                 isReady(),
@@ -386,10 +379,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return admin.streams();
     }
 
-    /**
-     * Whether a cluster has formed, and a storage is reachable. The own storage counts only if it has a replica that
-     * votes.
-     */
+    /** Whether a cluster has formed and a storage is reachable. The own storage counts only with a voting replica. */
     private boolean isReady() {
         Topology current = topology;
         return current != null

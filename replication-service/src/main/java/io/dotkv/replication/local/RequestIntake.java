@@ -14,7 +14,7 @@ import java.util.function.Function;
 
 /** Admits reads, writes and scans, and begins each when enough replicas can be reached. Any thread. */
 final class RequestIntake {
-    /** Decodes the token of a request, and gives what begins the request on the topology of that moment. */
+    /** Decodes the token of a request. Returns a function that begins the request on the then current topology. */
     @FunctionalInterface
     interface Decode<T> {
         Function<Topology, CompletionStage<T>> in(Topology topology) throws RefusedException;

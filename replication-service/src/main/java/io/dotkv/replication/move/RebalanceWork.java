@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * and this class makes the calls. The live member with the smallest number does the work. The progress is in the agreed
  * state, so that any other member can continue.
  *
- * <p>On the scheduler of the layer only.
+ * <p>Used only on the scheduler of the replication layer.
  */
 public final class RebalanceWork {
     private static final Logger LOG = LoggerFactory.getLogger(RebalanceWork.class);
@@ -91,7 +91,6 @@ public final class RebalanceWork {
         this.surroundings = surroundings;
     }
 
-    /** Takes the newest view of the cluster. */
     public void viewed(ClusterView newer, Topology newerTopology) {
         view = newer;
         topology = newerTopology;
@@ -118,7 +117,7 @@ public final class RebalanceWork {
         }
     }
 
-    /** Called now and then, several times a second. */
+    /** Called several times a second. */
     public void tick() {
         ClusterView current = view;
         Topology known = topology;
@@ -155,7 +154,7 @@ public final class RebalanceWork {
 
     /**
      * A member that has been dead for so long that other members are to take its place. A member is not replaced if a
-     * partition would have no live majority without it.
+     * partition would have no live majority without that member.
      */
     private Optional<RegisteredMember> lost(ClusterState state, BitSet living) {
         long limitNanos = surroundings.settings().moves().replaceAfterNanos();
@@ -168,8 +167,8 @@ public final class RebalanceWork {
     }
 
     /**
-     * Whether a region lacks a live majority of its members, and so may only be cut off. Members are counted instead of
-     * replicas, to protect also a region that has no replicas yet.
+     * Whether a region lacks a live majority of its members, which may mean that the region is cut off and not dead.
+     * Members are counted instead of replicas, to protect also a region that has no replicas yet.
      */
     private static boolean mayBeCutOff(ClusterState state, String region, BitSet living) {
         int[] members = state.numbers().stream()
@@ -227,7 +226,7 @@ public final class RebalanceWork {
                 answers -> surroundings.scheduler().execute(() -> begin(known.agreement(), targets, answers)));
     }
 
-    /** Begins the moves for which there is enough space. */
+    /** Begins the moves whose target disks have enough space. */
     private void begin(
             Agreement agreement,
             SortedMap<PartitionId, List<Integer>> targets,

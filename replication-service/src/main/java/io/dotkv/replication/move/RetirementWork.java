@@ -30,11 +30,11 @@ import org.slf4j.LoggerFactory;
  * asks all replicas for their clocks, and proposes the step that follows from the clocks. While no step follows, it
  * asks less and less often.
  *
- * <p>Before the first and the last step it also asks the fallbacks, which may keep writes that no replica has: as
- * hints, or in partitions that they have yet to hand over. A storage deletes a partition that it has not handed over if
- * actors are retired without the events in that partition.
+ * <p>Before the first and the last step of a retirement, this class also asks the fallbacks, which may keep writes that
+ * no replica has: as hints, or in partitions that they have yet to hand over. A storage deletes a partition that it has
+ * not handed over if actors are retired without the events in that partition.
  *
- * <p>On the scheduler of the layer only.
+ * <p>Used only on the scheduler of the replication layer.
  */
 public final class RetirementWork {
     private static final Logger LOG = LoggerFactory.getLogger(RetirementWork.class);
@@ -56,7 +56,6 @@ public final class RetirementWork {
         this.surroundings = surroundings;
     }
 
-    /** Takes the newest view of the cluster. */
     public void viewed(ClusterView newer, Topology newerTopology) {
         view = newer;
         topology = newerTopology;
@@ -65,7 +64,7 @@ public final class RetirementWork {
     }
 
     /**
-     * Called now and then, several times a second.
+     * Called several times a second.
      *
      * @param isOwnReady whether the actors of earlier boots of this node can be retired
      * @param boot the recorded boot of the own storage; 0 before it has one

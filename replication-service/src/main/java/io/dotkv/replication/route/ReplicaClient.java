@@ -24,20 +24,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * The storage of one member as requests use it, with its reachability and number of unanswered calls. These calls are
- * bounded in number and bytes, but a larger call passes if it is alone. Beyond the bound, calls are refused here, so
- * that a replica that hangs costs a bounded amount of memory. The number of calls also decides which replica is
- * preferred.
+ * The storage of one member as requests use it, with its reachability and number of unanswered calls. The unanswered
+ * calls are bounded in number and bytes, but a call above the byte limit passes if it is alone. Beyond the bound, calls
+ * are refused here, so that a replica that hangs costs a bounded amount of memory. The number of calls also decides
+ * which replica is preferred.
  *
  * <p>Any thread.
  */
 public final class ReplicaClient {
     private static final long HUNG_LATELY_NANOS = 5_000_000_000L;
 
-    /**
-     * The added distance of a replica in another zone. It is preferred only when the replicas in the own zone have this
-     * many more unanswered calls.
-     */
+    /** A replica in another zone is preferred only when those in the own zone have this many more unanswered calls. */
     private static final int ZONE_DISTANCE = 1_000;
 
     /** The added distance of a replica in another region, which thus comes after all replicas of the own region. */
@@ -47,8 +44,8 @@ public final class ReplicaClient {
     private static final int SILENT_DISTANCE = REGION_DISTANCE / 2;
 
     /**
-     * The added distance of a storage to which no message is about to go. A separate message costs both nodes system
-     * calls and a wake-up, which count as this many unanswered calls.
+     * The added distance of a storage for which no outgoing message is waiting that a further call could share. A
+     * separate message costs both nodes system calls and a wake-up, which count as this many unanswered calls.
      */
     private static final int MESSAGE_DISTANCE = 32;
 
@@ -98,7 +95,6 @@ public final class ReplicaClient {
         believedUp = up;
     }
 
-    /** Sets where the member is, as seen from this node. */
     void place(String itsRegion, boolean isInOwnRegion, boolean isInOwnZone) {
         region = itsRegion;
         far = !isInOwnRegion;
@@ -110,7 +106,6 @@ public final class ReplicaClient {
         return region;
     }
 
-    /** Whether the member is in another region than this node. */
     public boolean isFar() {
         return far;
     }
@@ -137,7 +132,7 @@ public final class ReplicaClient {
         return registration > closedRegistration && isReachable();
     }
 
-    /** Whether the storage is neither reached nor believed to be up. */
+    /** Whether the storage is unreachable, and the cluster layer believes that its member is down. */
     boolean isGone() {
         return !believedUp && !isReachable();
     }
@@ -146,12 +141,11 @@ public final class ReplicaClient {
         return storage.isReachable() && (believedUp || storage.isAnswering());
     }
 
-    /** Whether the storage is in the own region, and has {@linkplain Storage#isSilent fallen silent}. */
+    /** Whether the storage is in the own region, and {@linkplain Storage#isSilent has missed its heartbeats}. */
     public boolean isSilent() {
         return !far && storage.isSilent();
     }
 
-    /** Whether the storage is reachable, and not silent. */
     public boolean responds() {
         return isReachable() && !isSilent();
     }
@@ -172,8 +166,8 @@ public final class ReplicaClient {
     }
 
     /**
-     * Notes whether the storage is believed to be up and whether it is connected. Returns whether this state has
-     * changed since the last look. One thread.
+     * Notes the member's <i>state</i>: whether it is believed to be up, and whether its storage is connected. Returns
+     * whether the state has changed since the last look. Only one thread may call this method.
      */
     public boolean look(long nowNanos) {
         int state = state();
@@ -206,18 +200,16 @@ public final class ReplicaClient {
         return heard;
     }
 
-    /**
-     * Sets the version of the layout under which the own storage has pulled all that it had missed from this storage; 0
-     * for none.
-     */
+    /** Sets the layout version under which the own storage has pulled all that it lacked from this one; 0 for none. */
     public void pulledUnder(long layout) {
         pulledUnder = layout;
     }
 
     /**
-     * Whether the member may have or take writes that reach the own storage only by a pull. That is so just after a
-     * change of the member's state. While the member is believed to be up, it is also so if one of the two storages
-     * does not reach the other, or if the own storage has not pulled from the member since they reach each other.
+     * Whether the member may have or take writes that reach the own storage only by a pull. This is the case just after
+     * a change of the member's state. While the member is believed to be up, it is also the case if one of the two
+     * storages does not reach the other, or if the own storage has not pulled from the member since they reach each
+     * other.
      *
      * @param placement the version of the partition's placement. An earlier pull does not count, because other nodes
      *     may have coordinated the partition's writes before that version
@@ -231,12 +223,11 @@ public final class ReplicaClient {
         return state() == lookedState;
     }
 
-    /** For how long the state of the storage has not changed. */
     public long unchangedForNanos(long nowNanos) {
         return nowNanos - changedNanos;
     }
 
-    /** How many shards the storage has said that it has; 0 if it has not said so yet. */
+    /** The number of shards that the storage has reported; 0 before its first report. */
     public int shards() {
         return shards;
     }
@@ -289,7 +280,6 @@ public final class ReplicaClient {
         send("execute", call, 0, taker);
     }
 
-    /** Has the storage keep a write for a replica on another node. */
     public void keepHint(Requests.KeepHint request, Consumer<Outcome<Long>> taker) {
         send("keep hint", request, bytesOf(request.delta()), outcome -> {
             if (outcome instanceof Outcome.Refused<Long>(Refusal refusal)
@@ -300,7 +290,6 @@ public final class ReplicaClient {
         });
     }
 
-    /** How many deltas were sent so far. */
     long appliesBegun() {
         return appliesBegun.get();
     }
@@ -320,9 +309,7 @@ public final class ReplicaClient {
                 && promptedNanos.compareAndSet(before, nowNanos);
     }
 
-    /**
-     * Begins a mutation. The caller must call {@link #mutated} when the listener is told that the mutation has ended.
-     */
+    /** Begins a mutation. The caller must call {@link #mutated} when the listener learns that it has ended. */
     public void mutate(Requests.Mutate request, MutationListener listener) {
         // Admission bounds requests already, so this call is only counted.
         calls.incrementAndGet();
@@ -333,10 +320,7 @@ public final class ReplicaClient {
         calls.decrementAndGet();
     }
 
-    /**
-     * Passes on the outcome of a call to a storage. Only a defect makes the future fail, and the outcome is then
-     * unknown.
-     */
+    /** Passes on the outcome of a call. Only a bug makes the future fail, and the outcome is then unknown. */
     public static <T> void onEnd(CompletionStage<Outcome<T>> stage, Consumer<Outcome<T>> taker) {
         var _ = stage.whenComplete(
                 (outcome, error) -> taker.accept(error == null ? outcome : Outcome.unknown("failed: " + error)));

@@ -17,7 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The replicas of one partition under one topology. Immutable but for what {@link ReplicaClient} counts. */
+/** The replicas of one partition under one topology. Immutable, except for the state of each {@link ReplicaClient}. */
 final class ReplicaSet {
     /** The replicas that answer reads come first, then the others. The own replica is the first of its group. */
     private final ReplicaClient[] replicas;
@@ -73,10 +73,7 @@ final class ReplicaSet {
         return replicas;
     }
 
-    /**
-     * The replicas that can run commands: those of the own region if {@code isLocal}, and otherwise those of all
-     * regions.
-     */
+    /** The replicas that can run commands: those of the own region if {@code isLocal}, else those of all regions. */
     List<ReplicaClient> ranked(boolean isLocal) {
         return isLocal && local != null ? local.ranked : ranked;
     }
@@ -114,15 +111,12 @@ final class ReplicaSet {
                 && level.required(readers) == readers;
     }
 
-    /**
-     * Whether as many replicas can be reached as a level needs. Also true if the partition has fewer replicas than
-     * that.
-     */
+    /** Whether enough replicas are reachable for a level. Also true if the partition has too few replicas for it. */
     boolean hasEnough(Consistency level, boolean isWrite) {
         if (isWrite && needsFormer(level) && !Arrays.stream(former).allMatch(ReplicaClient::isReachable)) {
             return false;
         }
-        // Every request asks this, and a scan asks it for each partition, so the usual cases allocate nothing.
+        // Every request calls this method, and a scan once per partition, so the usual cases allocate nothing.
         if (countsAll(level)) {
             return hasEnough(ranked, level);
         } else if (!placement.isMoving() && local != null && level == Consistency.LOCAL_QUORUM) {
@@ -150,7 +144,7 @@ final class ReplicaSet {
 
     /** See {@link Topology#isAnyAhead}. */
     boolean isAnyAhead(boolean isLocal) {
-        // New replicas have coordinated no writes yet.
+        // The joining replicas are skipped, because they have coordinated no writes yet.
         int count = placement.phase() == Placement.Phase.JOINING ? readers : replicas.length;
         for (int index = 0; index < count; index++) {
             ReplicaClient replica = replicas[index];

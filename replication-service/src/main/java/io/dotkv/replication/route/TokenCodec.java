@@ -89,7 +89,6 @@ public final class TokenCodec {
         macs = ThreadLocal.withInitial(() -> newMac(key));
     }
 
-    /** Says that a token is refused, and why. */
     public static final class RefusedException extends Exception {
         private final Reason reason;
 
@@ -170,7 +169,6 @@ public final class TokenCodec {
 
     private record Context(DotSet dots, Optional<HybridTime> time, Optional<DotSet> shown) {}
 
-    /** Decodes the context of a mutation of this partition. */
     public Decoded decode(Mutation<ContextToken> mutation, PartitionId partition) throws RefusedException {
         return switch (mutation) {
             case Mutation.Typed<ContextToken>(Update update) ->
@@ -246,7 +244,7 @@ public final class TokenCodec {
     }
 
     /**
-     * What the token of a watch holds.
+     * The content of a watch's token.
      *
      * @param generation orders the tokens of a consumer group, so that committing an older token does not undo a newer
      *     one. Empty unless the token was given to a member of such a group

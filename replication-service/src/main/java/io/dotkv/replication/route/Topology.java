@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * The formed cluster as requests use it: the layout, the lowest format version among the members, and the clients of
  * all storages. A new topology is made when any of these changes. A request keeps the topology with which it began.
  *
- * <p>Immutable but for what {@link ReplicaClient} counts; any thread.
+ * <p>Any thread. Immutable, except for {@link #isOutdated} and the state of each {@link ReplicaClient}.
  */
 public final class Topology {
     private final Agreement agreement;
@@ -57,12 +57,7 @@ public final class Topology {
      */
     public record Fallback(ReplicaClient keeper, long registration) {}
 
-    /**
-     * @param replicas the storages of all members, by node
-     * @param tokens the codec of this cluster
-     * @param format the lowest format of the members
-     * @param region the region of this node; empty without regions
-     */
+    /** @param region the region of this node; empty without regions */
     Topology(Agreement agreement, Map<NodeId, ReplicaClient> replicas, TokenCodec tokens, int format, String region) {
         this.format = format;
         this.region = region;
@@ -99,9 +94,7 @@ public final class Topology {
         return region;
     }
 
-    /**
-     * Whether a request at this level concerns the own region alone, and is not ordered with other regions' requests.
-     */
+    /** Whether a request at this level concerns only the own region, and is not ordered with those of others. */
     public boolean isLocal(Consistency level) {
         return hasRegions && level.isLocalWithRegions();
     }
@@ -115,9 +108,7 @@ public final class Topology {
                 : asked.required(replicas) >= Consistency.QUORUM.required(replicas);
     }
 
-    /**
-     * The level at which a read is done. A monotonic read has to ask a quorum, or a local quorum if the read is local.
-     */
+    /** The effective level of a read. A monotonic read has to ask a quorum, or a local quorum if the read is local. */
     public Consistency levelOf(Operation.Read read, PartitionId partition) {
         Consistency level = read.level().in(hasRegions);
         if (level == Consistency.EACH_QUORUM || (read.monotonic() && isLocal(level))) {
@@ -164,20 +155,16 @@ public final class Topology {
         return setOf(partition).ranked(isLocal(level));
     }
 
-    /** Whether a partition has one replica. */
     public boolean isAlone(PartitionId partition) {
         return setOf(partition).all().length == 1;
     }
 
-    /**
-     * Whether all members support a feature, including the members that are down. The answer of one topology never
-     * changes.
-     */
+    /** Whether all members support a feature, even those that are down. One topology always gives the same answer. */
     public boolean supports(Feature feature) {
         return feature.isIn(format);
     }
 
-    /** The lowest format among the members. */
+    /** The lowest format version among the members. */
     public int format() {
         return format;
     }
@@ -224,8 +211,8 @@ public final class Topology {
     /**
      * The replicas of a partition in order of preference. The own replica is first. The reachable replicas follow,
      * first those in the own zone and region. Among equally near replicas, one is preferred if it has fewer unanswered
-     * calls, or if a message is about to go to it. While the partition moves, the replicas that answer no reads come
-     * last.
+     * calls, or if the call can share a message that is about to go to that replica. While the partition moves, the
+     * replicas that answer no reads come last.
      */
     public ReplicaClient[] preferred(PartitionId partition) {
         return setOf(partition).preferred();
@@ -234,7 +221,8 @@ public final class Topology {
     /**
      * The {@linkplain #preferred replicas} of a partition. If the level needs all replicas, the former replicas that
      * may not have handed the partition over follow. A former replica that has missed the move still answers reads at
-     * {@code ONE}. So it must take a write at such a level, or say that it holds the partition no more.
+     * {@code ONE}. So the former replica must take a write that needs all replicas, or say that it no longer holds the
+     * partition.
      */
     public ReplicaClient[] targetsOfWrite(PartitionId partition, Consistency level) {
         return setOf(partition).targetsOfWrite(level.in(hasRegions));
@@ -261,22 +249,18 @@ public final class Topology {
         };
     }
 
-    /**
-     * Whether as many replicas can be reached as a read or write of one partition needs. Also true if the partition has
-     * fewer replicas than that.
-     */
+    /** Whether enough replicas are reachable for a level. Also true if the partition has too few replicas for it. */
     public boolean hasEnough(PartitionId partition, Consistency level, boolean isWrite) {
         return setOf(partition).hasEnough(level.in(hasRegions), isWrite);
     }
 
-    /** Whether a majority of the replicas of a partition can be reached. */
     public boolean hasMajority(PartitionId partition) {
         return hasEnough(partition, Consistency.QUORUM, false);
     }
 
     /**
-     * Whether a request that finds too few replicas had better wait a moment for more. A request that needs other
-     * regions does not wait while a whole region is gone, since a cut seldom ends within that moment.
+     * Whether a request that finds too few replicas should wait a moment for more. A request that needs other regions
+     * does not wait while a whole region is gone, since a cut seldom ends within that moment.
      */
     public boolean awaitsReplicas(Consistency level) {
         return !hasRegions
@@ -328,7 +312,7 @@ public final class Topology {
             return Map.of();
         }
         Map<Integer, Fallback> chosen = new TreeMap<>();
-        // The search begins at another fallback for each partition.
+        // The first fallback to try depends on the partition, which spreads the hints over the fallbacks.
         int next = 0;
         for (int index = 0; index < replicas.length; index++) {
             boolean isAway = !replicas[index].isReachable()
@@ -351,9 +335,7 @@ public final class Topology {
         return fallbacks.stream().map(Fallback::keeper).toList();
     }
 
-    /**
-     * Members that could keep writes for the unreachable replicas of a partition, but are not registered as fallbacks.
-     */
+    /** Members that could keep hints for a partition's unreachable replicas, but are not registered as fallbacks. */
     public List<RegisteredMember> missingFallbacks(PartitionId partition) {
         ReplicaClient[] set = setOf(partition).all();
         long missing = Arrays.stream(set)
@@ -388,7 +370,7 @@ public final class Topology {
         return setOf(partition).candidates(preferred, level.in(hasRegions));
     }
 
-    /** Takes note when a replica refuses a request because it knows a newer layout. */
+    /** Marks this topology as outdated if a replica has refused a request because it knows a newer layout. */
     public void saw(Outcome<?> outcome) {
         if (outcome instanceof Outcome.Refused<?>(Refusal refusal)
                 && refusal.placement() > placement()

@@ -66,7 +66,7 @@ public final class TopologyTracker {
         return Optional.ofNullable(latest);
     }
 
-    /** Whether the topology of the newest view is outdated, because a storage has shown another format. */
+    /** Whether the latest topology is outdated, because the lowest format version among the members has changed. */
     public boolean hasOtherFormat(ClusterView view) {
         return latest != null && latest.format() != lowestFormat(view);
     }

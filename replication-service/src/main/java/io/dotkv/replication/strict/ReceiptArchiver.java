@@ -27,13 +27,10 @@ import java.util.concurrent.TimeUnit;
 final class ReceiptArchiver {
     private static final int PAGE_VERSIONS = 128;
 
-    /**
-     * At each version that is a multiple of this number, the page also takes the receipts that earlier pages have
-     * missed.
-     */
+    /** At each multiple of this version, the page also takes the receipts that earlier pages have missed. */
     private static final int CATCH_UP_VERSIONS = 8 * PAGE_VERSIONS;
 
-    /** Fewer receipts are not worth two writes. */
+    /** Archiving costs two strict writes, which fewer receipts than this are not worth. */
     private static final int LEAST_RECEIPTS = 32;
 
     private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -116,7 +116,7 @@ public final class StrictKeys {
         return random.fork();
     }
 
-    /** A name that nobody else has: 16 hexadecimal digits. */
+    /** A random name of 16 hexadecimal digits, which is unique for all practical purposes. */
     public String newName() {
         return HexFormat.of().toHexDigits(newNumber());
     }

@@ -29,10 +29,7 @@ final class AttemptRecorder {
     private final SimulatedNode node;
     private final Attempts attempts;
     private final BooleanSupplier disk;
-    /**
-     * For each answer to a pull, the writes whose ids have arrived, but whose events arrive only at the end of the
-     * answer.
-     */
+    /** By answer to a pull: the writes whose ids have arrived, but whose events arrive only with the answer's end. */
     private final Map<Long, List<IdentifiedWrite>> held = new TreeMap<>();
 
     AttemptRecorder(SimulatedNode node, Attempts attempts) {

@@ -190,7 +190,6 @@ final class SimulatedStorage implements Storage {
         return call.answeredBy(send(what, call.deadlineNanos(), request));
     }
 
-    /** Sends a call that has no deadline of its own. */
     private <T> CompletionStage<Outcome<T>> send(String what, StorageCall<T> call) {
         return send(what, client.clock().monotonicNanos() + CALL_NANOS, _ -> call);
     }
@@ -228,7 +227,7 @@ final class SimulatedStorage implements Storage {
         });
     }
 
-    /** Tells the client the write of a mutation once it has its dots, and then the outcome. */
+    /** Sends the client two messages for a mutation: the write once it has its dots, and then the outcome. */
     private record Answering(ReconnectingLine.Call<Confirmation> call, String what, MutationListener listener)
             implements MutationListener {
         @Override

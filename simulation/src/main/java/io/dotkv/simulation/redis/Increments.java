@@ -16,9 +16,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Increments of a string, and of fields and scores that come into use one after the other. In the end each number must
- * contain all acknowledged increments, and beyond them at most the increments with an unknown outcome. Each further
- * increment needs an {@link Excuse}, which explains why an attempt has counted twice.
+ * Increments a string, hash fields and scores. New fields and scores come into use as the run goes on. In the end each
+ * number must contain all acknowledged increments, and beyond them at most the increments with an unknown outcome. Each
+ * further increment needs an {@link Excuse}, which explains why an attempt has counted twice.
  */
 final class Increments implements CommandHistory {
 

@@ -53,7 +53,6 @@ public record PipelineAnswer(Ending ending, List<String> words) {
         return ending == Ending.DONE;
     }
 
-    /** The words without the nils. */
     List<String> values() {
         return words.stream().filter(word -> !word.equals(NIL)).toList();
     }

@@ -142,7 +142,6 @@ final class RedisSessions {
         return port;
     }
 
-    /** Collects the replies to a pipeline. */
     private static final class Replies implements ReplyChannel {
 
         final CompletableFuture<List<Reply>> all = new CompletableFuture<>();

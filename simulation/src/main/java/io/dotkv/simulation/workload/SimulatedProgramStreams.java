@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The streams from one node to the other nodes of its region, over the simulated network.
  *
- * @param hosts gives the {@link ProgramHost} of a node's current process, which runs the programs forwarded to that
- *     node
+ * @param hosts gives the {@link ProgramHost} that runs forwarded programs in a node's current process
  */
 record SimulatedProgramStreams(
         NodeNetwork network, SimulatedNode self, List<SimulatedNode> nodes, Function<SimulatedNode, ProgramHost> hosts)

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * What a command has done at the replica that ran it.
  *
  * @param delta the change, to be sent to the other replicas once it is durable at this one; null if there is none
- * @param requestId to be sent with the change
+ * @param requestId is sent with the change
  * @param fence see {@link Confirmation#fence}
  * @param undoBytes about how much memory the replica holds to undo the change
  */
@@ -30,7 +30,6 @@ public record Execution(
         return new Execution(reply, effect, delta, requestId, Confirmation.UNKNOWN_FENCE);
     }
 
-    /** This execution with another reply. */
     @SuppressWarnings("ReferenceEquality")
     public Execution replying(Reply other) {
         return other == reply ? this : new Execution(other, effect, delta, requestId, fence, undoBytes);

@@ -16,7 +16,8 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
      *
      * @param writes how many writes the coordinator has seen. If the storage has a different number, it undoes the
      *     program
-     * @param holdsBack whether the storage passes on no part of the program until it is {@link Replicated}
+     * @param holdsBack whether the storage keeps the program's writes out of pulls and feeds until it gets
+     *     {@link Replicated}
      */
     record Commit(long placement, long holder, ProgramId program, int writes, boolean holdsBack, long deadlineNanos)
             implements HomeCall<Verdict> {}
@@ -30,10 +31,7 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
         record Undone() implements Verdict {}
     }
 
-    /**
-     * Tells the storage that has committed a program that another replica has all writes of the program. The answer is
-     * always true.
-     */
+    /** Tells the home that another replica has all writes of a committed program. The answer is always true. */
     record Replicated(long placement, ProgramId program, long deadlineNanos) implements HomeCall<Boolean> {}
 
     /** Asks for the writes of some committed programs that wait for a second replica. */
@@ -46,10 +44,8 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
     record Drain(long placement, long deadlineNanos) implements HomeCall<Boolean> {}
 
     /**
-     * Tells the home how many commands a member has lately received from its clients. The answer is the highest count
-     * among the other members.
-     *
-     * @param member the number of the member
+     * Tells the home how many commands the member with this number has lately received from its clients. The answer is
+     * the highest count among the other members.
      */
     record ReportLoad(long placement, long member, long commands, long deadlineNanos) implements HomeCall<Long> {}
 }

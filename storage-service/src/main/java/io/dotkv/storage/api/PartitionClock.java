@@ -11,21 +11,19 @@ import java.util.Optional;
 /**
  * The clock of one replica, which a peer compares with its own.
  *
- * @param partition the partition
  * @param clock every event that the replica has applied durably. A replica that does not vote omits the events beyond
  *     its base that {@code resume} covers
  * @param replica names the replica until its process ends: the random id of one disk copy of one partition, a slash,
  *     and the random id of the start of the process
  * @param voting whether the replica takes part in quorums
- * @param promises the attempts to retire actors for which the replica has durably promised to accept no further dots of
- *     those actors
+ * @param promises the durable promises that the replica has made, so that actors can be retired
  * @param unnamed the events whose write ids the replica does not know. Peers send these events once more
  * @param placement the version of the layout that the replica knows durably. It refuses requests that were made under
  *     an older version
  * @param resume where an interrupted full answer can continue
  * @param fence for a replica that does not vote, the version of the agreed state in which it got its boot. Before a
- *     donor answers, it stops accepting ballots from before that version, because this replica may have lost proposals
- *     that it had accepted under them
+ *     donor answers, the donor stops accepting ballots from before that version, because this replica may have lost
+ *     proposals that it had accepted under them
  * @param votesLocally whether the replica takes part in the quorums of its own region. A replica that has lost data
  *     returns to these local quorums first, and to all quorums later
  */

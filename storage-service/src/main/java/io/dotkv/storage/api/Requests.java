@@ -41,9 +41,9 @@ public final class Requests {
     /**
      * Reads the row of a key with its filled context. The row has no leaves if the key is absent.
      *
-     * @param held a row of the key that the caller already has. The answer is the same with it, but the payloads that
-     *     it contains need not be sent
-     * @param isLocal whether a replica may answer that
+     * @param held a row of the key that the caller already has. It does not change the answer, but the storage need not
+     *     send the payloads that this row contains
+     * @param isLocal whether a replica may answer even if it
      *     {@linkplain PartitionClock#votesLocally votes only in its own region}
      */
     public record Read(long placement, Key key, long deadlineNanos, Row held, boolean isLocal)
@@ -53,7 +53,6 @@ public final class Requests {
             this(placement, key, deadlineNanos, held, false);
         }
 
-        /** A read by a caller that has no row of the key. */
         public Read(long placement, Key key, long deadlineNanos) {
             this(placement, key, deadlineNanos, Row.EMPTY);
         }
@@ -126,15 +125,14 @@ public final class Requests {
             implements StorageCall.Timed<Confirmation> {}
 
     /**
-     * Reads a page of rows in byte order of the key. The scan skips reserved keys, unless the prefix is reserved.
+     * Reads a page of at most {@code limit} rows whose keys begin with {@code prefix}, in byte order of the key. The
+     * scan skips reserved keys, unless the prefix is reserved.
      *
      * @param placement 0 to inspect this storage alone; the answer then counts for no quorum
      * @param after the page has only keys after this one; empty to begin with the first key
-     * @param prefix the page has only keys that begin with this prefix
-     * @param limit the most rows in the page
      * @param partitions the partitions to read; empty for all that the storage holds
      * @param range the bounds, and the direction in which keys follow {@code after}
-     * @param isLocal whether a replica may answer that votes only in its own region
+     * @param isLocal whether a replica may answer even if it votes only in its own region
      */
     public record Scan(
             long placement,
@@ -170,8 +168,8 @@ public final class Requests {
      *
      * @param node the number of the asking node
      * @param clocks the clocks of the asking node, one for each partition to compare
-     * @param wallMillis the wall time of the asking node, or 0. Peers need it because they remove a value only when it
-     *     has expired for a majority
+     * @param wallMillis the wall time of the asking node, or 0. Peers need this time because they remove a value only
+     *     when the value has expired for a majority
      * @param far present if the asking node is in another region
      */
     public record Pull(long placement, int node, List<PartitionClock> clocks, long wallMillis, Optional<FarPull> far) {
@@ -183,7 +181,6 @@ public final class Requests {
             this(placement, node, clocks, wallMillis, Optional.empty());
         }
 
-        /** A pull that does not tell the time. */
         public Pull(long placement, int node, List<PartitionClock> clocks) {
             this(placement, node, clocks, 0);
         }
@@ -206,8 +203,8 @@ public final class Requests {
     }
 
     /**
-     * The further terms of a pull from another region. The messages of such a pull are compressed, and its full answers
-     * leave out the payloads that the asking node has.
+     * The extra parameters of a pull from another region. The messages of such a pull are compressed, and its full
+     * answers leave out the payloads that the asking node has.
      *
      * @param brief the partitions for which the asking node wants only the latest events. If it lacks more, the peer
      *     answers {@linkplain PullMessage.Unavailable#deferred deferred}, and the node gets the partition from its own
@@ -304,8 +301,9 @@ public final class Requests {
 
     /**
      * Runs commands and requests on latches in order, each atomically. The storage may stop early: the answer has the
-     * executions of one or more requests from the start of the list, and the remaining requests have not begun. The
-     * answer comes when all that the executed requests have seen and done is durable.
+     * executions of one or more requests from the start of the list, and the remaining requests have not begun. Unless
+     * the mode {@linkplain Mode#isDeferred defers} durability, the answer comes when all that the executed requests
+     * have seen and done is durable.
      *
      * @param id the id of the first request; the following requests have the next ids
      * @param holder the program that acquires the latches of the keys; 0 for none
@@ -324,7 +322,6 @@ public final class Requests {
             @Nullable Consumer<Execution> onStaged)
             implements StorageCall.Timed<List<Execution>> {
 
-        /** A call without {@code onStaged}, so that only the answer tells the changes. */
         public Execute(
                 long placement,
                 List<? extends KeyRequest> requests,
@@ -347,8 +344,8 @@ public final class Requests {
         public static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
         /**
-         * No further command of a call begins once the arguments and the changed element rows add up to this number, so
-         * that other calls get a turn.
+         * No further command of a call begins once its earlier commands have this many arguments and changed element
+         * rows in total, so that other calls get a turn.
          */
         public static final int STEPS = 2_000;
 
@@ -370,19 +367,13 @@ public final class Requests {
             AT_ONCE,
             /** At some time after the answer. A {@link ConfirmRequest} waits for that. */
             DEFERRED,
-            /**
-             * With a {@link HomeCall.Commit}. Without a commit, the changes are undone. They are stored without write
-             * ids.
-             */
+            /** With a {@link HomeCall.Commit}; otherwise the changes are undone. They are stored without write ids. */
             UNDOABLE
         }
 
         /** What the coordinator knows or allows for one call. */
         public enum Option {
-            /**
-             * The replica runs the commands even if it may lack elements of their keys, because no other replica could
-             * run them.
-             */
+            /** The replica runs the commands even if it may lack elements of their keys, as no other replica can. */
             ACCEPTS_LAG,
             /** The commands need only see the writes of the replica's own region. */
             LOCAL,
@@ -392,9 +383,8 @@ public final class Requests {
             MAY_LACK_EXPIRY
         }
 
-        /** The terms on which a replica runs commands. */
+        /** How a replica is to run the commands of a call. */
         public record Mode(Retries retries, Durability durability, Set<Option> options) {
-            /** Terms without options. */
             public Mode(Retries retries, Durability durability) {
                 this(retries, durability, Set.of());
             }
@@ -466,7 +456,6 @@ public final class Requests {
     /** Asks for the keys whose rows are known to be damaged and wait to be replaced, a thousand at most. */
     public record Damaged() implements StorageCall<List<Key>> {}
 
-    /** Asks how full the storage and its caches are. */
     public record Fullness() implements StorageCall<StorageFullness> {}
 
     /**
@@ -475,8 +464,8 @@ public final class Requests {
      * @param partitions the partitions in which this storage chooses keys
      * @param fullness the highest {@link Fullness} among the storages that hold these partitions
      * @param sharing the number of partitions, including those in {@code partitions}, whose keys count together against
-     *     a limit. With 16 of 64 partitions, they may hold a quarter of the database's limit between them. 0 stands for
-     *     only those in {@code partitions}
+     *     a limit. If these are 16 of 64 partitions, they may hold a quarter of the database's limit between them. 0
+     *     means that only {@code partitions} count
      * @param others how much the rest of the {@code sharing} partitions hold: one size for each storage and database
      */
     public record ChooseVictims(
@@ -490,6 +479,5 @@ public final class Requests {
     /** Asks how much space the storage uses and has. */
     public record Usage() implements StorageCall<StorageUse> {}
 
-    /** Asks for a description of the storage and its replicas. */
     public record Describe() implements StorageCall<StorageDescription> {}
 }

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * A call to a {@link Storage} that has one answer. {@link Requests} and {@link HomeCall} have all such calls.
  *
- * @param <R> what it answers when it is done
+ * @param <R> the type of the answer
  */
 public sealed interface StorageCall<R>
         permits StorageCall.Timed,

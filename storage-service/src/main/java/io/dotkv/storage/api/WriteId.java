@@ -19,8 +19,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies a write for retries: a 128-bit hash of its request id and key. The same id for another key is another
- * write.
+ * Identifies a write for retries: a 128-bit hash of its request id and key. The same request id with another key
+ * identifies another write.
  */
 public record WriteId(long firstHalf, long secondHalf) {
     /**
@@ -54,7 +54,7 @@ public record WriteId(long firstHalf, long secondHalf) {
     }
 
     /**
-     * The request id for an element row or a control row that a write changes. Two attempts get the same id only if
+     * Extends a request id by the paths of the leaves that a delta writes, so that two attempts get the same id only if
      * they write the same paths. Empty for an empty request id.
      */
     public static String ofShape(String requestId, Delta delta) {

@@ -92,10 +92,7 @@ final class PackedApply implements Task {
         return places.getFirst().replica();
     }
 
-    /**
-     * Whether all writes can be staged now. If not, this method has refused the task, or has made it wait for a
-     * program.
-     */
+    /** Whether all writes can be staged now. If not, this method has refused the task or made it wait for a holder. */
     private boolean mayStage() throws DamagedRowException {
         for (int index = 0; index < places.size(); index++) {
             Delta delta = request.writes().all().get(index).delta();

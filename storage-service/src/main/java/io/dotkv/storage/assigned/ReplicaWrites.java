@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * of its replica, and checked again when it runs. Any thread; never blocks.
  */
 public final class ReplicaWrites {
-    /** About what a message of a pull holds besides its deltas. */
+    /** About how much memory a message of a pull holds besides its deltas. */
     private static final long MESSAGE_BYTES = 1000;
 
     /**
@@ -46,13 +46,10 @@ public final class ReplicaWrites {
      */
     private static final long MESSAGE_NANOS = TimeUnit.SECONDS.toNanos(8);
 
-    /**
-     * If a message runs out of time after fewer steps than this, the refusal blames a busy shard and not the number of
-     * rows.
-     */
+    /** If a message times out after fewer steps than this, the refusal blames a busy shard, not the number of rows. */
     private static final int MANY_PARTS = 16;
 
-    /** A change from another region waits so long for a transaction. Its sender gives up a second later. */
+    /** How long a change from another region may wait for a transaction. Its sender gives up a second later. */
     private static final long HOLD_BACK_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Quarantine quarantine;
@@ -133,7 +130,6 @@ public final class ReplicaWrites {
                         : CompletableFuture.completedFuture(outcome));
     }
 
-    /** What a change of another replica has to wait for. */
     private @Nullable Blocker blocker(StorageState.Lookup lookup, Key row) {
         return lookup instanceof StorageState.Found found
                 ? programs.holders().blocker(found.replica().holds(), row, Holders.Access.DELTA)
@@ -191,14 +187,14 @@ public final class ReplicaWrites {
         };
     }
 
-    /** Takes a message in as many tasks as it needs, one after the other, so that writes get their turns between. */
+    /** Applies a message of a pull in as many consecutive tasks as it needs, so that writes can run between them. */
     public CompletionStage<Outcome<Integer>> absorb(StorageState state, PullMessage message) {
         Absorption absorption = new Absorption(state);
         absorption.take(message);
         return absorption.answer;
     }
 
-    /** One message on its way into a replica. Each step begins when the one before it has ended. */
+    /** Applies one message of a pull to a replica. Each step begins when the step before it has ended. */
     private final class Absorption {
         private final StorageState state;
         private final long beganNanos = clock.monotonicNanos();
@@ -275,7 +271,7 @@ public final class ReplicaWrites {
         }
     }
 
-    /** Whether a message names events of this very process that it never issued, and so cannot be trusted. */
+    /** Whether a message names dots of this node's own actor that were never issued, and so cannot be trusted. */
     private static boolean namesOwnFuture(PullMessage message, StorageState.Found found) {
         return switch (message) {
             case PullMessage.Rows rows ->
@@ -315,7 +311,7 @@ public final class ReplicaWrites {
         return Outcome.done(found.replica().replicatedWrites().mend(row.key(), request.row(), request.acceptsLoss()));
     }
 
-    /** Why a delta is not taken when its turn has come, or null when it is. */
+    /** Checks a delta on its shard, just before it is staged. Returns null if the delta may be applied. */
     static @Nullable Refusal refusal(StorageState.Found found, Delta delta, long placement, long deadlineNanos) {
         if (placement < found.replica().placement()) {
             return found.state().stale(placement, found.replica().placement());
@@ -349,7 +345,7 @@ public final class ReplicaWrites {
                 : null;
     }
 
-    /** What is staged when the turn of a request has come. */
+    /** The work that a request does on its shard. */
     private interface Change<T> {
         Outcome<T> stage(StorageState.Found found) throws DamagedRowException;
     }
@@ -359,7 +355,7 @@ public final class ReplicaWrites {
         return submit(lookup, queue, sizeBytes, false, change);
     }
 
-    /** @param isCopied whether a replica without a vote would pull the change again if it is lost */
+    /** @param isCopied whether a replica that does not vote would pull the change again, and so needs no sync */
     private <T> CompletionStage<Outcome<T>> submit(
             StorageState.Lookup lookup,
             BiConsumer<Shard, ShardCall<T>> queue,

@@ -63,10 +63,7 @@ public final class ShardCall<T> implements Task {
         return new ShardCall<>(state, null, 0, body, key -> {});
     }
 
-    /**
-     * Lets the change do without a sync if it is repeatable, which means that other replicas still have the change if
-     * this replica loses it.
-     */
+    /** Skips the sync if the change is repeatable: other replicas still have the change if this replica loses it. */
     public ShardCall<T> withoutSync(boolean isRepeatable) {
         needsSync = !isRepeatable;
         return this;
@@ -93,10 +90,7 @@ public final class ShardCall<T> implements Task {
         return mayOvertake;
     }
 
-    /**
-     * Makes this call wait while a holder of its key is in the way. After each wait, the call is queued again at its
-     * shard.
-     */
+    /** Makes this call wait while a holder blocks its key. After each wait, the call is queued again at its shard. */
     ShardCall<T> after(Supplier<@Nullable Blocker> blocker, Shard shard, long deadlineNanos) {
         wait = new Wait(blocker, shard, deadlineNanos);
         return this;

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of one database in the partitions whose commands this storage runs. A round walks over these keys to measure
- * and rank them. If they exceed their part of the limit, the round walks over them again to pick the keys with the
- * lowest ranks for eviction. One thread at a time makes the steps of a round.
+ * and rank them. If the keys exceed their part of the database's memory limit, the round walks over them again to pick
+ * the keys with the lowest ranks for eviction. One thread at a time makes the steps of a round.
  */
 final class CacheShare {
     private static final int PAGE_KEYS = 1_024;
@@ -130,10 +130,7 @@ final class CacheShare {
         return Objects.requireNonNull(round).step(clock, gaps);
     }
 
-    /**
-     * Whether a key may be evicted. A key with a type that Redis lacks may not, because it was not written as an entry
-     * of a cache.
-     */
+    /** A key with a type that Redis lacks may not be evicted, because it was not written as a cache entry. */
     private boolean isEvictable(CachedKey found) {
         for (Leaf leaf : found.leaves()) {
             if ((ElementLeaves.kindOf(leaf) == null && LargeCollections.headOf(leaf) == null)
@@ -159,10 +156,7 @@ final class CacheShare {
             partitions.forEach(partition -> seen.put(partition, new CacheSize(limit, 1, 0, 0)));
         }
 
-        /**
-         * Among keys with equal ranks, the first ones in the walk are picked. So each round begins at another
-         * partition.
-         */
+        /** Of keys with equal ranks, the walk picks the first ones. So each round begins at another partition. */
         private CacheWalk newWalk() {
             List<PartitionId> order = new ArrayList<>(partitions);
             Collections.rotate(order, UseTable.scramble(seed));

@@ -57,10 +57,7 @@ public final class Caches {
     /** Whether a client has asked for an idle time. From then on, uses are noted in all databases. */
     private volatile boolean notesAll;
 
-    /**
-     * Whether {@code RESTORE} has ever set the idle time or frequency of a key. A later write has to end that idle
-     * time.
-     */
+    /** Whether {@code RESTORE} has ever set a key's idle time or frequency. Writes must then reset idle times. */
     private volatile boolean hasSetUses;
 
     private int turn;
@@ -154,7 +151,7 @@ public final class Caches {
     /**
      * The reply to a command that has found no room.
      *
-     * @param hasRoom whether the engine had room, so that it was the limit which stopped the command
+     * @param hasRoom whether the engine had room, which means that the database's limit has stopped the command
      * @throws NotServedException if the command is to wait for an eviction, or if the engine is full and no eviction
      *     can help
      */
@@ -173,7 +170,8 @@ public final class Caches {
 
     /**
      * Notes the use of a key by a command that has run. A {@code GET} that misses takes no slot in the
-     * {@link UseTable}. Neither does a plain write, unless uses are counted, because the row has the time of the write.
+     * {@link UseTable}. Neither does a plain write, unless the policy is LFU, because the row has the time of the
+     * write.
      */
     public void ran(Command command, CommandId id, Execution execution) {
         Key key = command.key();
@@ -241,9 +239,7 @@ public final class Caches {
         }
     }
 
-    /**
-     * Whether a command asks for the idle time or frequency of a key. If the key exists, {@link #useOf} has the reply.
-     */
+    /** Whether a command asks for a key's idle time or frequency. If the key exists, {@link #useOf} has the reply. */
     public static boolean asksForUse(Command command) {
         return command.verb().equals(ObjectVerbs.IDLE_TIME) || command.verb().equals(ObjectVerbs.FREQUENCY);
     }

@@ -19,45 +19,48 @@ import io.dotkv.storage.replica.write.RowWriter;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What collections use of their replica. */
+/** The parts of a replica that the code for collections uses. */
 public record CollectionPorts(RowWriter rows, ElementIndexes indexes, HistoryWriter history, Peers peers) {
 
-    /** The other replicas of the partition. */
+    /** What this replica knows of its peers, the other replicas of the partition. */
     public interface Peers {
 
-        /** The events of a clock that all of them have durably. */
+        /** The events of a clock that all peers have durably. */
         DotSet everywhere(DotSet clock);
 
-        /** The most of these events that one of them lacks. Those that have been silent for a while do not count. */
+        /** The largest number of these events that one peer lacks. Peers without a recent pull do not count. */
         long mostLacked(DotSet events);
 
-        /** Whether a node is one of them, votes, and has not been silent for a while. */
+        /** Whether a node is a peer that votes and has pulled recently. */
         boolean isAtWork(int node);
 
-        /** Whether a node is one of them, in another region. */
+        /** Whether a node is a peer in another region. */
         boolean isFar(int node);
 
-        /** The longest time for which one in another region has not reported; 0 without regions. */
+        /** The longest time for which a peer in another region has not reported its clock; 0 without regions. */
         long farSilenceMillis();
 
-        /** The same for all of them. */
+        /** The longest time for which any peer has not reported its clock. */
         long silenceMillis();
 
-        /** Whether all are known to have a feature. */
+        /** Whether all members of the cluster are known to support a feature. */
         boolean support(Feature feature);
 
-        /** Whether a node has had an event, and this replica has all that it had then. True if it is none of them. */
+        /**
+         * Whether a peer has reported a clock with this event, and this replica has all events of that clock. True for
+         * a node that is no peer.
+         */
         boolean hasSeen(int node, Dot event);
 
-        /** The same for all that are {@linkplain #isAtWork at work}. */
+        /** Whether {@link #hasSeen} holds for all peers that are {@linkplain #isAtWork at work}. */
         boolean haveSeen(Dot event);
 
-        /** Which of their writes may be concurrent with one here; null if one of them knows no records of removals. */
+        /** Which writes of peers may be concurrent with a removal here; null until the peers are known. */
         @Nullable
         Concurrency concurrency(DotSet clock);
     }
 
-    /** A write that begins here, with the {@linkplain Resets records} of what it takes away from a row. */
+    /** Adds to a new write the {@linkplain Resets cancels and removal marks} for the leaves that it removes. */
     public Delta withResets(Delta write, Row before, long wallMillis) {
         Concurrency concurrency = before.leaves().isEmpty() ? null : peers.concurrency(rows.clock());
         return concurrency == null ? write : Resets.recorded(write, before, concurrency, wallMillis);

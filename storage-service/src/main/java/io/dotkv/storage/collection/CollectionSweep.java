@@ -66,16 +66,16 @@ public final class CollectionSweep {
 
     private static final long SLOW_STEP_MILLIS = 1_000;
 
-    /** A step makes no more events than the log retains, but it may always handle this many rows. */
+    /** A step makes no more events than the log retains, but may always handle this many rows. */
     private static final int FEW_ROWS = 100;
 
     /**
-     * A cursor of the engine still has to skip deleted rows. So a step covers a range of about this many times its
-     * limit of rows, or at most twice that.
+     * A cursor of the engine takes time to skip rows that are already deleted. So the key range of a step spans about
+     * this many times the step's limit of rows, and at most twice that.
      */
     private static final int PASSED_PER_ROW = 4;
 
-    /** A row counts once more for each this many bytes, because a batch holds its rows in memory. */
+    /** A row counts against a step's limit once more per this many bytes, because a batch holds its rows in memory. */
     private static final int ROW_BYTES = 4 << 10;
 
     private final CollectionPorts ports;
@@ -104,10 +104,7 @@ public final class CollectionSweep {
         this.ports = ports;
     }
 
-    /**
-     * Stages the next step for a collection whose control row the {@link ExpiryIndex} lists as due at
-     * {@code markMillis}.
-     */
+    /** Stages the next step for a collection that the {@link ExpiryIndex} lists as due at {@code markMillis}. */
     public Progress step(ElementRows collection, long markMillis, Turn turn) throws DamagedRowException {
         ports.indexes().trim();
         ElementIndex index = ports.indexes().of(collection);
@@ -159,7 +156,8 @@ public final class CollectionSweep {
     /**
      * Deletes the elements of a collection whose heads are about to be removed from the row of its key, because the
      * sweep would give elements without a head a new one. That is not needed if the deadline has passed and will delete
-     * the elements. The pages of a string stay and do get a new head, since its header may live on.
+     * the elements. The pages of a long string stay and do get a new head, because the leaf that describes them, the
+     * string's header, may live on.
      */
     public void clearEnded(Key key, Row row, List<Leaf> ended, Turn turn) throws DamagedRowException {
         if (!LargeCollections.hasHead(row)) {
@@ -188,8 +186,8 @@ public final class CollectionSweep {
     }
 
     /**
-     * Removes the values in the row of a key that are hidden by leaves which are about to leave the row of the same
-     * element. Otherwise these older values would show again.
+     * Removes the values in the key's row that the leaves in {@code going} hide. Those leaves are about to leave an
+     * element row, and the older values of that element would then show again.
      */
     public void removeLosers(Key key, Row going, Turn turn) throws DamagedRowException {
         ElementRows collection = ElementRows.of(key);
@@ -325,8 +323,8 @@ public final class CollectionSweep {
     }
 
     /**
-     * Adds or removes the head of a key if needed. Returns whether the key already had a head exactly if it has element
-     * rows. The deltas of a pull come in any order, so a mismatch is not mended at the first look.
+     * Adds or removes the head of a key if needed. Returns true if nothing was wrong: a key has a head exactly if it
+     * has element rows. The deltas of a pull come in any order, so a mismatch is not mended at the first look.
      */
     private boolean mendHead(ElementIndex index, Row control, boolean isFirstLook, Turn turn)
             throws DamagedRowException {

@@ -50,7 +50,7 @@ public final class CommandRunner {
 
     private static final Logger LOG = LoggerFactory.getLogger(CommandRunner.class);
 
-    /** A row with up to this many leaves is quickly read. */
+    /** A row with up to this many leaves is small enough to be read on the caller's thread. */
     public static final int SMALL_LEAVES = 2 * EditPlanner.INLINE_LEAVES;
 
     /**
@@ -68,7 +68,8 @@ public final class CommandRunner {
      *
      * @param time gives the hybrid time of a write
      * @param nowMillis the instant at which the command takes place
-     * @param wallMillis the present time, which is later for the commands of a script or a transaction
+     * @param wallMillis the present time, which is later than {@code nowMillis} for the commands of a script or a
+     *     transaction
      * @param mayAdd false if the storage is full
      */
     public record Attempt(
@@ -91,10 +92,7 @@ public final class CommandRunner {
         this.sweep = new CollectionSweep(ports);
     }
 
-    /**
-     * Sets the listener that is told of each element row that is read or staged. The listener must not use this
-     * replica.
-     */
+    /** Sets a listener that runs for each element row that is read or staged. It must not use this replica. */
     public void onStep(Runnable listener) {
         ports.indexes().onStep(listener);
     }
@@ -131,7 +129,7 @@ public final class CommandRunner {
     /**
      * Runs a command, and stages its change.
      *
-     * @throws NotServedException if it cannot run here at present
+     * @throws NotServedException if the command cannot run here at present
      */
     public Execution run(Command command, Attempt attempt) {
         HotRows hot = ports.rows().hotRows();
@@ -180,7 +178,7 @@ public final class CommandRunner {
 
     /**
      * Whether an edit renews a value that has expired some time ago by the wall clock, though not at the instant of its
-     * program. Other replicas free an expired value after the grace period, and the renewal would then be lost.
+     * program. Other replicas free an expired value after a grace period, and the renewal would then be lost.
      */
     private static boolean renewsTooLate(Edit edit, StoredKey state, Attempt attempt) {
         long safeMillis = attempt.wallMillis - ExpiryIndex.GRACE_MILLIS / 2;
@@ -195,10 +193,7 @@ public final class CommandRunner {
         return LongStream.concat(ofKey, ofFields).anyMatch(millis -> millis != 0 && millis < safeMillis);
     }
 
-    /**
-     * Runs the verb of a command. A verb stages nothing, so a bug in it fails only the command, and does not stop the
-     * shard.
-     */
+    /** A verb stages nothing, so a bug in a verb fails only its command, and does not stop the shard. */
     private static Reply replyOf(Command command, Slot slot) {
         try {
             return command.run(slot);
@@ -282,7 +277,7 @@ public final class CommandRunner {
 
     /**
      * Refuses a command if another attempt of it was applied here. Even a first attempt is checked if another node has
-     * sent it, because its retry at another replica may have overtaken it.
+     * sent it, because the delta of a retry at another replica may have arrived here first.
      */
     private void requireUnknown(String requestId, Key key, Attempt attempt) {
         WriteId name = attempt.mode.mayBeRetry() || attempt.mode.keepsReplies() ? WriteId.of(requestId, key) : null;
@@ -421,10 +416,10 @@ public final class CommandRunner {
         }
 
         private OwnAttempt ownAttempt() {
-            // A new entry of a list or stream competes with no other write, so it needs no high rank. With one, the
-            // entry of a retry would stay even after the entry of the first attempt has been popped.
+            // A new entry of a list or stream competes with no other write, so it needs no high rank. With a high rank,
+            // the entry of a retry would stay even after the entry of the first attempt has been popped.
             boolean isPush = edit.kind() == Kind.LIST || edit.kind() == Kind.STREAM;
-            // A string that is made from the one at this replica, as by SETBIT, can differ from attempt to attempt.
+            // A string that is derived from the replica's present value, as by SETBIT, can differ between attempts.
             boolean mayDiffer = edit.patches() != null || (edit.string() != null && !edit.clears());
             return new OwnAttempt(
                     attempt.mode.has(Requests.Execute.Option.HAS_ASKED) && !isPush

@@ -61,7 +61,7 @@ final class EditPlanner {
     }
 
     /**
-     * Whether the key has a value that was not written by a command, and whose own expiry makes {@code TTL} differ from
+     * Whether the key has a value that no Redis command has written, and whose own expiry makes {@code TTL} differ from
      * the expiry that a command has set.
      */
     private boolean hasValueBeyondExpiry() {
@@ -204,7 +204,7 @@ final class EditPlanner {
         return member != null && member.name().length() > Element.MAX_SORTED_NAME_BYTES;
     }
 
-    /** Writes one element, and returns in which rows. */
+    /** Writes one element, and returns whether it went to the key's row, to its own row, or to both. */
     private ElementPlace planWrite(Kind kind, Edit.Change change, boolean spills, boolean isInline) {
         Element element = Objects.requireNonNull(change.after());
         boolean adds = change instanceof Edit.Add || change instanceof Edit.AddDecimal;
@@ -257,10 +257,7 @@ final class EditPlanner {
         return names;
     }
 
-    /**
-     * The size of the key's row if all changes were inline. An edit that only removes counts as needing no room,
-     * whatever the row holds.
-     */
+    /** The size of the key's row if all changes were inline. An edit that only removes needs no room at all. */
     private RowSize sizeIfInline(List<Leaf> leaves, Set<Bytes> inline) {
         int written = 0;
         int added = 0;

@@ -51,10 +51,7 @@ final class ElementIndex {
     /** The records of consumer groups; null unless the collection is a stream. */
     private final @Nullable GroupRecords groups;
 
-    /**
-     * Caches the dots of those elements in the row of the key that a command has found to have no element row as well,
-     * so that later commands need not look for such rows again.
-     */
+    /** The dots of elements in the key's row that are known to have no element row, which saves commands a look-up. */
     private DotSet onlyInline = DotSet.EMPTY;
 
     private @Nullable Row controlRow;
@@ -146,17 +143,14 @@ final class ElementIndex {
         return hasDigests() && header.mostDeleted > header.size;
     }
 
-    /**
-     * Whether the index lists digests, as it does after a clear mark. A list needs none, because no command walks a
-     * list by digests.
-     */
+    /** Whether the index lists digests, as after a clear mark. Lists need none: no command walks them by digests. */
     private boolean hasDigests() {
         return keys.kind().hasNames() && !header.cleared.isEmpty();
     }
 
     /**
-     * Whether the writes that made the elements have arrived completely, given a clock without gaps. A write changes
-     * the row of its key last, so the clock must have the event that follows each actor's last element.
+     * Whether the writes that made the elements have arrived completely. The answer assumes a clock without gaps. A
+     * write changes the row of its key last, so the clock must have the event that follows each actor's last element.
      */
     boolean hasWholeWrites(DotSet clock) {
         return header.highest.actors().stream()
@@ -262,7 +256,7 @@ final class ElementIndex {
         header.cleared = cleared;
     }
 
-    /** Takes clear marks back. The argument has the dots that the remaining marks cover. */
+    /** Undoes clear marks. The argument has the dots that the remaining marks cover. */
     void unclear(DotSet marks) {
         recount();
         header.cleared = marks;
@@ -395,7 +389,6 @@ final class ElementIndex {
                 : PartitionStore.decode(keyOf(row), row.value().array());
     }
 
-    /** The digests that the index lists, from a given digest on. */
     Overlay.Walk walkDigests(Bytes from) {
         return digests.walk(engine, from);
     }

@@ -48,7 +48,8 @@ final class KeyWrite {
     /**
      * Who writes, and when.
      *
-     * @param mayLackExpiry whether a quorum must be asked before an expired collection is deleted
+     * @param mayLackExpiry whether the replica may have missed a later expiry of the key. The write is then refused
+     *     instead of deleting a collection that seems to have expired
      */
     record Writer(Actor own, HybridTime time, long nowMillis, OwnAttempt attempt, boolean mayLackExpiry) {}
 
@@ -61,9 +62,7 @@ final class KeyWrite {
         final Part control;
         boolean isCleared;
 
-        /**
-         * The dots of the element leaves that the write deletes; null unless it deletes only a part of the collection.
-         */
+        /** The dots of the element leaves to delete; null unless the write deletes only part of the collection. */
         @Nullable
         DotSet moved;
 
@@ -74,7 +73,7 @@ final class KeyWrite {
             this.control = control;
         }
 
-        /** When the element rows expire; 0 for never. The pages of a string end with the string's header instead. */
+        /** When the element rows expire; 0 for never. The pages of a string expire with its header leaf instead. */
         long deadlineMillis() {
             return index.keys().kind() == Kind.STRING ? 0 : expiresMillis;
         }
@@ -134,10 +133,7 @@ final class KeyWrite {
         }
     }
 
-    /**
-     * Deletes from the source of a move the leaves that were copied to the destination. The other leaves keep their
-     * expiry.
-     */
+    /** Deletes the leaves that a command such as {@code RENAME} has copied. The other leaves keep their expiry. */
     void deleteMoved(Kind kind, CopyContext copied) {
         Predicate<Leaf> isCopied =
                 leaf -> LargeCollections.headOf(leaf) == null && copied.events().contains(leaf.dot());
@@ -303,7 +299,7 @@ final class KeyWrite {
         }
     }
 
-    /** The delta that a write of the key's row alone will have. */
+    /** The delta of this write, if the write changes only the row of the key. */
     Delta inlineDelta(String requestId) {
         return delta(main, requestId);
     }
@@ -316,7 +312,8 @@ final class KeyWrite {
             stagePart(collection.control, requestId, parts);
         }
         // The index remembers which inline elements have no row of their own, and forgets that when element rows are
-        // staged. It is restored below, because this write leaves no element both inline and in its own row.
+        // staged. That knowledge is restored below, because this write leaves no element both inline and in its own
+        // row.
         List<DotSet> onlyInline =
                 touched.values().stream().map(each -> each.index.onlyInline()).toList();
         elements.sequencedValues().forEach(part -> stagePart(part, requestId, parts));

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** The element rows of a collection, as one command reads them. Close it before anything is staged. */
 final class LargeCollection implements AutoCloseable {
 
-    /** Rows of so many bytes are kept for the write that follows the reads. */
+    /** Up to this many bytes of rows that a command has read are cached for its write. */
     private static final long KNOWN_BYTES = 4 << 20;
 
     private final CollectionPorts ports;
@@ -40,7 +40,7 @@ final class LargeCollection implements AutoCloseable {
     private long knownBytes;
     private @Nullable Boolean isEmpty;
 
-    /** An element that is read only when it is asked for, with its place in a walk. */
+    /** An element that is read on demand. Its {@code place} is its sort key in the walk: a digest or an order. */
     record Found(Bytes place, Supplier<Element> element) {}
 
     LargeCollection(CollectionPorts ports, ElementIndex index, long nowMillis) {
@@ -85,7 +85,7 @@ final class LargeCollection implements AutoCloseable {
         return row;
     }
 
-    /** Whether an element has a row, and the clock has no gap below the dots of its leaves. */
+    /** Whether an element has a row, and the base of the replica's clock covers the dots of all its live leaves. */
     boolean hasAllBefore(Bytes name) {
         List<Leaf> leaves = leaves(name);
         return !leaves.isEmpty() && ports.rows().clock().base().containsAll(Row.dotsOf(leaves));
@@ -107,7 +107,7 @@ final class LargeCollection implements AutoCloseable {
                 .leaves();
     }
 
-    /** The elements from a digest on, but for those with some digests. Their places are their digests. */
+    /** The elements by digest (the hash of the name), beginning at {@code from} and without those in {@code hidden}. */
     Iterator<Found> byDigest(Bytes from, Set<Bytes> hidden) {
         return byDigest(
                 from, hidden, (digest, leaves) -> new Found(digest, () -> FieldExpiry.elementOfRow(kind, leaves)));
@@ -139,7 +139,7 @@ final class LargeCollection implements AutoCloseable {
         };
     }
 
-    /** The same within a range. Their places are their orders. */
+    /** The elements of a range by {@link Element#order}, without those whose digests are in {@code hidden}. */
     Iterator<Found> byOrder(Range range, boolean isReverse, Set<Bytes> hidden) {
         Overlay.Walk walk = opened(index.walkOrder(range, isReverse));
         if (walk.hasNext()) {
@@ -153,7 +153,7 @@ final class LargeCollection implements AutoCloseable {
                 });
     }
 
-    /** The order of a sorted set's member has all of that member, unless its name is long. */
+    /** The order of a sorted set's member contains its score and name, so a row is read only for a long name. */
     private Element element(Bytes order, Bytes digest) {
         if (!kind.hasValues() && order.length() <= Scores.BYTES + Element.MAX_SORTED_NAME_BYTES) {
             return new Element(
@@ -185,7 +185,7 @@ final class LargeCollection implements AutoCloseable {
         return ElementLeaves.element(kind, leaves);
     }
 
-    /** An entry of the order has no row: the row was lost without a change. */
+    /** The index lists an element that has no row, because the row was lost without a write that updates the index. */
     static final class StaleIndexException extends RuntimeException {
 
         final transient ElementIndex index;

@@ -115,7 +115,7 @@ public final class LargeUpdates {
         if (place != ElementPlace.ROW) {
             write.inline().apply(step, expiresMillis);
         }
-        // hasRow is called in any case, because the call makes the write renew the head.
+        // hasRow is always called, because as a side effect it makes the write renew the head.
         boolean hasRow = write.hasRow(kind, name);
         if (place == ElementPlace.ROW || (place == ElementPlace.BOTH && hasRow)) {
             write.element(kind, name).apply(step, expiresMillis);
@@ -134,10 +134,7 @@ public final class LargeUpdates {
         }
     }
 
-    /**
-     * The present state of the control rows and element rows that a mutation may have changed, for the answer to its
-     * retry.
-     */
+    /** The present control rows and element rows that a mutation may have changed, for the answer to its retry. */
     public List<Delta> rowsOf(Key key, Mutation<?> mutation) {
         if (mutation.payload().isPresent() || !ElementRows.mayOwn(key)) {
             return List.of();

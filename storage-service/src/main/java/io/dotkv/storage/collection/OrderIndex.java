@@ -14,17 +14,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The elements of a large sorted set, list or stream in their order, or the {@linkplain FieldExpiry expiring fields} of
- * a hash. An entry maps the order to the digest of the name.
+ * a hash. An entry maps an element's sort key, its <i>order</i>, to the hash of its name, its <i>digest</i>. The
+ * <i>rank</i> of an entry is the number of entries before it.
  */
 final class OrderIndex {
 
     private static final int BOUND_BYTES = 64;
     private static final int MAX_ORDER_BYTES = Element.MAX_RANK_BYTES + Element.MAX_SORTED_NAME_BYTES;
 
-    /** A command walks so far for a rank. Then it is refused for a moment, so that the shard can do other work. */
+    /** A search for a rank refuses its command after this many steps, so that the shard can do other work. */
     private static final int MAX_STEPS = 250_000;
 
-    /** A longer entry counts as several steps. */
+    /** An entry counts as one more step for each this many bytes of its key. */
     private static final int STEP_BYTES = 256;
 
     private final Bytes prefix;
@@ -33,14 +34,11 @@ final class OrderIndex {
     private final Overlay entries;
     private final RankSamples samples = new RankSamples();
 
-    /* The ends, where they are known and their orders are short. A walk begins with them, and reads nothing for
-     * that. */
+    /** The first and last entry, if known and short. A walk begins with them without a read of the engine. */
     private Overlay.@Nullable Entry first;
     private Overlay.@Nullable Entry last;
 
-    /**
-     * The last of the {@link StreamRecords#ENTRIES}, whose order has its id. The other records of a stream follow it.
-     */
+    /** The last of a stream's {@link StreamRecords#ENTRIES}. The stream's other records sort after it. */
     private Overlay.@Nullable Entry lastOfEntries;
 
     OrderIndex(byte[] prefix, Kind kind, IndexHeader header, KnownGaps gaps) {
@@ -121,7 +119,7 @@ final class OrderIndex {
         return range.equals(StreamRecords.ENTRIES) ? lastOfEntries : endsAtHigh(range) ? last : null;
     }
 
-    /** Whether it has samples of ranks, which are costly to find again. */
+    /** Whether the index has cached samples of ranks, which are costly to find again. */
     boolean hasRanks() {
         return !samples.isEmpty();
     }
@@ -140,7 +138,7 @@ final class OrderIndex {
         return found.isEmpty() ? null : found;
     }
 
-    /** Walks from a sample to an order or a rank. If the entries end before, the result has no order. */
+    /** Walks from a sample to an order or a rank. If the entries end first, the result has an empty order. */
     private RankSamples.Sample advance(View view, RankSamples.Sample from, @Nullable Bytes toOrder, long toRank) {
         long rank = from.rank();
         long steps = 0;
@@ -167,7 +165,7 @@ final class OrderIndex {
         return new RankSamples.Sample(Bytes.EMPTY, rank);
     }
 
-    /** A walk has begun with this entry. */
+    /** Caches the first entry that a walk has found, if the walk began at an end of the index. */
     void foundFirst(Range range, boolean isReverse, Overlay.Entry entry) {
         Bytes order = orderOf(entry);
         if (isReverse && range.equals(StreamRecords.ENTRIES)) {
@@ -192,7 +190,7 @@ final class OrderIndex {
         entries.written();
     }
 
-    /** No record of a stream lies below its entries. */
+    /** Whether a range includes the start of the index. In a stream, no record sorts before the stream's entries. */
     private boolean startsAtLow(Range range) {
         return range.from().compareTo(header.low) <= 0
                 || (isOfStream && range.from().equals(StreamRecords.ENTRIES.from()));
@@ -202,7 +200,7 @@ final class OrderIndex {
         return range.to() == null || (header.high != null && range.to().compareTo(header.high) >= 0);
     }
 
-    /** The shortest bound above an order and not above a higher one. */
+    /** The shortest byte string that is above {@code lower} and not above {@code higher}. */
     private static Bytes between(Bytes lower, Bytes higher) {
         return cut(higher, Arrays.mismatch(lower.array(), higher.array()) + 1);
     }
@@ -228,7 +226,7 @@ final class OrderIndex {
         return successor(prefix).array();
     }
 
-    /** Behind all that begins with bytes whose last one is not the highest. */
+    /** The first key after all keys with this prefix. The last byte of the prefix must not be 0xff. */
     static Bytes successor(Bytes bytes) {
         byte[] next = bytes.array().clone();
         next[next.length - 1]++;

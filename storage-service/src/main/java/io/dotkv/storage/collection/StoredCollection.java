@@ -76,7 +76,7 @@ final class StoredCollection {
         return large;
     }
 
-    /** The row of an element if the command has read it by name. */
+    /** The row of an element if the command has read it by name; otherwise null. */
     @Nullable
     Row knownRow(Key key) {
         return large == null ? null : large.knownRow(key);
@@ -161,7 +161,7 @@ final class StoredCollection {
         long left = skipped;
         ElementIndex index = skipped - inline.size() < FAR ? null : ranked();
         if (index != null) {
-            // All inline elements may be among the skipped ones.
+            // The index does not count inline elements. The jump is shortened, since all of them may be skipped.
             long jumped = skipped - inline.size();
             Bytes bound =
                     index.orderAt(isReverse ? index.rankOf(range.to()) - jumped : index.rankOf(range.from()) + jumped);
@@ -186,7 +186,7 @@ final class StoredCollection {
         return large != null && kind.isOrdered() ? large.index() : null;
     }
 
-    /** How many more elements a range has than the index counts there. */
+    /** The number of elements in a range, minus the number that the index counts in that range. */
     private long inlineWithin(Range range) {
         return found(Element::order, range).size()
                 - hiddenOrders.stream().filter(range::contains).count();
@@ -212,7 +212,7 @@ final class StoredCollection {
                 ASCENDING);
     }
 
-    /** Unlike {@link Iterators#mergeSorted} it reads no row ahead, which would double the cost of a pop. */
+    /** Unlike {@link Iterators#mergeSorted}, this merge reads no row ahead, which would double the cost of a pop. */
     private static Iterator<LargeCollection.Found> merged(
             List<LargeCollection.Found> inline,
             Iterator<LargeCollection.Found> inRows,

@@ -28,9 +28,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An ordinary key as a command sees it. Its row is read when it is first needed. Close it before anything is staged.
- */
+/** An ordinary key as a command sees it. Its row is read on first use. Close this object before anything is staged. */
 public final class StoredKey implements KeyState, AutoCloseable {
 
     private final Supplier<Row> source;
@@ -44,7 +42,7 @@ public final class StoredKey implements KeyState, AutoCloseable {
     private @Nullable EnumMap<Kind, StoredCollection> collections;
 
     /**
-     * @param rows opens the element rows of a kind that has a head; null if their deadline has passed
+     * @param rows opens the element rows of a kind that has a head; returns null if the collection has expired
      * @param clock the events whose effects the rows have
      */
     StoredKey(Supplier<Row> source, Function<Kind, @Nullable LargeCollection> rows, DotSet clock, long nowMillis) {
@@ -54,7 +52,7 @@ public final class StoredKey implements KeyState, AutoCloseable {
         this.nowMillis = nowMillis;
     }
 
-    /** A key whose row has no head. Any thread may use it, but only one. */
+    /** A key whose row has no head. The result may be used on any thread, but only by one thread. */
     public static StoredKey ofSmall(Row row, long nowMillis) {
         return new StoredKey(() -> row, _ -> null, row.context(), nowMillis);
     }
@@ -259,8 +257,8 @@ public final class StoredKey implements KeyState, AutoCloseable {
     }
 
     /**
-     * The version of the key. The row of the key suffices for it: each change writes, removes or renews a leaf of that
-     * row, since a change of an element row also writes the head.
+     * The row of the key suffices for the version: each change writes, removes or renews a leaf of that row, because a
+     * change of an element row also writes the head.
      */
     @Override
     public Bytes version() {

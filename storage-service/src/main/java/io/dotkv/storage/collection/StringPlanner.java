@@ -10,15 +10,15 @@ import io.dotkv.kernel.types.PagedString;
 import io.dotkv.kernel.types.WriteStamp;
 
 /**
- * Decides how the change of a string is stored: as a whole value, as pages in one leaf of the key's row (the header),
- * or as pages in element rows.
+ * Decides how the change of a string is stored: as a whole value, as pages (pieces of a fixed size) in one leaf of the
+ * key's row (the header), or as pages in element rows.
  *
  * <p>Changes of bits go to pages at any length, so that concurrent changes merge. Changes of bytes go to pages when the
  * string is long. A key with a history keeps its string in one row as long as it can, because the history has only
  * whole rows.
  */
 final class StringPlanner {
-    /** Up to this length, a change of bytes writes a whole value again. */
+    /** In a string of up to this length, a change of bytes writes the whole value again. */
     private static final int SHORT_BYTES = 16 << 10;
 
     private final StoredKey state;

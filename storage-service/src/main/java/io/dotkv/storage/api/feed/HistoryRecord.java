@@ -29,7 +29,7 @@ public record HistoryRecord(KeyChange change, DotSet past) {
     private static final Bytes PREFIX = Key.RESERVED.concat(Bytes.utf8("h"));
     private static final int DOT_BYTES = 16;
 
-    /** What the keys of all records of a partition begin with. */
+    /** The common prefix of the keys of all records in a partition. */
     public static Bytes prefix(PartitionId partition) {
         return PREFIX.concat(Bytes.wrap(
                 ByteBuffer.allocate(2).putShort((short) partition.number()).array()));
@@ -49,12 +49,10 @@ public record HistoryRecord(KeyChange change, DotSet past) {
         return (dotBytes == 0 || dotBytes == DOT_BYTES) && key.bytes().startsWith(PREFIX);
     }
 
-    /** The number of the partition that the key of a record names. */
     public static int partitionOf(Key key) {
         return ByteBuffer.wrap(key.bytes().array()).getChar(PREFIX.length());
     }
 
-    /** The dot that the key of a record names. */
     public static Dot dotOf(Key key) {
         ByteBuffer dot = ByteBuffer.wrap(key.bytes().array()).position(PREFIX.length() + 2);
         return new Dot(new Actor(dot.getInt(), dot.getInt()), dot.getLong());

@@ -14,7 +14,7 @@ import java.util.List;
  * @param ballot the replica first promises this ballot, and from then on confirms no lower one
  */
 public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step step, long deadlineNanos) {
-    /** What the replica does. */
+    /** What the replica does after it has promised the ballot. */
     public sealed interface Step {}
 
     /** Answers the replica's row of the group. With {@link PartitionBallot#NONE} this is a read. */
@@ -27,8 +27,8 @@ public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step st
     public record Await(long version) implements Step {}
 
     /**
-     * Applies a transaction and proposes the result. If the replica has no ballot of its own, it takes one. It rejects
-     * the call instead if it knows a ballot of another node that the caller does not know.
+     * Applies a transaction and proposes the result. If the replica has no ballot of its own, it begins a new one. But
+     * if the replica knows a ballot of another node that the caller does not know, it rejects the call.
      *
      * @param epoch the version of the agreed state that the caller has
      * @param partitionPlacement the version of the partition's placement in that state

@@ -8,7 +8,6 @@ import java.util.Optional;
 
 /** Changes of the keys of one group. All are applied, in order, if all conditions hold. Otherwise none is. */
 public record Transaction(List<Condition> conditions, List<Change> changes) {
-    /** Changes nothing. */
     public static final Transaction READ = new Transaction(List.of(), List.of());
 
     public Transaction {
@@ -28,10 +27,8 @@ public record Transaction(List<Condition> conditions, List<Change> changes) {
     /** The key has this version. A key without a value has the version 0. */
     public record HasVersion(Bytes key, long version) implements Condition {}
 
-    /** The key has this value. */
     public record HasValue(Bytes key, Bytes value) implements Condition {}
 
-    /** The key has a value. */
     public record Exists(Bytes key) implements Condition {}
 
     /** A change of a key. A time to live of 0 means that the key does not expire. */
@@ -42,24 +39,23 @@ public record Transaction(List<Condition> conditions, List<Change> changes) {
     /** Sets the value and the time to live. */
     public record Put(Bytes key, Bytes value, long ttlMillis) implements Change {
 
-        /** As the time to live: the key keeps its own. */
+        /** A value for {@code ttlMillis} that leaves the key's time to live as it is. */
         public static final long KEEP_TTL = -1;
     }
 
-    /** Removes the value. */
     public record Delete(Bytes key) implements Change {}
 
     /**
      * Adds to a decimal number, if the sum is within the bounds. A key without a value counts as 0.
      *
-     * @param ttlMillis for a key without a value; an existing key keeps its own
+     * @param ttlMillis applies only to a key without a value; an existing key keeps its time to live
      */
     public record Increment(Bytes key, long amount, long min, long max, long ttlMillis) implements Change {}
 
     /** Sets the time to live of a key that has a value. */
     public record Expire(Bytes key, long ttlMillis) implements Change {}
 
-    /** Moves receipts. It is alone in its transaction, can be repeated, and gets no receipt. */
+    /** A step in archiving receipts. It is alone in its transaction, can be repeated, and gets no receipt itself. */
     public sealed interface ReceiptMove extends Change {
         @Override
         default Bytes key() {
@@ -67,17 +63,19 @@ public record Transaction(List<Condition> conditions, List<Change> changes) {
         }
     }
 
-    /** Fills a new {@linkplain ReceiptPages page} with chosen receipts. */
+    /** Fills a new {@linkplain ReceiptPages page}, a separate row for receipts, with those of chosen writes. */
     public record Archive(List<Receipt> receipts) implements ReceiptMove {}
 
-    /** Drops the receipts of single ids between two versions. A page with them must have been chosen. */
+    /**
+     * Drops the receipts between two versions whose ids {@linkplain TransactionId#isSingle have no sequence number}. An
+     * {@link Archive} of these receipts must have been chosen before.
+     */
     public record Forget(long afterVersion, long upToVersion) implements ReceiptMove {
         public boolean covers(Receipt receipt) {
             return receipt.id().isSingle() && receipt.version() > afterVersion && receipt.version() <= upToVersion;
         }
     }
 
-    /** The move that it consists of, if any. */
     public Optional<ReceiptMove> move() {
         return changes.size() == 1 && changes.getFirst() instanceof ReceiptMove move
                 ? Optional.of(move)
@@ -88,7 +86,7 @@ public record Transaction(List<Condition> conditions, List<Change> changes) {
         return changes.isEmpty();
     }
 
-    /** About how much memory it holds. */
+    /** About how much memory the transaction holds. */
     public long sizeBytes() {
         long bytes = 512;
         for (Condition condition : conditions) {
@@ -101,7 +99,7 @@ public record Transaction(List<Condition> conditions, List<Change> changes) {
         return bytes;
     }
 
-    /** The same number in every process. It shows when an id is used for other changes. */
+    /** A hash that is equal in every process. It reveals that an id is reused for a different transaction. */
     int fingerprint() {
         int hash = 0;
         for (Condition condition : conditions) {

@@ -80,7 +80,7 @@ public final class CommandCalls {
         shared.programs().called(request);
         List<Execution> done =
                 shared.drain().refuses(state, request) || writes(request) ? List.of() : runAtOnce(state, request);
-        // A drain that has begun in between may not have seen the latches that were just acquired.
+        // Checked again: a drain that has begun meanwhile may not have seen the latches that were just acquired.
         if (shared.drain().refuses(state, request)) {
             return CompletableFuture.completedFuture(Outcome.refused(state.homeMoves()));
         } else if (!done.isEmpty()) {
@@ -97,10 +97,7 @@ public final class CommandCalls {
         };
     }
 
-    /**
-     * Whether any request of a call writes. The whole call then goes to the shard, so that the reads before the write
-     * need no call of their own.
-     */
+    /** If any request writes, the whole call goes to the shard, so that earlier reads need no call of their own. */
     private static boolean writes(Requests.Execute request) {
         for (int at = 0; at < request.requests().size(); at++) {
             if (request.requests().get(at).writes()) {

@@ -29,10 +29,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs the requests of one {@link CommandTask} at their replicas, one at a time. Only the thread that runs the task
- * uses this class.
- */
+/** Runs the requests of one {@link CommandTask} at their replicas, one at a time. Used only by the task's thread. */
 final class CommandSteps {
     private final StorageState.Found first;
     private final Requests.Execute request;
@@ -78,8 +75,8 @@ final class CommandSteps {
 
     /**
      * The wall time at which the commands take place. The sender's instant counts only if it is near the own wall time,
-     * so that a sender with a wrong clock ends no value. It may be ahead by the grace period for which expired values
-     * are kept. It may be behind by that period plus the time for which the key has been latched.
+     * so that a sender with a wrong clock makes no value expire early. The instant may be ahead by the grace period for
+     * which expired values are kept. It may be behind by that period plus the time for which the key has been latched.
      */
     static long instantOf(Requests.Execute request, long wallMillis, long latchedMillis) {
         long wanted = request.instantMillis();
@@ -162,7 +159,8 @@ final class CommandSteps {
         Replica replica = found.replica();
         Shard shard = found.shard();
         CommandRunner runner = replica.commands();
-        // Only a client that chooses its ids can use one for two commands, so other commands need no hash.
+        // The hash of the arguments reveals an id that is reused for another command. Only a client that chooses its
+        // ids can do that, so other commands need no hash.
         boolean mayBeRetry = request.mode().mayBeRetry();
         long digest = mayBeRetry ? ArgumentDigest.of(command) : ArgumentDigest.NONE;
         Execution earlier = mayBeRetry ? earlierAttempt(id, command, digest, replica) : null;
