@@ -15,7 +15,7 @@ public record CommitCommands(
         StagedWrites staged, Consistency level, long holder, long instantMillis, long deadlineNanos)
         implements Operation<Integer> {
 
-    /** The roles were checked when the commands ran. */
+    /** A commit needs no role, because the roles were checked when the commands ran. */
     @Override
     public List<Access> access() {
         return List.of();

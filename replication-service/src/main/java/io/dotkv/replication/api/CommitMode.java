@@ -4,14 +4,9 @@ package io.dotkv.replication.api;
 public enum CommitMode {
     /** Each step waits until its own changes are durable. After a fault, only the first steps may have taken effect. */
     EACH_STEP,
-    /**
-     * All changes are committed at the end, each by its replica. After a fault, any subset of them may have taken
-     * effect.
-     */
+    /** Each replica commits its changes at the end. After a fault, any subset of the changes may have taken effect. */
     TRANSACTION,
-    /**
-     * As {@link #TRANSACTION}, but removals come after all other changes, so a fault loses no element that is moved.
-     */
+    /** As {@link #TRANSACTION}, but removals come last, so a fault cannot lose an element that is being moved. */
     SCRIPT,
     /** The home commits all changes in one batch. A fault before that undoes them. */
     ATOMIC

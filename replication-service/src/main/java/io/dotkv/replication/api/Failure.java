@@ -9,13 +9,12 @@ import java.util.Optional;
 /**
  * The reason why an operation failed.
  *
- * @param reason the kind of failure
- * @param message the whole story in sentences: what happened, to which key or node, what was done, what to do now
- * @param detail what else a client program can learn of the failure
+ * @param message full sentences that say what happened, to which key or node, what was done, and what to do now
+ * @param detail further facts for a client program
  */
 public record Failure(Reason reason, String message, Detail detail) {
 
-    /** For an operation that has ended with an exception. */
+    /** The failure of an operation that has ended with an unexpected exception. */
     public static final Failure INTERNAL = new Failure(
             Reason.INTERNAL,
             "Internal error of this node; the outcome of the operation is unknown. See the node's log.");
@@ -28,7 +27,7 @@ public record Failure(Reason reason, String message, Detail detail) {
         return new Failure(reason, message, other);
     }
 
-    /** The reason as clients are told it. */
+    /** The name of the reason that clients see. */
     public String name() {
         return detail instanceof Denial denial ? denial.name() : reason.name();
     }
@@ -59,10 +58,7 @@ public record Failure(Reason reason, String message, Detail detail) {
         };
     }
 
-    /**
-     * After how long a retry makes sense; 0 if a retry would not help, or would need a longer deadline instead of a
-     * pause.
-     */
+    /** The pause before a retry; 0 if a retry would not help, or would need a longer deadline instead of a pause. */
     public long retryMillis() {
         if (detail instanceof Denial denial) {
             return denial.retryMillis();
@@ -89,10 +85,8 @@ public record Failure(Reason reason, String message, Detail detail) {
         INTERNAL
     }
 
-    /** What is known of a failure beside its reason. */
     public sealed interface Detail {}
 
-    /** There is no further detail. */
     public enum None implements Detail {
         NONE
     }
@@ -106,18 +100,14 @@ public record Failure(Reason reason, String message, Detail detail) {
      */
     public record Progress(int required, List<NodeId> acknowledgedBy, Optional<Dot> dot) implements Detail {}
 
-    /**
-     * The values of a key whose condition has failed; empty if they could not be read, or there is no room for them.
-     */
+    /** The values of a key whose condition has failed; empty if they could not be read, or do not fit. */
     public record Current(Optional<PlainValues> values) implements Detail {}
 
     /** A strict key, or the keys with its hash tag, has no room for the receipt of another request id. */
     public record TooManyIds() implements Detail {}
 
-    /** The invalid fields of a request. */
     public record Violations(List<Violation> fields) implements Detail {}
 
-    /** What is wrong with one field. */
     public record Violation(String field, String description) {}
 
     /** Why access control has refused an operation, such as {@code ROLE_MISSING}. */
@@ -127,7 +117,7 @@ public record Failure(Reason reason, String message, Detail detail) {
     public enum Reason {
         /** The request itself is malformed. */
         INVALID_REQUEST,
-        /** A context or page token is cut, altered, or never was one. */
+        /** A context or page token is truncated, altered, or no token at all. */
         MALFORMED_TOKEN,
         /** A context or page token of another cluster. */
         FOREIGN_TOKEN,
@@ -135,7 +125,7 @@ public record Failure(Reason reason, String message, Detail detail) {
         MISPLACED_TOKEN,
         /** Another write of the key has the same request id. */
         REQUEST_ID_REUSED,
-        /** The context names writes that their node never made: it lost data, or the context is forged. */
+        /** The context names writes that their node never made. That node has lost data, or the context is forged. */
         CONTEXT_FROM_NOWHERE,
         /** The key has as many concurrent values as it may have. */
         TOO_MANY_SIBLINGS,
@@ -159,17 +149,17 @@ public record Failure(Reason reason, String message, Detail detail) {
         UPGRADE_UNFINISHED,
         /** The level asks for more replicas than the partition has. */
         LEVEL_IMPOSSIBLE,
-        /** A value or key was asked for as text and is not. */
+        /** A value or key was asked for as text, but is not text. */
         NOT_TEXT,
-        /** The answer is larger than the client takes. */
+        /** The answer is larger than the client accepts. */
         ANSWER_TOO_LARGE,
         /** Too few replicas are reachable, or too few of them answered a read. */
         TOO_FEW_REPLICAS,
-        /** The replicas that could coordinate the write refused to. */
+        /** The replicas that could coordinate the write have refused it. */
         REFUSED_BY_REPLICAS,
         /** The layout is newer than this node's view of it. */
         LAYOUT_CHANGED,
-        /** The request was shed at a limit. */
+        /** The request was refused because a limit on the load was reached. */
         OVERLOADED,
         /** The node is stopping. */
         STOPPING,
@@ -183,7 +173,7 @@ public record Failure(Reason reason, String message, Detail detail) {
         INTERNAL
     }
 
-    /** The refusal of every request while members run a release that this build cannot work with. */
+    /** The failure of every request while some members run a release that is too old for this build. */
     public static Failure besideTooOld(List<NodeId> members) {
         return new Failure(
                 Reason.UPGRADE_UNFINISHED, "Nothing was done, because " + ClusterMessages.tooOld(members) + ".");

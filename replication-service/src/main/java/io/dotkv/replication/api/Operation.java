@@ -15,7 +15,7 @@ import java.util.Set;
  * Something that a client can ask. Deadlines are monotonic nanoseconds of this process. The operations on plain keys
  * and data types are declared here.
  *
- * @param <R> the value of its {@link Result}
+ * @param <R> the type of the value in the operation's {@link Result}
  */
 public sealed interface Operation<R>
         permits Operation.Write,
@@ -60,13 +60,11 @@ public sealed interface Operation<R>
     /** An operation that is sent to replicas at a level of consistency. */
     sealed interface Coordinated {
 
-        /** How many replicas must take part. */
         Consistency level();
 
-        /** When the operation is given up. */
         long deadlineNanos();
 
-        /** About how much memory the operation holds while it is in flight, beside what is read. */
+        /** About how much memory the operation holds while it is in flight, not counting the data that it reads. */
         default long sizeBytes() {
             return 0;
         }
@@ -76,7 +74,8 @@ public sealed interface Operation<R>
      * A put, a delete, or an update of data types.
      *
      * @param requestId identifies the write in retries; never empty
-     * @param isSloppy whether other members may keep the write for unreachable replicas, and count in their place
+     * @param isSloppy whether other members may keep the write for unreachable replicas, as hints, which then count
+     *     towards the level
      */
     record Write(
             Key key,
@@ -98,13 +97,12 @@ public sealed interface Operation<R>
             this(key, mutation, level, requestId, deadlineNanos, isSloppy, false);
         }
 
-        /** A write without a sloppy quorum. */
         public Write(
                 Key key, Mutation<ContextToken> mutation, Consistency level, String requestId, long deadlineNanos) {
             this(key, mutation, level, requestId, deadlineNanos, false);
         }
 
-        /** A put, or a delete without payload. */
+        /** A put, or a delete if the payload is absent. */
         public Write(
                 Key key,
                 Optional<Bytes> payload,
@@ -115,7 +113,6 @@ public sealed interface Operation<R>
             this(key, new Mutation.Replace<>(payload, context), level, requestId, deadlineNanos);
         }
 
-        /** A copy of this write that allows or forbids a sloppy quorum. */
         public Write sloppy(boolean sloppy) {
             return new Write(key, mutation, level, requestId, deadlineNanos, sloppy, isRetry);
         }
@@ -138,7 +135,6 @@ public sealed interface Operation<R>
             return List.of((isConditional() ? Role.READ_WRITE : Role.WRITE).onStored(key.bytes()));
         }
 
-        /** {@code put}, {@code delete} or {@code update}. */
         public String verb() {
             return switch (mutation) {
                 case Mutation.Typed<ContextToken> update -> "update";
@@ -169,7 +165,6 @@ public sealed interface Operation<R>
             Portion portion,
             long deadlineNanos)
             implements Operation<PlainValues>, Coordinated {
-        /** A read of all values, whatever their size. */
         public Read(Key key, Consistency level, Optional<ContextToken> session, boolean monotonic, long deadlineNanos) {
             this(key, level, session, monotonic, Portion.WHOLE, deadlineNanos);
         }
@@ -192,7 +187,6 @@ public sealed interface Operation<R>
      */
     record ReadContent(Read read, Optional<String> page) implements Operation<KeyContent> {
 
-        /** A read of the whole content in one answer. */
         public ReadContent(Read read) {
             this(read, Optional.empty());
         }
@@ -206,12 +200,13 @@ public sealed interface Operation<R>
     /**
      * A read of one page of keys, in byte order.
      *
-     * @param prefix keys that begin with this only
      * @param page where the page before ended; empty for the first
-     * @param pageSize at most so many keys, positive
+     * @param pageSize the most keys of the page; positive
      * @param portion how large the answer may be, and whether it may omit values of a key
-     * @param withContent whether each entry has all that is under its key, instead of its plain values
+     * @param withContent whether each entry has the data types of its key too, and not only the plain values
      * @param range the bounds and the direction
+     * @param isOfKeys whether the caller needs only the keys. The scan may then omit the values of long strings, which
+     *     need further reads
      */
     record Scan(
             Bytes prefix,
@@ -224,10 +219,7 @@ public sealed interface Operation<R>
             ScanRange range,
             boolean isOfKeys)
             implements Operation<ScanPage>, Coordinated {
-        /**
-         * A scan whose caller reads the values. In contrast, a scan with {@link #isOfKeys} set may omit the values of
-         * long strings, which need further reads.
-         */
+        /** A scan whose caller reads the values. */
         public Scan(
                 Bytes prefix,
                 Optional<PageToken> page,
@@ -259,19 +251,18 @@ public sealed interface Operation<R>
                     ScanRange.ALL);
         }
 
-        /** A scan of plain values whose pages may be as large as they become. */
+        /** A scan of plain values whose pages are limited only by the largest message size. */
         public Scan(Bytes prefix, Optional<PageToken> page, int pageSize, Consistency level, long deadlineNanos) {
             this(prefix, page, pageSize, level, Portion.MOST_BYTES, false, deadlineNanos);
         }
 
-        /** How large the answer may be. */
         public int maxBytes() {
             return (int) portion.bytes();
         }
 
         /**
-         * The scan needs to read only keys with its prefix. If all keys between its bounds share a longer prefix,
-         * access to that one is enough.
+         * The scan needs the role to read its prefix. If all keys between its bounds share a longer prefix, the role
+         * for that longer prefix is enough.
          */
         @Override
         public List<Access> access() {

@@ -16,15 +16,16 @@ import org.jspecify.annotations.Nullable;
  * Runs commands and latch requests on ordinary keys, in order. Each runs atomically at the preferred replica of its
  * key, and its change is then sent to the other replicas.
  *
- * <p>The answer has the results of the first commands, at least one. The rest have not begun: that happens after a
- * failure, when the replies are large, and when a tenth of the time has passed. An error reply is no failure.
+ * <p>The answer has the results of the first commands, at least one. The other commands have not begun. The operation
+ * stops early after a failure, when the replies are large, or when a tenth of the time until the deadline has passed.
+ * An error reply does not count as a failure.
  *
  * @param id the id of the first command; the others have the ids {@linkplain CommandId#plus after it}
- * @param holder 0, or a random number that names a transaction. Each key that a transaction touches is latched: the
- *     commands of others wait until the transaction {@linkplain LatchRequest releases} the key, or has not touched it
- *     for {@value #LATCH_MILLIS} ms. Latches are in the memory of the preferred replica, so a fault ends them
+ * @param holder 0, or a random number that names a program. Each key that the program touches is latched: the commands
+ *     of others wait until the program {@linkplain LatchRequest releases} the key, or has not touched it for
+ *     {@value #LATCH_MILLIS} ms. Latches are in the memory of the preferred replica, so a fault ends them
  * @param instantMillis the wall time at which the commands take place, so that no key expires between the commands of a
- *     transaction; 0 for the present time of each replica
+ *     program; 0 for the present time of each replica
  * @param staged null if the results wait until the changes have reached the level. Otherwise a result may come as soon
  *     as its command has run. The change is then added to {@code staged}, and counts only after {@link CommitCommands}
  * @param mayBeRetry whether the client chose the id, and may have sent it before
@@ -47,7 +48,6 @@ public record RunCommands(
     /** The most commands of one operation. */
     public static final int MAX_COMMANDS = 256;
 
-    /** Commands that are not marked as a retry. */
     public RunCommands(
             List<? extends KeyRequest> requests,
             Consistency level,
@@ -71,13 +71,11 @@ public record RunCommands(
         this(requests, level, id, holder, 0, null, mayBeRetry, deadlineNanos);
     }
 
-    /** A copy of this operation with other requests, another id and another holder. */
     public RunCommands with(List<? extends KeyRequest> others, CommandId firstId, long otherHolder) {
         return new RunCommands(
                 others, level, firstId, otherHolder, instantMillis, staged, mayBeRetry, isRetry, deadlineNanos);
     }
 
-    /** A copy of this operation, with or without the client's mark as a retry. */
     public RunCommands retry(boolean marked) {
         return new RunCommands(requests, level, id, holder, instantMillis, staged, mayBeRetry, marked, deadlineNanos);
     }

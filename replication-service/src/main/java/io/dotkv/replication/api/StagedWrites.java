@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of one transaction that replicas have made in memory, and that wait for {@link CommitCommands}.
+ * The changes of one program that replicas have made in memory, and that wait for {@link CommitCommands}.
  *
  * <p>If the cluster has a home, the changes can be {@linkplain CommitMode#ATOMIC atomic}: one replica makes all
  * changes, and they take effect together or not at all. That replica undoes them if their program releases its latches
@@ -27,7 +27,7 @@ public final class StagedWrites {
     /** The most writes that are committed atomically. */
     public static final int MAX_ATOMIC_WRITES = 10_000;
 
-    /** The most memory that atomic writes take, with their commands and the rows that they replace. */
+    /** The most memory that atomic writes may take, including their commands and the rows that they replace. */
     public static final long MAX_ATOMIC_BYTES = 16 << 20;
 
     private static final long FULL_BYTES = 1 << 20;
@@ -61,7 +61,7 @@ public final class StagedWrites {
         return isAtomic() && !writes.isEmpty() ? writes.getFirst().origin : null;
     }
 
-    /** Notes that the replica with the writes cannot go on, while another replica could run the transaction anew. */
+    /** Notes that the replica with the writes cannot go on, while another replica could run the program again. */
     public synchronized void giveUp() {
         givenUpAt = onlyOrigin();
     }
@@ -71,7 +71,7 @@ public final class StagedWrites {
         return givenUpAt;
     }
 
-    /** Whether a command of this transaction may run again at another replica. */
+    /** Whether a command of this program may run again at another replica. */
     public boolean mayRepeat(Command command) {
         return isAtomic() || (mode == CommitMode.SCRIPT ? command.isRepeatableInScript() : command.isRepeatable());
     }
@@ -102,7 +102,7 @@ public final class StagedWrites {
         return isAtomic() || isOrdered;
     }
 
-    /** Whether the writes are to be committed before the transaction goes on, which bounds their memory. */
+    /** Whether the writes must be committed before the program goes on. This bounds their memory. */
     public synchronized boolean isFull() {
         return isAtomic()
                 ? writes.size() >= MAX_ATOMIC_WRITES || bytes >= MAX_ATOMIC_BYTES

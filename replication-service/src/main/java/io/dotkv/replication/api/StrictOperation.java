@@ -43,10 +43,7 @@ public sealed interface StrictOperation<R> extends Operation<R> {
             this(transaction, shown, requestId, false, deadlineNanos);
         }
 
-        /**
-         * Reads a stamp for each key: a number that differs after each change of the key, even if the key is absent
-         * again.
-         */
+        /** Reads a stamp for each key: a number that differs after each change, even if the key is absent again. */
         public static Transact stampsOf(List<Bytes> keys, long deadlineNanos) {
             List<Transaction.Condition> named = keys.stream()
                     .<Transaction.Condition>map(Transaction.Exists::new)
@@ -54,7 +51,7 @@ public sealed interface StrictOperation<R> extends Operation<R> {
             return new Transact(new Transaction(named, List.of()), List.of(), "", true, deadlineNanos);
         }
 
-        /** One access for each key. A condition or an increment also reveals something about the value. */
+        /** One access for each key. A condition or an increment reveals the value in part, so it counts as a read. */
         @Override
         public List<Access> access() {
             Map<Bytes, Role> roles = new LinkedHashMap<>();
@@ -83,7 +80,6 @@ public sealed interface StrictOperation<R> extends Operation<R> {
     /**
      * What a transaction has done.
      *
-     * @param status applied, condition failed, or out of bounds
      * @param version the new version of the keys that the transaction has changed; 0 if it has changed none
      * @param numbers the sums of its increments, or the stamps that it has asked for
      * @param current the present values of the {@code shown} keys, if the transaction has changed no key
@@ -119,8 +115,9 @@ public sealed interface StrictOperation<R> extends Operation<R> {
     /**
      * Takes {@code count} consecutive numbers of a sequence, which nobody else gets.
      *
-     * @param cache how many numbers to reserve at once. With 0 the numbers are above all that were returned before
-     * @param after cached numbers are only used if they are above this one
+     * @param cache how many numbers to reserve at once. With 0, the numbers are higher than all that were returned
+     *     before
+     * @param after reserved numbers are used only if they are higher than this number
      */
     record Next(Bytes name, int count, int cache, long after, long deadlineNanos) implements StrictOperation<Block> {
 

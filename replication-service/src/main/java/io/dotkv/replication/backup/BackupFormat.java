@@ -22,7 +22,7 @@ import java.util.Objects;
  * version it does not know.
  */
 public final class BackupFormat {
-    /** The lowest format, which every node takes. */
+    /** The lowest format, which every node can restore. */
     public static final int COLLECTIONS = 2;
 
     /** Adds further databases, streams, functions, float increments, and strict hashes whose fields expire. */
@@ -71,7 +71,7 @@ public final class BackupFormat {
                             .flatMap(newest -> newest.group().entries().values().stream())
                             .anyMatch(entry -> isCatalog || MemoryValue.hasStreamOrFieldExpiry(entry.value()));
         } catch (MalformedException _) {
-            // A restore refuses the row in any format.
+            // A restore refuses a malformed row in any format, so the row needs no higher format.
             return false;
         }
     }

@@ -29,14 +29,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/**
- * What a node does for backups and restores. It keeps no state: the progress of restores is in strict keys. Any thread.
- */
+/** A node's part in backups and restores. It is stateless: restores keep their progress in strict keys. Any thread. */
 public final class Backups {
     /**
-     * The source cluster can keep running after its last backup, and issue higher fencing tokens. Tokens grow with the
-     * version of the cluster register. So the upper bound on the tokens, which a backup records, allows for this many
-     * further changes of that register.
+     * A backup records an upper bound on the fencing tokens of its cluster, and a restore continues above that bound.
+     * The cluster can keep running after the backup, and its tokens grow with the version of the cluster register. So
+     * the bound allows for this many further changes of that register.
      */
     private static final long SPARE_EPOCHS = 100_000;
 
@@ -109,14 +107,14 @@ public final class Backups {
                         : SnapshotReader.read(port, topology, new PartitionId(partition), attempt, taker));
     }
 
-    /** Notes a complete backup of this cluster. Returns whether it is the newest. */
+    /** Records the start time of a complete backup of this cluster. Returns whether that backup is the newest. */
     public CompletionStage<Result<Boolean>> record(String clusterId, long startedMillis, long deadlineNanos) {
         long millis = Math.min(startedMillis, port.clock().wallMillis());
         return Result.then(
                 topologyOf(clusterId), topology -> groups.raise(BackupOperation.LAST_BACKUP, millis, deadlineNanos));
     }
 
-    /** Registers a restore, and raises the fencing tokens above the tokens of its source. */
+    /** Registers a restore, and raises this cluster's fencing tokens above those of the cluster that was backed up. */
     public CompletionStage<Result<BackupOperation.RestoreTarget>> begin(RestoreJob job, long deadlineNanos) {
         return Result.then(keys.read(job.registry(), deadlineNanos), earlier -> {
             Topology topology = Objects.requireNonNull(port.topology().get());

@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
  * one replica has the union, and pulls all rows from that replica. The clock of the snapshot is checked again, because
  * the replica can lose data in between.
  *
- * <p>With regions the reader needs a majority in each region. If it does not get them, it reads only its own region,
- * and the snapshot says so.
+ * <p>With regions the reader needs a majority in each region. If it does not get these majorities, it reads only its
+ * own region, and the snapshot says so.
  *
  * <p>One step at a time; answers come on any thread.
  */
@@ -225,9 +225,7 @@ public final class SnapshotReader {
         return taker.apply(saved);
     }
 
-    /**
-     * A backup has all rows except those with the history of changes, the progress of restores or archived receipts.
-     */
+    /** A backup has all rows except the history of changes, the progress of restores, and archived receipts. */
     private static boolean isBackedUp(Key key) {
         return !SavedRows.isGroup(key)
                 || (KeySpace.isGroup(key)

@@ -30,8 +30,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * writes commits them in one batch, and each other replica gets them in one call. The committing replica makes reads,
  * writes and pulls of the changed rows wait until it is told that a second replica has them.
  *
- * <p>The commit is sent again only after a refusal. So no earlier call can still commit the writes after a later call
- * has reported them as not applied.
+ * <p>The commit is sent again only after a refusal, and never after a lost answer. So no earlier call can still commit
+ * the writes after a later call has reported them as not applied.
  */
 final class AtomicCommit extends RunningCoordination<Runnable> {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);

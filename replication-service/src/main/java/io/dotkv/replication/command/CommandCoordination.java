@@ -34,9 +34,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the preferred replicas run a sequence of commands, and has the resulting deltas sent to the other replicas. The
- * coordination has one call at a time, with the next commands that go to the same replica. So the commands take effect
- * in order, while the deltas of earlier commands are still on their way to the other replicas.
+ * The state machine that gets a sequence of commands run at their preferred replicas, and the resulting deltas sent to
+ * the other replicas. Only one call with commands is under way at a time. It carries the next commands that go to the
+ * same replica. So the commands take effect in order, while the deltas of earlier commands are still on their way to
+ * the other replicas.
  *
  * <p>Each event returns the effects to carry out, in order. One thread at a time.
  */
@@ -45,16 +46,10 @@ final class CommandCoordination {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(64);
 
-    /**
-     * No further command is begun once the replies have this many bytes. A call also takes no further command once its
-     * commands have this many bytes.
-     */
+    /** No further command begins once the replies have this many bytes. The same limit holds for a call's commands. */
     static final long CALL_BYTES = 1 << 20;
 
-    /**
-     * Commands are begun only in the first tenth of the time until the deadline, so that each command has nearly all of
-     * that time.
-     */
+    /** Commands begin only in the first tenth of the time until the deadline, so each has nearly all of that time. */
     private static final int BEGINNING_PARTS = 10;
 
     private static final String NO_ANSWER = "no answer";
@@ -68,8 +63,7 @@ final class CommandCoordination {
     private final CommandRoute route = new CommandRoute();
 
     /**
-     * The results of the commands that have run or failed. A result is {@link #UNCONFIRMED} while the delta is being
-     * sent.
+     * The results of the commands that have run or failed; {@link #UNCONFIRMED} while a command's delta is being sent.
      */
     private final List<Result<Executed>> results;
 
@@ -116,7 +110,7 @@ final class CommandCoordination {
         return step(new ArrayList<>(1), nowNanos);
     }
 
-    /** The key of the next command was brought up to date at this replica, as far as that was possible. */
+    /** A {@link CommandEffect.CatchUp} has ended: this replica has the next command's key as up to date as possible. */
     List<CommandEffect> caughtUp(NodeId node, EarlierAttempt earlier) {
         if (beginsNoMore) {
             return List.of();
@@ -180,10 +174,7 @@ final class CommandCoordination {
         return then == CommandRoute.Next.AFTER_PAUSE && !beginsNoMore ? List.of(pause()) : step(effects, nowNanos);
     }
 
-    /**
-     * The sending of a command's delta has ended. {@code copies} is the number of replicas that have confirmed it, or
-     * the failure.
-     */
+    /** The sending of a delta has ended, with the number of replicas that have confirmed it, or with a failure. */
     List<CommandEffect> spread(CommandEffect.Spread ended, Result<Integer> copies) {
         spreading--;
         results.set(ended.index(), copies.map(count -> executed(ended.execution(), count)));
@@ -191,8 +182,7 @@ final class CommandCoordination {
     }
 
     /**
-     * The sending of several deltas in one call has ended. {@code copies} is the number of replicas that have confirmed
-     * them, or the failure.
+     * The sending of packed deltas has ended, with the number of replicas that have confirmed them, or with a failure.
      */
     List<CommandEffect> spread(CommandEffect.SpreadAll ended, Result<Integer> copies) {
         List<CommandEffect> effects = new ArrayList<>(1);
@@ -226,16 +216,13 @@ final class CommandCoordination {
                 new Failure(Failure.Reason.DEADLINE, subject + " was not done before its deadline (" + trouble + ")."));
     }
 
-    /** A call or a pause was asked for, and does not take place. No further command is begun. */
+    /** The driver has not carried out a call or pause. The next command fails, and no further command is begun. */
     List<CommandEffect> notSent(Function<String, Failure> failure) {
         sent = 0;
         return stop(failure);
     }
 
-    /**
-     * Whether the commands of the call that is under way could run at another replica than the silent one, which has
-     * stopped answering heartbeats.
-     */
+    /** Whether the commands of the present call could run at another replica than this one, which misses heartbeats. */
     boolean canDoWithout(NodeId silent) {
         int from = results.size();
         return !beginsNoMore
@@ -245,7 +232,6 @@ final class CommandCoordination {
                 });
     }
 
-    /** The memory of the replies so far. */
     long replyBytes() {
         return replyBytes;
     }
@@ -272,10 +258,7 @@ final class CommandCoordination {
                                 || nowNanos - beginsUntilNanos > 0));
     }
 
-    /**
-     * Begins the next command, and returns the effect to wait for. Null if there is nothing to wait for, so that the
-     * caller goes on at once.
-     */
+    /** Begins the next command, and returns the effect to wait for. Null if the caller can go on at once. */
     private @Nullable CommandEffect beginNext(long nowNanos) {
         KeyRequest command = commands.get(results.size());
         if (followsLong(command)) {
@@ -364,8 +347,8 @@ final class CommandCoordination {
     }
 
     /**
-     * The replica that must run a command because it has the transaction's staged changes; null if any replica may.
-     * This lets a transaction read its own writes.
+     * The replica that must run a command because it has the program's staged changes; null if any replica may. This
+     * lets a program read its own writes.
      */
     private @Nullable NodeId originOf(KeyRequest command) {
         StagedWrites staged = sequence.operation().staged();
@@ -508,10 +491,7 @@ final class CommandCoordination {
         return new Executed(execution.reply(), execution.effect(), copies, execution.delta());
     }
 
-    /**
-     * Fails the next command, and all commands that may have run with it. A write that may have run gets an unknown
-     * outcome.
-     */
+    /** Fails the next command, and all that may have run with it. A write that may have run gets an unknown outcome. */
     private void fail(Failure failure, int applied) {
         int open = Math.max(applied, Math.max(sent, route.doubtful()));
         for (int left = Math.max(1, open); left > 0; left--) {

@@ -24,7 +24,7 @@ sealed interface CommandEffect {
      */
     record CatchUp(NodeId node, Key key, String requestId) implements CommandEffect, RunningCoordination.Call {}
 
-    /** Read the expiry of the key's large collections at a quorum, and send it to the replica. */
+    /** Read the expiry of the key's large collections at a quorum, and send that expiry to the replica. */
     record CatchUpExpiry(NodeId node, Key key) implements CommandEffect, RunningCoordination.Call {}
 
     /** Resume after a time, under the newest layout. */
@@ -33,10 +33,10 @@ sealed interface CommandEffect {
     /** Send a change that is durable at its origin to the other replicas. */
     record Spread(int index, NodeId origin, Execution execution) implements CommandEffect, RunningCoordination.Call {}
 
-    /** Send the changes of one call to each other replica together. */
+    /** Send all changes of one call to the other replicas, in one call for each replica. */
     record SpreadAll(List<Spread> changes) implements CommandEffect, RunningCoordination.Call {}
 
-    /** Keep a change that is not durable yet for the commit of its transaction. */
+    /** Keep a change that is not durable yet for the commit of its program. */
     record Stage(StagedWrites.Write write) implements CommandEffect {}
 
     /** Answer with the results so far. The commands without a result have not begun. */

@@ -28,7 +28,8 @@ sealed interface CommandPath {
     /**
      * Several shards side by side, by a {@link SplitPipeline}.
      *
-     * @param shards the shard of each command that takes part. Commands behind those are not begun
+     * @param shards the shard of each command that takes part. These are the first commands, and later commands are not
+     *     begun
      */
     record Split(List<TopologyTargets.Shard> shards) implements CommandPath {}
 
@@ -70,17 +71,14 @@ sealed interface CommandPath {
         } else if (targets.hasHome() || targets.isSingleShard() || operation.mayBeRetry()) {
             return new Sequence(1);
         }
-        // A split must first acquire latches, which costs a round trip. That does not pay for two commands.
+        // A split must first acquire latches, which costs a round trip. With only two commands, it would save no time.
         List<TopologyTargets.Shard> shards = CommandSplit.placesOfFirst(requests, targets::shardOf);
         return shards.size() > 2 && !shards.stream().allMatch(shards.getFirst()::equals)
                 ? new Split(shards)
                 : new Sequence(1);
     }
 
-    /**
-     * Whether the requests stage atomic writes, or renew or release latches, and this node's storage can run them at
-     * once.
-     */
+    /** Whether the requests stage atomic writes, or renew or release latches, and can run at once in this process. */
     private static boolean isDirect(RunCommands operation, TopologyTargets targets) {
         List<ReplicaClient> order = targets.topology().homeOrder(operation.level());
         if (order.isEmpty()

@@ -26,8 +26,7 @@ import java.util.concurrent.CompletionStage;
 public final class CommandRequests {
 
     /**
-     * The key of the latch for {@link LatchRequest.Target#COMMON}. If a client uses a key of this name, the only effect
-     * is that the key shares this latch.
+     * The key of the latch for {@link LatchRequest.Target#COMMON}. A client's key of this name only shares the latch.
      */
     private static final Key COMMON = Key.of("\0common latch");
 
@@ -80,7 +79,7 @@ public final class CommandRequests {
         };
     }
 
-    /** A copy that uses other ports, for commands with their own admission control, such as evictions. */
+    /** A copy with other {@link RequestPorts}, for commands with their own admission control, such as evictions. */
     public CommandRequests through(RequestPorts other) {
         return new CommandRequests(other, lag);
     }
@@ -133,7 +132,7 @@ public final class CommandRequests {
     }
 
     /**
-     * Latches are acquired replica by replica, in an order that all nodes share. So transactions that ask for them in a
+     * Latches are acquired replica by replica, in an order that all nodes share. So programs that name their keys in a
      * common order do not wait for each other in a cycle.
      */
     private CompletionStage<Result<List<Result<Executed>>>> acquireInOrder(

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the replica that runs the next command of an operation. All coordinators choose the same replica while they
- * agree on who is reachable, and so commands on one key run one after the other. Nothing but that order depends on
- * their agreement.
+ * agree on who is reachable, and so commands on one key run one after the other. If coordinators disagree, only that
+ * order is lost.
  *
  * <p>The route passes a replica over only if the replica is gone, does not answer heartbeats or cannot serve, never
  * because it is slow. One thread at a time.
@@ -40,14 +40,12 @@ final class CommandRoute {
         return !passed.contains(node) && (doubtful == 0 || node.equals(doubted) || isRepeatable.getAsBoolean());
     }
 
-    /**
-     * Whether a replica is to run commands although it may lack elements, because all replicas were passed over once.
-     */
+    /** Whether a replica may run commands although it may lack elements of their keys. See {@link #exhausted}. */
     boolean acceptsLag() {
         return acceptsLag;
     }
 
-    /** How many of the next commands may have been run already. */
+    /** How many of the next commands may have run already, in a call whose answer was lost. */
     int doubtful() {
         return doubtful;
     }
@@ -58,8 +56,9 @@ final class CommandRoute {
     }
 
     /**
-     * Whether this replica was sent the expiry that a quorum has for the next command's key. Until then, it refuses a
-     * write that would delete a large collection as expired, because it may have missed a later expiry.
+     * Whether this replica was sent the expiry that a quorum has for the next command's key. Until then, the replica
+     * refuses a write that would delete a large collection as expired, because the replica may have missed a later
+     * expiry.
      */
     boolean knowsExpiry(NodeId node) {
         return node.equals(knowsExpiry);
@@ -78,8 +77,8 @@ final class CommandRoute {
     }
 
     /**
-     * All replicas were passed over. They are tried a second time at once, and may then run commands although they lack
-     * elements. Each later round begins after a pause.
+     * All replicas were passed over. They are tried a second time at once, and may then run a command even if they lack
+     * elements of its large collection. Each later round begins after a pause.
      */
     Next exhausted() {
         boolean isFirstRound = !acceptsLag && !passed.isEmpty();

@@ -20,7 +20,6 @@ record CommandSequence(RunCommands operation, int required, List<StagedWrites.Wr
         this(operation, required, List.of());
     }
 
-    /** When the replica makes the changes of the commands durable. */
     Requests.Execute.Durability durability() {
         if (!isDeferred()) {
             return Requests.Execute.Durability.AT_ONCE;
@@ -40,8 +39,8 @@ record CommandSequence(RunCommands operation, int required, List<StagedWrites.Wr
     }
 
     /**
-     * Whether the sequence continues or finishes what a program has begun. A refusal would cost the program its latches
-     * or its changes.
+     * Whether the sequence continues or finishes what a program has begun. Admission control lets such a sequence
+     * exceed its limits, because a refusal would cost the program its latches or its changes.
      */
     boolean isFollowUp() {
         return !confirmed.isEmpty() || operation.isFollowUp();

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class CommandSplit {
 
     /**
-     * The most replies with data that may come before a write in one split. Once the write has run, those commands
-     * cannot be run again, so their replies must all stay in memory.
+     * The most replies with data that may come before a write in one split. Once the write has run, the commands before
+     * it cannot be run again, so their replies must all stay in memory.
      */
     private static final int MAX_KEPT_REPLIES = 32;
 
@@ -42,7 +42,7 @@ final class CommandSplit {
      * The place of each command, from the start of the list up to the first command that cannot run side by side with
      * those before it.
      *
-     * @param placeOf gives null for a command that has to wait for something
+     * @param placeOf gives null for a command that cannot be sent at once, which ends the list
      */
     static <P> List<P> placesOfFirst(List<? extends KeyRequest> commands, Function<KeyRequest, @Nullable P> placeOf) {
         List<P> places = new ArrayList<>(commands.size());

@@ -20,7 +20,7 @@ interface CommandTargets {
     @Nullable
     NodeId preferred(PartitionId partition, Predicate<NodeId> test);
 
-    /** Null if enough replicas can be reached for the level of the command, and otherwise the failure. */
+    /** Null if enough replicas can be reached for the level of the command, and otherwise the failure to report. */
     @Nullable
     Failure tooFew(PartitionId partition, KeyRequest command);
 
@@ -30,7 +30,7 @@ interface CommandTargets {
     /** Whether a replica may lack acknowledged writes. */
     boolean mayLag(PartitionId partition, NodeId node);
 
-    /** Whether commands at this replica are stored without write ids. Nobody may retry such a command. */
+    /** Whether this replica may store commands without write ids. Nobody may retry a command stored that way. */
     boolean runsWithoutWriteIds(NodeId node);
 
     /** Whether a replica is the storage of this node. */
@@ -39,7 +39,7 @@ interface CommandTargets {
     /** Whether the commands need only see the writes of their own region. */
     boolean isLocal();
 
-    /** Whether a replica answers heartbeats, and no program has recently had to be given up at it. */
+    /** Whether a replica answers heartbeats, and has not recently failed to run an atomic program to its end. */
     boolean takesPrograms(NodeId node);
 
     /** Whether all partitions have the same replicas, which can take the changes of several keys in one call. */

@@ -23,8 +23,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * A step of a program that runs in the process of its home. The program passed admission control when it acquired its
- * latches, and a step that has nothing to wait for needs no coordination: it is one call to this node's storage. After
- * a refusal nothing has run, and a {@link CommandCoordination} takes over.
+ * latches, and a step that has nothing to wait for needs no coordination: it is one call to this node's storage. If the
+ * storage refuses the call, nothing has run, and a {@link CommandCoordination} takes over.
  */
 final class DirectStep extends Timers.Alarm {
     private final RunCommands operation;

@@ -161,7 +161,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         return call;
     }
 
-    /** The answer to a call that was given up is dropped, as if it had been lost. */
+    /** Takes the answer to a call. If the call was given up meanwhile, the answer is dropped as if it had been lost. */
     private void answered(Awaited call, Supplier<List<CommandEffect>> event) {
         if (awaited.compareAndSet(call, null)) {
             ended(event);
@@ -237,9 +237,8 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     }
 
     /**
-     * Reserves memory for replies beyond their usual limit. The replies can exceed it because the {@linkplain
-     * CommandSequence#required required} commands run however large the replies are. Returns false if the node has no
-     * room.
+     * Reserves memory for replies beyond {@link CommandCoordination#CALL_BYTES}, which the
+     * {@linkplain CommandSequence#required required} commands can exceed. Returns false if the node has no room.
      */
     private synchronized boolean holdReplies() {
         long moreBytes = Math.max(0, coordination.replyBytes() - countedBytes);

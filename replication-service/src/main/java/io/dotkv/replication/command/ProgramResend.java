@@ -84,7 +84,7 @@ public final class ProgramResend {
         return mayRelease;
     }
 
-    /** This refusal is final, because a replica takes the leaves of a retired actor only by a pull. */
+    /** Whether the replica has refused for good: it takes the leaves of a retired actor only by a pull. */
     private static boolean isRetired(Outcome<Confirmation> outcome) {
         return outcome instanceof Outcome.Refused<Confirmation>(Refusal refusal)
                 && refusal.reason() == Refusal.Reason.RETIRED;

@@ -17,7 +17,7 @@ interface SequenceRunner {
 
     CompletionStage<Result<List<Result<Executed>>>> run(CommandSequence sequence);
 
-    /** Runs one sequence for each part of a split side by side, and gives the results of each sequence. */
+    /** Runs one sequence for each sublist (share) of a split, side by side, and gives the results of each sequence. */
     default CompletionStage<List<Result<List<Result<Executed>>>>> runShares(
             CommandSplit split, IntFunction<CommandSequence> sequenceOf) {
         CompletionStage<List<Result<List<Result<Executed>>>>> all =

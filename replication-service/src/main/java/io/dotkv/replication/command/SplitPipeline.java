@@ -38,9 +38,7 @@ final class SplitPipeline {
     private final Clock clock;
     private final long holder;
 
-    /**
-     * @param shards the shard of each command that may run side by side; these are the first commands of the pipeline
-     */
+    /** @param shards the shard of each of the pipeline's first commands, as far as they may run side by side */
     SplitPipeline(RunCommands operation, List<TopologyTargets.Shard> shards, SequenceRunner runner, Clock clock) {
         this.operation = operation;
         this.shards = shards;
@@ -49,9 +47,7 @@ final class SplitPipeline {
         this.holder = ownsLatches() ? operation.id().high() | 1 : operation.holder();
     }
 
-    /**
-     * Whether the pipeline releases the latches itself. A transaction around it keeps them until the transaction ends.
-     */
+    /** Whether the pipeline releases the latches itself. Inside a program, the latches stay until the program ends. */
     private boolean ownsLatches() {
         return operation.holder() == 0;
     }

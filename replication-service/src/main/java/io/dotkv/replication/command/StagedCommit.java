@@ -15,9 +15,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out one {@link CommitCommands}. All shards that have staged changes confirm side by side that the changes are
- * durable. If a replica has failed meanwhile, its commands are retried under their ids, like commands whose answer was
- * lost.
+ * Carries out a {@link CommitCommands} of writes that are not atomic. All shards that have staged changes confirm side
+ * by side that the changes are durable. If a replica has failed meanwhile, its commands are retried under their ids,
+ * like commands whose answer was lost.
  */
 record StagedCommit(CommitCommands commit, SequenceRunner runner) {
 
@@ -70,8 +70,8 @@ record StagedCommit(CommitCommands commit, SequenceRunner runner) {
     }
 
     /**
-     * Adds the result of one write to the result so far. The transaction has acted on the first reply of the write, so
-     * a retry counts only if it gives the same reply.
+     * Adds the result of one write to the result so far. The program has acted on the first reply of the write, so a
+     * retry counts only if it gives the same reply.
      */
     private static Result<Integer> both(Result<Integer> soFar, StagedWrites.Write write, Result<Executed> result) {
         if (result instanceof Result.Done<Executed>(Executed done)

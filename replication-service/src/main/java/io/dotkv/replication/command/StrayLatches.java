@@ -30,7 +30,6 @@ final class StrayLatches {
 
     private final LinkedHashMap<Held, SortedSet<NodeId>> places = new LinkedHashMap<>();
 
-    /** Whether a holder may have a stray latch. */
     synchronized boolean areHeldBy(long holder) {
         return !places.isEmpty() && places.sequencedKeySet().stream().anyMatch(held -> held.holder == holder);
     }

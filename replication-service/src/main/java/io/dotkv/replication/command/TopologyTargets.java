@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Chooses the replicas at which commands run, under one topology. Any thread. */
 record TopologyTargets(Topology topology, Consistency level, LagCheck lag) implements CommandTargets {
 
-    /** A shard of a storage. The commands for one shard go in one call, and share one sync. */
+    /** A shard of a storage. The commands for one shard go in one call, and share one sync of the disk. */
     record Shard(NodeId node, int number) {}
 
     @Override

@@ -37,8 +37,8 @@ public record PackedSpread(
     private static final long MAX_PACKED_BYTES = 2 * StagedWrites.MAX_ATOMIC_BYTES;
 
     /**
-     * The level that the one call to each replica of the home must reach. Without regions, {@code LOCAL_QUORUM} means a
-     * quorum of the own zone, which is counted later, for each single write.
+     * The level that the packed calls must reach. Without regions, {@code LOCAL_QUORUM} means a quorum in this node's
+     * zone. That quorum is counted later for each single write, so the packed calls need only {@code ONE}.
      */
     static Consistency levelAtHome(Topology topology, Consistency level) {
         return isOfZone(topology, level) ? Consistency.ONE : level.in(topology.hasRegions());
@@ -52,7 +52,7 @@ public record PackedSpread(
         return !topology.homeOrder(level).isEmpty() && writes.weightBytes() <= MAX_PACKED_BYTES;
     }
 
-    /** Whether the level needs a second replica to have all writes at once. */
+    /** Whether the writes are packed, and the level needs at least two replicas to confirm them. */
     public boolean needsSecondReplica(Topology topology) {
         int replicas = topology.homeOrder(level).size();
         return isPackedUnder(topology)

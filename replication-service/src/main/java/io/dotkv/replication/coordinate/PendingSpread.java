@@ -22,9 +22,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the calls that one {@link DeltaSpread} decides on, to send a delta to the replicas. That is one round,
- * and this class begins the next round if one is needed. The spread is part of an admitted request, which watches the
- * deadline.
+ * Sends a delta to the replicas, by carrying out the calls that a {@link DeltaSpread} decides on. One instance is one
+ * <i>round</i> under one topology, and begins the next round if the delta must be sent again. The spread is part of an
+ * admitted request, which watches the deadline.
  */
 public final class PendingSpread extends RunningCoordination<SpreadEffect> {
 
@@ -83,10 +83,7 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         this(request, targetsOf(request, topology), owner, onEnd);
     }
 
-    /**
-     * Creates a spread that sends several writes in one call, under a topology with a home. The spread gives up when
-     * there is no home any more.
-     */
+    /** Creates a spread that sends several writes in one call. It needs a home, and gives up when there is none. */
     static PendingSpread ofPacked(
             SpreadRequest request,
             Topology topology,
@@ -120,14 +117,13 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         decide(() -> spread.resume(progress, packed.targets.candidates().nodes()));
     }
 
-    /** See {@link DeltaSpread#start}. */
+    /** Begins the spread while the origin, the replica that made the delta, is still making the delta durable. */
     void start(int origin, long reachable) {
         decide(() -> spread.start(origin, reachable));
     }
 
     /**
-     * Begins the spread while the origin is still making the delta durable. The caller must call
-     * {@link #originAnswered} once.
+     * Begins the spread before the delta is durable at its origin. The caller must call {@link #originAnswered} once.
      */
     public void startStaged(NodeId origin) {
         opened();
@@ -142,7 +138,7 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         return targets.candidates().nodes().indexOf(node);
     }
 
-    /** See {@link DeltaSpread#startDurable}. */
+    /** Begins the spread when the delta is durable at its origin, which has confirmed it with this fence. */
     public void startDurable(NodeId origin, long fence) {
         decide(() -> spread.startDurable(origin, fence));
     }

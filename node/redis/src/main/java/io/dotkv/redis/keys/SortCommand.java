@@ -164,7 +164,7 @@ final class SortCommand {
                 text);
     }
 
-    /** The value of each pattern for each element: a bulk string or nil. */
+    /** Looks up each pattern for each element. Each result is a bulk string or nil. */
     private CompletionStage<List<Reply>> lookUp(List<Bytes> elements, List<Bytes> patterns) {
         Allowance asked = Allowance.ofReply();
         asked.expect((long) elements.size() * patterns.size());

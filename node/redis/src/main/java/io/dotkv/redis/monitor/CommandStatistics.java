@@ -40,15 +40,10 @@ public final class CommandStatistics {
         final LongAdder failed = new LongAdder();
     }
 
-    /**
-     * The figures of one command.
-     *
-     * @param upToMicros for powers of two, how many calls have taken at most so many microseconds
-     */
+    /** @param upToMicros for powers of two, how many calls of the command have taken at most so many microseconds */
     public record Calls(
             String name, long count, long micros, long rejected, long failed, SortedMap<Long, Long> upToMicros) {}
 
-    /** How many of the keys that a command has read were found, and how many were not. */
     private record Lookups(int hits, int misses) {
         static final Lookups NONE = new Lookups(0, 0);
         static final Lookups HIT = new Lookups(1, 0);
@@ -60,7 +55,7 @@ public final class CommandStatistics {
         count(command, nanos, codeOf(reply), lookups.hits, lookups.misses);
     }
 
-    /** What another node needs to count a command that has run here for its client. */
+    /** Summarizes a command that has run here for another node's client, so that the client's node can count it. */
     public static EndedCall summaryOf(
             CommandSpec command, Request request, Reply reply, long nanos, List<Bytes> slowWords) {
         Lookups lookups = lookupsOf(command, request, reply);

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a line for each command to the clients of {@code MONITOR} at all nodes. No command waits for such a client: one
- * that falls behind is closed.
+ * Sends a line for each command to the clients of {@code MONITOR} at all nodes. No command waits for such a client: if
+ * the client falls behind, its connection is closed.
  *
  * @param inboxes the memory for lines that the threads of their connections have not taken yet
  */

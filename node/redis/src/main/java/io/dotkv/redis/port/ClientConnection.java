@@ -33,14 +33,14 @@ import org.slf4j.LoggerFactory;
 /**
  * One client's connection: passes requests from the socket to the session, and replies back.
  *
- * <p>When the input ends, by the client, a bad frame or the stop of the node, the requests that have arrived completely
- * are still answered. Only a blocked request is given up.
+ * <p>The input ends when the client closes it, a frame is malformed, or the node stops. The requests that have arrived
+ * completely are still answered. Only a blocking command that waits is given up.
  *
  * <p>A client may send a long pipeline without reading, until there is no room for its unread replies. It then gets an
  * error for each request that has not run. One error would not be enough, because client libraries read a reply to
  * every request before they report any error.
  *
- * <p>Threading: the loop of the connection.
+ * <p>Threading: the event loop of the connection.
  */
 @SuppressWarnings("NullAway.Init") // Netty calls handlerAdded before anything else.
 public final class ClientConnection extends ChannelDuplexHandler implements ReplyChannel {
@@ -79,7 +79,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         READING,
         /** The connection answers the requests that it has. */
         ENDING,
-        /** The connection counts requests and answers them with errors, until the client has read all replies. */
+        /** The connection answers requests with errors and runs none, until the client has read all replies. */
         REFUSING,
         /** The connection sends its remaining replies. */
         FLUSHING,
@@ -415,7 +415,6 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - openedNanos);
     }
 
-    /** The time since the client has last sent anything. */
     public long idleSeconds() {
         return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - readNanos);
     }

@@ -23,16 +23,16 @@ import org.jspecify.annotations.Nullable;
  * credentials. Otherwise it is a <i>stranger</i> until it sends a token. The connection is closed when the credentials
  * become invalid.
  *
- * <p>Threading: the loop of the connection.
+ * <p>Threading: the event loop of the connection.
  */
 public final class ClientLogin {
 
-    /** The name of a client without credentials, and the name that goes with any token. */
+    /** The name of a client without credentials. {@code AUTH} accepts this name with the token of any user. */
     public static final String DEFAULT_USER = "default";
 
     private static final String RPC = "redis";
 
-    /** A certificate that is denied for these reasons says nothing about its client, who may still have a token. */
+    /** A certificate that is denied for these reasons identifies no user, so its client may still send a token. */
     private static final Set<String> OF_NOBODY = Set.of("UNKNOWN_USER", "WRONG_CLUSTER");
 
     private final RedisPort port;
@@ -91,7 +91,7 @@ public final class ClientLogin {
         }
     }
 
-    /** Logs in with a token or JWT as the password. After a {@link CommandException} the former login holds. */
+    /** Logs in with a token or JWT as the password. On a {@link CommandException}, the former login stays. */
     public void byToken(String user, String token) {
         try {
             Principal found = port.security().login(connection, "Bearer " + token);

@@ -47,7 +47,7 @@ final class CommonLatch {
         return releaseIfDue();
     }
 
-    /** The script acquires no further latches, so the common latch can be released. */
+    /** Notes that the script acquires no further latches, so that the common latch can be released. */
     List<ProgramEffect> end() {
         isOver = true;
         return releaseIfDue();

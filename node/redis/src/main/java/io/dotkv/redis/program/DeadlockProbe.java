@@ -33,7 +33,7 @@ final class DeadlockProbe {
         ranks.add(rank);
     }
 
-    /** The notes in the replies to a probe. */
+    /** Extracts the notes of other programs from the replies to a probe, which is a renewal of the latches. */
     static List<Bytes> notesIn(List<Reply> replies) {
         List<Bytes> notes = new ArrayList<>();
         for (Reply reply : replies) {

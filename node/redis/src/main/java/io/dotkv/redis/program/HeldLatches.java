@@ -42,13 +42,10 @@ final class HeldLatches {
 
     private static final long RENEW_NANOS = TimeUnit.MILLISECONDS.toNanos(RunCommands.LATCH_MILLIS) / 4;
 
-    /** A wait is probed at each of its first five ticks, and then at every fifth. */
+    /** A wait is probed at its second to fifth tick, and then at every fifth, or at each if the ticks are long. */
     private static final int TICKS_OF_PROBE = 5;
 
-    /**
-     * How long a user who may not write a key can hold its latch. This time is well below the deadline of writers that
-     * wait.
-     */
+    /** How long a user who may not write a key can hold its latch. It is well below the deadline of waiting writers. */
     private static final long READER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long MAX_BYTES = 16 << 20;
@@ -121,9 +118,8 @@ final class HeldLatches {
 
     /**
      * Adds the keys of commands that are about to run. Usually a command latches its key as it runs. But once a write
-     * has been sent, the program can no longer give way in a deadlock, that is, release its latches and run again. So
-     * for the program's first write, the latches of keys outside its groups are put into {@link #untaken}, to be
-     * acquired before the write is sent.
+     * has been sent, the program can no longer give way in a deadlock. So for the program's first write, the latches of
+     * keys outside its groups are put into {@link #untaken}, to be acquired before the write is sent.
      */
     void addKeys(List<Command> commands, boolean writes, long nowNanos) {
         requireHeld();
@@ -222,7 +218,6 @@ final class HeldLatches {
         return hasGivenWay;
     }
 
-    /** The keys that commands have latched. */
     List<Key> keys() {
         return List.copyOf(keys);
     }
@@ -243,10 +238,7 @@ final class HeldLatches {
         return Math.min(tickNanos, limitNanos);
     }
 
-    /**
-     * Handles the timer: releases the latches at their time limit, or else renews them or probes for a deadlock if it
-     * is time for that.
-     */
+    /** Handles the timer: releases the latches at their time limit, or else sends a renewal or probe that is due. */
     List<ProgramEffect> rang(long nowNanos) {
         if (nowNanos >= limitNanos) {
             return release(new Reply.Failed(limitError));

@@ -14,8 +14,8 @@ import java.util.Objects;
 
 /**
  * The removals of elements, as by {@code LPOP}, whose replies a script has got but that are not carried out yet: at
- * most one for each key. They follow the script's other changes. So if the script moves an element, a fault can leave
- * it in both keys, but cannot lose it.
+ * most one for each key. They are carried out after the script's other changes. So if the script moves an element, a
+ * fault can leave it in both keys, but cannot lose it.
  */
 final class PostponedRemovals {
 
@@ -30,10 +30,7 @@ final class PostponedRemovals {
 
     private final LinkedHashMap<Key, Removal> byKey = new LinkedHashMap<>();
 
-    /**
-     * The removals that were last taken out of {@link #byKey} to be carried out. {@link #replies} has the replies to
-     * those that have ended.
-     */
+    /** The removals last taken out of {@link #byKey} to be carried out. Their replies gather in {@link #replies}. */
     private List<Command> taken = List.of();
 
     private final List<Reply> replies = new ArrayList<>();
@@ -53,15 +50,13 @@ final class PostponedRemovals {
         return byKey.isEmpty();
     }
 
-    /** Whether this very removal is still postponed. A later removal of the key can be equal to it. */
+    /** Whether this removal is still postponed. Compares by identity, since a later removal can be equal. */
     @SuppressWarnings("ReferenceEquality")
     boolean has(Key key, Removal removal) {
         return byKey.get(key) == removal;
     }
 
-    /**
-     * Takes out the removals that must be carried out before these commands. {@link #due} then returns those removals.
-     */
+    /** Takes out the removals that must be carried out before these commands. {@link #due} then returns them. */
     List<Command> takeBefore(List<Command> commands) {
         taken = byKey.isEmpty() ? List.of() : new ArrayList<>();
         for (Command command : commands) {

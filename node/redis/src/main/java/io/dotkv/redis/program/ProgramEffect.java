@@ -8,14 +8,12 @@ import io.dotkv.replication.api.StagedWrites;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a {@link ProgramRun} asks its caller to do. All requests are sent with the holder number of the run's latches.
- */
+/** What a {@link ProgramRun} asks its caller to do. The caller sends all requests with the run's holder number. */
 public sealed interface ProgramEffect {
 
     /**
-     * Runs commands or latch requests in order, and passes the results to {@link ProgramRun#executed}. It may stop
-     * after any of them.
+     * Runs commands or latch requests in order, and passes the results to {@link ProgramRun#executed}. The caller may
+     * stop after any request.
      *
      * @param instantMillis the wall time at which the commands take place; 0 for latch requests
      * @param staged takes the changes of the commands; null if each command waits until its change is durable

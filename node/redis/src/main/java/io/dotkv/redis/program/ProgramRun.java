@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain PostponedRemovals removals} of a script are carried out after that commit, and need a second commit.
  *
  * <p>An {@linkplain CommitMode#ATOMIC atomic} run postpones nothing. After a fault, all its further steps fail and it
- * ends without a commit, so its changes are undone. Until it commits, it can therefore give way in a deadlock (release
- * its latches and run again) as if it had not written.
+ * ends without a commit, so its changes are undone. Until it commits, it can therefore give way in a deadlock as if it
+ * had not written.
  *
  * <p>The run takes one {@link ProgramStep} at a time, and turns it into an agenda of tasks. It does the tasks in order
  * until a task has an effect, and goes on when its caller reports the result. The step ends when its agenda is empty,
@@ -50,7 +50,7 @@ public final class ProgramRun {
         ADD_KEYS,
         /** Acquires the latches that the step needs before it sends its commands. */
         HOLD,
-        /** Asks what the step's command would remove. */
+        /** Asks the replica which elements the step's command would remove, so that the removal can be postponed. */
         PLAN,
         SEND,
         /** Stages the postponed removals that were picked to be carried out now. */
@@ -142,8 +142,8 @@ public final class ProgramRun {
     }
 
     /**
-     * Ends the run. If a fault has ended the script, its postponed removals are dropped, because it may not have added
-     * their elements to another key.
+     * Ends the run. If a fault has ended the script, its postponed removals are dropped, because the script may not yet
+     * have added the removed elements to another key.
      */
     private void finish(Reply reply) {
         if (latches.hasGivenWay() || (isAtomic() && Reply.isFault(reply))) {
@@ -275,10 +275,7 @@ public final class ProgramRun {
         return false;
     }
 
-    /**
-     * Whether this command is a removal that would be postponed: it would get its reply now, but remove its elements
-     * only after the other changes.
-     */
+    /** Whether this command is a removal that would be {@linkplain PostponedRemovals postponed}. */
     public boolean postpones(Command command) {
         return terms.mode() == CommitMode.SCRIPT
                 && Removal.canPlan(command)
@@ -391,7 +388,7 @@ public final class ProgramRun {
         return both(own.taken(), own.stopWaiting() ? proceed(nowNanos) : List.of());
     }
 
-    /** The effect that the step waits for has failed with this error reply. */
+    /** Fails the present step, because the effect that the step waits for has failed with this error reply. */
     public List<ProgramEffect> failed(Reply.Failed error) {
         latches.endWait();
         agenda.clear();
@@ -421,7 +418,7 @@ public final class ProgramRun {
                 : latches.rang(nowNanos);
     }
 
-    /** All commands of a {@link ProgramEffect.Maintain} have ended. */
+    /** Takes the replies to a {@link ProgramEffect.Maintain}, when all its requests have ended. */
     public List<ProgramEffect> maintained(List<Reply> replies, long nowNanos) {
         return latches.maintained(replies, nowNanos);
     }
@@ -447,10 +444,7 @@ public final class ProgramRun {
         latches.endAt(LISTING_NANOS, "ERR a script or transaction that lists keys has at most 30 s: use SCAN");
     }
 
-    /**
-     * Whether a deadlock, or a replica that cannot go on, has ended the program without a change, so that it can run
-     * again.
-     */
+    /** Whether the program can run again, since a deadlock or a replica's failure has ended it without a change. */
     public boolean hasGivenWay() {
         return latches.hasGivenWay() || (!hasCommitted && uncommitted.staged().givenUpAt() != null);
     }

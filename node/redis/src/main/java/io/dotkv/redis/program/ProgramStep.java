@@ -20,8 +20,8 @@ public sealed interface ProgramStep {
     /**
      * Runs commands in order. The step may stop early, but runs at least the first command.
      *
-     * @param origin the name of the client's command that is carried out by these commands; null if they are not parts
-     *     of another command
+     * @param origin the name of the client's command that is carried out by these commands; null if the client has sent
+     *     these commands themselves
      */
     record Run(List<Command> commands, @Nullable String origin) implements ProgramStep {}
 

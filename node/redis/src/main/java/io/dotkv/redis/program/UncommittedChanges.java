@@ -32,7 +32,7 @@ final class UncommittedChanges {
     private long heldBytes;
     private int copies = Integer.MAX_VALUE;
 
-    /** A postponed removal, and the index of its announcement. */
+    /** A postponed removal, and the index of its announcement in {@link #announcements}. */
     private record Planned(int index, Key key, Removal removal) {}
 
     UncommittedChanges(CommitMode mode) {
@@ -65,7 +65,6 @@ final class UncommittedChanges {
         heldBytes += sizeBytes;
     }
 
-    /** Keeps the announcement of a command's change, which listeners and blocked clients get after the commit. */
     void executed(Command command, Executed executed, @Nullable String origin) {
         if (executed.effect() != Executed.Effect.NONE) {
             written.add(command.key());
@@ -75,7 +74,6 @@ final class UncommittedChanges {
         }
     }
 
-    /** Keeps the announcement of a postponed removal, which listeners and blocked clients get after the commit. */
     void planned(Command command, Removal removal, @Nullable String origin) {
         planned.add(new Planned(announcements.size(), command.key(), removal));
         holdBack(command, removal.executed(), origin);

@@ -9,7 +9,7 @@
  * {@link PostponedRemovals}, which the run commits at its end. Only then do listeners and subscribers get the run's
  * {@link io.dotkv.redis.program.Announcement announcements}.
  *
- * <p>All times of this package are in nanoseconds since the run began.
+ * <p>All times in nanoseconds count from the beginning of the run. Times in milliseconds are wall times.
  */
 @NullMarked
 package io.dotkv.redis.program;

@@ -19,8 +19,8 @@ public record KeyWakeups(Bus bus, Scheduler scheduler) implements WakeUps {
     private static final long LAST_PAUSE_NANOS = 8 * FIRST_PAUSE_NANOS;
 
     /**
-     * Calls {@code woken} when the key has got elements, and {@code moved} when another node has reported on its
-     * clients that wait for the key. If the bus has no room for another subscription, neither is ever called.
+     * Calls {@code woken} when the key has got elements, and {@code moved} when another node has reported since when
+     * its clients wait for the key. If the bus has no room for another subscription, neither is ever called.
      */
     @Override
     public Watch watch(int database, Key key, Runnable woken, Runnable moved) {
@@ -28,10 +28,7 @@ public record KeyWakeups(Bus bus, Scheduler scheduler) implements WakeUps {
         return listening != null ? new OnBus(listening) : Watch.NONE;
     }
 
-    /**
-     * The stage completes when the other nodes of the region know of all watches so far. Elements that are added at
-     * those nodes afterwards cause a wake-up.
-     */
+    /** Completes when the other nodes of the region know of all watches so far, and so send wake-ups for them. */
     @Override
     public CompletionStage<Void> settled() {
         return bus.settled();

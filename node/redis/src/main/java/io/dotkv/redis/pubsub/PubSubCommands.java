@@ -29,10 +29,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The commands that subscribe, publish, and tell who listens. The client API checks each command's roles and quota
- * before the command acts.
- */
+/** The commands of publish and subscribe. The client API checks roles and quota before each command acts. */
 public final class PubSubCommands {
 
     private static final Flag[] SUBSCRIBING = {Flag.WHILE_SUBSCRIBED, Flag.NO_MULTI, Flag.NO_SCRIPT};
@@ -116,7 +113,7 @@ public final class PubSubCommands {
         return new CommandSpec(name, 3, Set.of(Flag.EFFECT), KeyPositions.NONE, handler);
     }
 
-    /** A client gets the reply of its transaction or script before the messages that it publishes to itself there. */
+    /** Publishes inside a transaction or script. A subscribed client gets the program's reply before the message. */
     private CompletionStage<Reply> publishInside(Session session, Flavor flavor, Request request, Keyspace program) {
         if (!session.isSubscribed()) {
             return publish(session, flavor, request, program);

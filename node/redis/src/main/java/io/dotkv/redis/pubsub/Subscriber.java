@@ -19,9 +19,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subscriptions of one connection. A change is confirmed when the other nodes know of it. So the client gets every
- * message for which {@code PUBLISH} has counted it as a receiver, and gets it between the confirmations of
- * {@code SUBSCRIBE} and {@code UNSUBSCRIBE}.
+ * The subscriptions of one connection. A change of the subscriptions is confirmed to the client only when the other
+ * nodes know of the change. So the client gets every message for which {@code PUBLISH} has counted it as a receiver,
+ * and gets it between the confirmations of {@code SUBSCRIBE} and {@code UNSUBSCRIBE}.
  *
  * <p>On the session's scheduler.
  */
@@ -33,7 +33,6 @@ final class Subscriber {
     private final Map<Flavor, Map<Bytes, Bus.Listening>> subscriptions = new EnumMap<>(Flavor.class);
     private boolean awaitsReply;
 
-    /** A message for one subscription. */
     private record Delivery(Flavor flavor, Bytes subscribed, Bytes channel, Bytes payload) {}
 
     Subscriber(Session session, Bus bus, ByteBudget inboxes) {
@@ -81,7 +80,7 @@ final class Subscriber {
         });
     }
 
-    /** @param named the subscriptions to end; if it is empty, all subscriptions of the flavor end */
+    /** @param named the subscriptions to end; if the list is empty, all subscriptions of the flavor end */
     CompletionStage<Reply> unsubscribe(Flavor flavor, List<Bytes> named) {
         List<Bytes> names = named.isEmpty() ? List.copyOf(of(flavor).keySet()) : named;
         names.stream().map(of(flavor)::get).filter(Objects::nonNull).forEach(Bus.Listening::withdraw);

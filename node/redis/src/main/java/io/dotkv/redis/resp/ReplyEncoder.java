@@ -20,7 +20,7 @@ public final class ReplyEncoder {
     /** Where the bytes go, in pieces, so that a large reply needs no large buffer. */
     public interface Sink {
 
-        /** The most room that is asked for at once. */
+        /** The most bytes that the encoder asks {@link #room} for at once. */
         int PIECE_BYTES = 16 << 10;
 
         /** The buffer to write to next, with room for at least this number of bytes. */

@@ -20,8 +20,9 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lua scripts that run at the home. Only the cache of the client's node decides on {@code NOSCRIPT}. The home keeps the
- * texts that other nodes send in a separate cache, which the home's own clients neither see nor flush. Any thread.
+ * Lets Lua scripts be forwarded to the home. A client gets {@code NOSCRIPT} only if the cache of its own node lacks the
+ * script. The home keeps the texts that other nodes send in a separate cache, which the home's own clients neither see
+ * nor flush. Any thread.
  */
 final class ForwardedLua implements ForwardedScripts {
 
@@ -63,7 +64,7 @@ final class ForwardedLua implements ForwardedScripts {
         return new ArrayList<>(texts.values());
     }
 
-    /** Null unless the request names its script by a SHA-1. */
+    /** The SHA-1 by which the request names its script; null if the request is no form of {@code EVALSHA}. */
     private static @Nullable String shaIn(Request request) {
         return request.name().startsWith("evalsha")
                 ? ScriptCommands.lowered(request.words().get(1))

@@ -193,7 +193,7 @@ final class FunctionCommands {
         return options.stream().findFirst().map(Argument::option);
     }
 
-    /** The name in a word. If the word is too long, the name is empty and so matches nothing. */
+    /** Decodes the name of a function or library. An overlong word gives an empty name, which matches nothing. */
     static String nameIn(Bytes word) {
         return word.length() > LibraryCompiler.MAX_NAME_BYTES
                 ? ""

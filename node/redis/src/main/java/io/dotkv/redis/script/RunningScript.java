@@ -11,8 +11,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running script or function, as {@code KILL} and {@code FUNCTION STATS} see it. It either writes or is killed, never
- * both. Any thread.
+ * A running script or function, as {@code KILL} and {@code FUNCTION STATS} see it. A script that has written cannot be
+ * killed, and a killed script cannot write. Any thread.
  */
 final class RunningScript {
 
@@ -27,7 +27,7 @@ final class RunningScript {
     private boolean hasWritten;
 
     /**
-     * @param function empty for a script
+     * @param function the name of the function; empty for a script
      * @param atHome runs a {@code KILL} at the node to which the script was forwarded; null if it runs here
      */
     RunningScript(

@@ -45,7 +45,7 @@ public final class ScriptCommands {
     }
 
     /**
-     * Adds these commands and those of functions.
+     * Adds the commands of this class and of {@link FunctionCommands}.
      *
      * @param isOn false to refuse every command that would compile or run a script
      */

@@ -30,11 +30,7 @@ final class ScriptRunner {
     private final Interpreters interpreters;
     private final boolean isOn;
 
-    /**
-     * What a request runs.
-     *
-     * @param function the name under which a library has registered it; empty for a script
-     */
+    /** @param function the name under which a library has registered the function to call; empty for a script */
     record Callee(LuaScript script, String function, ScriptMode mode) {
 
         boolean isReadOnly() {
@@ -89,15 +85,13 @@ final class ScriptRunner {
         return session.context().caller().name();
     }
 
-    /**
-     * Compiles a script or library. The reply is OK for a script, and the declarations of its functions for a library.
-     */
+    /** Compiles a script, and replies OK. For a library, the reply has the declarations of its functions. */
     CompletionStage<Reply> compile(Session session, LuaScript script) {
         requireOn();
         return interpreters.run(userOf(session), script, null, session.scheduler());
     }
 
-    /** Runs a request that has been admitted. */
+    /** Runs the script or function of a request that has passed {@link #admit}. */
     CompletionStage<Reply> run(Callee callee, int keyCount, Session session, Request request, Keyspace keyspace) {
         List<Bytes> words = request.words();
         boolean isReadOnly = callee.isReadOnly() || asksReadOnly(session, request);

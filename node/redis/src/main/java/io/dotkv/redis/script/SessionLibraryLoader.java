@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Loads a library for a client of gRPC, by {@code FUNCTION LOAD REPLACE} in a session of its own. */
+/** Loads a library of functions for a gRPC client, by running {@code FUNCTION LOAD REPLACE} in a new session. */
 public record SessionLibraryLoader(Sessions sessions, Supplier<Scheduler> schedulers) implements LibraryLoader {
 
     @Override

@@ -41,9 +41,7 @@ record ToLua(LuaStack stack, boolean isResp3) {
         }
     }
 
-    /**
-     * Pushes a table for a map or a set. The members of a set, which have one item for each entry, get the value true.
-     */
+    /** Pushes a table for a map (two items per entry) or a set (one item per entry, which gets the value true). */
     private void pushFields(List<Reply> items, int itemsPerEntry) {
         stack.pushTable(0);
         for (List<Reply> entry : Lists.partition(items, itemsPerEntry)) {

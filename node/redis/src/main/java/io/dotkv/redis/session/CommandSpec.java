@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 public record CommandSpec(
         String name, int arity, Set<Flag> flags, KeyPositions keys, Handler handler, Set<String> subcommandsWhileBusy) {
 
-    /** What a command does, and when it is allowed. */
     public enum Flag {
         /** May change keys. */
         WRITE,
@@ -41,11 +40,11 @@ public record CommandSpec(
         WHILE_BUSY,
         /** Runs at once between {@code MULTI} and {@code EXEC}. */
         UNQUEUED,
-        /** Has an effect beyond the session and the keys, which a program puts off until its commit. */
+        /** Has an effect beyond session and keys, like {@code PUBLISH}. A program delays it until the commit. */
         EFFECT,
-        /** Runs the script that its first argument is or names. */
+        /** Runs a script, whose text or name is the first argument. */
         SCRIPT,
-        /** Treats each key by itself, so its keys may have different tags. It is atomic only if they share one tag. */
+        /** Treats each key by itself, so the keys may have different hash tags. It is atomic only within one tag. */
         SEPARABLE
     }
 

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The commands of a node. It begins with the verbs, and is filled before the first session opens. */
+/** The commands of a node. A new table has all public verbs. The rest are added before the first session opens. */
 public final class CommandTable {
 
     private static final int SLOTS = 2048;
@@ -17,7 +17,7 @@ public final class CommandTable {
     private final SortedMap<String, CommandSpec> byName = new TreeMap<>();
     private final SortedMap<String, StepEvents> events = new TreeMap<>();
 
-    /* Open addressing by the bytes of the name in any case, so that a request needs no string. */
+    /** Open addressing by the bytes of a name, in upper or lower case, so that a lookup allocates no string. */
     private final @Nullable CommandSpec[] slots = new CommandSpec[SLOTS];
 
     public CommandTable() {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** The state of one connection. It is used on its {@linkplain #scheduler scheduler}, unless a method says otherwise. */
 public final class Session {
 
-    /** Ends a command that has {@linkplain #push sent} its replies itself. */
+    /** The result of a command that has {@linkplain #push sent} its replies itself. Nothing is sent for it. */
     public static final Reply NO_REPLY = new Reply.Items(Reply.Shape.PUSH, List.of());
 
     private final Sessions node;
@@ -83,12 +83,11 @@ public final class Session {
         dispatcher.dispatch();
     }
 
-    /** The memory of the requests that have not been answered. */
+    /** The memory of the backlog: the requests that have not been answered. */
     public long backlogBytes() {
         return dispatcher.backlogBytes();
     }
 
-    /** How many requests have not been answered. */
     public int unanswered() {
         return dispatcher.unanswered();
     }
@@ -110,9 +109,7 @@ public final class Session {
         dispatcher.quit();
     }
 
-    /**
-     * Ends the session because its connection is gone. Commands that have begun run to their end, and no others begin.
-     */
+    /** Ends the session because its connection is gone. Commands that have begun run to their end. No others begin. */
     public void close() {
         if (!isClosed) {
             isClosed = true;
@@ -161,7 +158,7 @@ public final class Session {
         resets.add(action);
     }
 
-    /** What a feature keeps for this session; it is created at the first call. */
+    /** The object of this type that a feature, such as {@code WATCH}, keeps for the session. Created on first use. */
     public <T> T state(Class<T> type, Supplier<T> first) {
         Object state = states.get(type);
         if (state == null) {
@@ -171,7 +168,7 @@ public final class Session {
         return type.cast(state);
     }
 
-    /** What a feature keeps for this session; empty if the feature has not been used. */
+    /** The object of this type that a feature keeps for the session; empty if none has been created. */
     public <T> Optional<T> state(Class<T> type) {
         return Optional.ofNullable(type.cast(states.get(type)));
     }
@@ -235,7 +232,6 @@ public final class Session {
         return caller.selected();
     }
 
-    /** Whether this node knows that the selected database takes no more data. */
     public boolean isDatabaseFull() {
         return isFull(database());
     }
@@ -287,7 +283,6 @@ public final class Session {
         node.observer().began(this, source, command, request);
     }
 
-    /** Tells the node's {@link CommandObserver} that a command has ended. */
     public void ended(CommandObserver.Source source, CommandSpec command, Request request, Reply reply, long nanos) {
         node.observer().ended(this, source, command, request, reply, nanos);
     }
@@ -327,10 +322,7 @@ public final class Session {
         return blocked != null;
     }
 
-    /**
-     * Ends a blocking command with a reply. With null, the command ends as at its time-out. False if no command is
-     * blocked.
-     */
+    /** Ends a blocking command with a reply, or with null as if it had timed out. False if no command is blocked. */
     public boolean unblock(@Nullable Reply reply) {
         Consumer<@Nullable Reply> unblock = blocked;
         if (unblock != null) {
@@ -366,9 +358,8 @@ public final class Session {
     }
 
     /**
-     * Runs a request as a step of a program. If the program's changes can still be dropped and the program be run
-     * again, a command with the flag {@code EFFECT}, such as {@code PUBLISH}, is put off until the commit and replies
-     * 0.
+     * Runs a request as a step of a program. In a tentative run, a command with the flag {@code EFFECT}, such as
+     * {@code PUBLISH}, is put off until the commit and replies 0.
      */
     public CompletionStage<Reply> runInside(Keyspace keyspace, CommandSpec command, Request request) {
         return caller.guard(() -> startInside(keyspace, command, request));

@@ -37,7 +37,7 @@ public final class Sessions {
         return commands;
     }
 
-    /** Sets where scripts and transactions run, before the first session opens. */
+    /** Sets where scripts and transactions run. Call this before the first session opens. */
     public void route(ProgramRoute ofPrograms) {
         route = ofPrograms;
     }
@@ -46,7 +46,7 @@ public final class Sessions {
         return route;
     }
 
-    /** Sets which errors send a client to another node, before the first session opens. */
+    /** Sets which errors send a client to another node. Call this before the first session opens. */
     public void redirection(Redirection ofErrors) {
         redirection = ofErrors;
     }
@@ -72,7 +72,7 @@ public final class Sessions {
     }
 
     /**
-     * @param scheduler on which the session and its connection are used
+     * @param scheduler the only scheduler on which the session and its connection are used
      * @param context null if the client has to authenticate
      */
     public Session open(ReplyChannel connection, Scheduler scheduler, @Nullable RequestContext context) {

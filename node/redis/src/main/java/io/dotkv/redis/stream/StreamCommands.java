@@ -23,14 +23,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/**
- * The commands on one stream that are more than a verb: they have subcommands, take steps, or name the key in errors.
- */
+/** The commands on one stream that need more than a verb, for subcommands, steps, or errors that name the key. */
 public final class StreamCommands {
 
     /**
-     * Ends a removal that would never finish because other clients keep adding. This many steps remove 800 million
-     * records.
+     * Ends a removal that never finishes because other clients keep adding. So many steps remove 800 million records.
      */
     private static final int MAX_STEPS = 100_000;
 

@@ -22,11 +22,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tracking of one connection, from {@code CLIENT TRACKING ON} to its end.
+ * Sends one connection the invalidations for its client-side cache, while {@code CLIENT TRACKING} is on.
  *
  * <p>A key enters the {@link TrackingTable} before it is read, and leaves it when its invalidation is sent.
- * Invalidations wait while a command runs: one that overtook the reply with the old value would leave that value in the
- * client for ever.
+ * Invalidations wait while a command runs. If an invalidation overtook a reply with the old value, the client would
+ * cache that value for ever.
  *
  * <p>On the session's scheduler, unless a method says otherwise.
  */
@@ -89,7 +89,7 @@ public final class Tracker implements ReadListener {
     /**
      * Begins to track, or changes the mode.
      *
-     * @param target gets the messages
+     * @param target the session that gets the invalidations; with {@code REDIRECT}, that of another connection
      */
     public static CompletionStage<Reply> start(
             Session session, TrackingTable table, TrackingMode mode, Session target) {
@@ -202,7 +202,7 @@ public final class Tracker implements ReadListener {
         return isTracked() || mode.skipsOwnWrites();
     }
 
-    /** Queues an invalidation. Without room, an invalidation of all keys replaces the queue. Any thread. */
+    /** Queues an invalidation. If memory is short, one invalidation of all keys replaces the queue. Any thread. */
     synchronized void offer(Stale stale) {
         if (waiting.isEmpty()) {
             session.scheduler().execute(this::look);
@@ -248,8 +248,8 @@ public final class Tracker implements ReadListener {
     }
 
     /**
-     * Checks again whether the waiting invalidations can be sent. A blocked command may never end, so they are sent
-     * without waiting for it. Their keys stay in the table, since the command's reply is still to come.
+     * Checks again whether the waiting invalidations can be sent. A blocked command may never end, so the invalidations
+     * do not wait for it. Their keys stay in the table, since the command's reply is still to come.
      */
     private void lookAgain() {
         isLookDue = false;

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records which connections of a node get invalidations for which keys. As in Redis, a name stands for the keys of that
- * name in all databases. The table listens on the bus while it has trackers. When it is full, it invalidates the keys
- * that it has had longest.
+ * name in all databases. While the table has trackers, it listens for the changes of all nodes on the bus, the
+ * cluster's publish and subscribe. When it is full, it invalidates the keys that it has had longest.
  *
- * <p>Any thread. Under its lock it only queues messages.
+ * <p>Any thread. While the table holds its lock, it only queues messages, and sends none.
  */
 public final class TrackingTable implements BusListener {
 
@@ -53,7 +53,7 @@ public final class TrackingTable implements BusListener {
 
     private record Interest(Set<Bytes> keys, List<Bytes> prefixes) {}
 
-    /** @param items the pairs of a key and a connection that has read it */
+    /** @param items the number of pairs of a key and a connection that has read the key */
     public record Size(int clients, int keys, int items, int prefixes) {}
 
     /**
@@ -81,7 +81,7 @@ public final class TrackingTable implements BusListener {
         return bus.acknowledged();
     }
 
-    /** Adds a tracker, or further prefixes of it. After a {@link CommandException} nothing has changed. */
+    /** Adds a tracker, or further prefixes for a tracker. On a {@link CommandException}, nothing changes. */
     synchronized void join(Tracker tracker, List<Bytes> prefixes) {
         List<Bytes> added = prefixes.stream()
                 .filter(prefix -> !byPrefix.containsEntry(prefix, tracker))
@@ -114,9 +114,7 @@ public final class TrackingTable implements BusListener {
         }
     }
 
-    /**
-     * Tracks a key for a connection. It is called before the key is read, so that no change after the read is missed.
-     */
+    /** Tracks a key for a connection. Call this before the key is read, so that no change after the read is missed. */
     synchronized void remember(Tracker tracker, Bytes name) {
         Interest interest = trackers.get(tracker);
         if (interest != null && interest.keys.add(name)) {
@@ -183,7 +181,7 @@ public final class TrackingTable implements BusListener {
         }
     }
 
-    /** Tells the clients of this node to drop all their copies. */
+    /** Tells the clients of this node to drop all their cached keys. */
     public void invalidateAll() {
         route(Notice.ANY_KEY);
     }

@@ -19,8 +19,8 @@ record Queued(CommandSpec command, Request request, int database, int target) {
     private static final int NONE = -1;
 
     /**
-     * Notes which database a request names. If the word is not a valid number of a database, the request has no target.
-     * As in Valkey, only that request then fails, when it runs.
+     * Finds the database that a request names. If the number of that database is invalid, the request gets no target.
+     * As in Valkey, only this request then fails when it runs, and not the whole transaction.
      */
     static Queued of(CommandSpec command, Request request, int database, Databases databases) {
         List<Bytes> words = request.words();

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The requests between {@code MULTI} and {@code EXEC}. After a request was refused, none runs. */
+/** The requests between {@code MULTI} and {@code EXEC}. If one request is refused, none of them runs. */
 final class QueuedRequests implements Queueing {
 
     private static final long MAX_BYTES = 64 << 20;

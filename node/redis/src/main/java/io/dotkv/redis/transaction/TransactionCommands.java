@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** The commands of transactions. */
 public final class TransactionCommands {
 
     private TransactionCommands() {}
@@ -30,7 +29,7 @@ public final class TransactionCommands {
     }
 
     public static void addTo(CommandTable table) {
-        // If MULTI or WATCH got BUSY, a pipelined transaction would run in part, or unguarded.
+        // MULTI and WATCH never get BUSY. Otherwise a pipelined transaction would run in part, or without its WATCH.
         table.add(CommandSpec.local(
                 "multi",
                 1,

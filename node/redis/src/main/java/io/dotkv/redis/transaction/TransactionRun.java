@@ -24,10 +24,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * One {@code EXEC}. A transaction is one program in the database of its keys. Without watched keys, it runs as a
- * pipeline instead, with no isolation, in two cases: if it uses several available databases, or if its keys in one
- * available database have different hash tags. In the second case it is still one program if it writes and the cluster
- * has a home. On the session's scheduler.
+ * Runs one {@code EXEC}, on the session's scheduler. A transaction is one program in the database of its keys. Without
+ * watched keys, it runs as a pipeline instead, with no isolation, in two cases: if it uses several available databases,
+ * or if its keys in one available database have different hash tags. In the second case it is still one program if it
+ * writes and the cluster has a home.
  */
 final class TransactionRun {
     private static final String DISCARDED = "EXECABORT Transaction discarded because ";
@@ -65,10 +65,7 @@ final class TransactionRun {
         }
     }
 
-    /**
-     * Runs the transaction. A {@code SELECT} in it stays in effect only if {@code EXEC} replies with the results of the
-     * requests.
-     */
+    /** Runs the transaction. A {@code SELECT} in it stays in effect only if {@code EXEC} replies with results. */
     CompletionStage<Reply> start() {
         return session.caller().guard(this::run).thenApply(reply -> {
             session.select(
@@ -135,10 +132,7 @@ final class TransactionRun {
                         reply instanceof Reply.Items each ? each.items() : Collections.nCopies(commands.size(), reply));
     }
 
-    /**
-     * Runs one request of a transaction that is not isolated. The request has the same isolation as outside of a
-     * transaction.
-     */
+    /** Runs one request of a transaction without isolation, as the request would run outside of a transaction. */
     private CompletionStage<Reply> runApart(Queued each, long millis) {
         Database own = each.usesKeys() ? session.databases().get(each.database()) : database;
         return session.caller()
@@ -157,7 +151,7 @@ final class TransactionRun {
     private CompletionStage<Reply> inOrder(
             Function<List<Command>, CompletionStage<List<Reply>>> runCommands,
             Function<Queued, CompletionStage<Reply>> runOther) {
-        // After a conflict, the transaction runs again from its beginning.
+        // A transaction runs again from its beginning after a conflict, so undo any SELECT of the earlier run.
         session.select(selectedBefore);
         Replies replies = new Replies(session.databases());
         return Requester.repeat(() -> {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Follows the policy in the cluster register, and changes it by compare-and-set. Any thread. */
+/** Follows the security policy in the cluster register, and changes the policy by compare-and-set. Any thread. */
 public final class PolicyRegister {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyRegister.class);
     private static final int ATTEMPTS = 50;
@@ -35,7 +35,7 @@ public final class PolicyRegister {
 
     private record PolicyView(Cluster cluster, Agreement agreement, AccessPolicy policy) {}
 
-    /** Sets what runs after a new policy has come into effect. It must not block. */
+    /** Sets the listener that runs after a new policy has come into effect. The listener must not block. */
     public void onChange(Runnable listener) {
         onChange = listener;
     }
@@ -73,10 +73,7 @@ public final class PolicyRegister {
         return view().policy;
     }
 
-    /**
-     * Whether all members understand that a grant can name databases. An older member would apply the grant to database
-     * 0.
-     */
+    /** Whether all members understand grants that name databases. An older member would apply them to database 0. */
     public boolean areDatabasesKnown() {
         return isUpgraded;
     }

@@ -33,9 +33,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Asks the processes of all members what they do, and joins their answers. All callers share one survey for a while, so
- * its cost does not grow with their number. That time grows with the members, so neither does it grow with these. Never
- * blocks. Any thread.
+ * Asks the processes of all members for their activity, and merges the answers. All callers share the result of one
+ * survey for a while, so more callers cause no more calls. That time grows with the number of members, so a larger
+ * cluster causes no more calls per second either. Never blocks. Any thread.
  */
 public final class ActivitySurvey {
     private static final long PEER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -48,8 +48,8 @@ public final class ActivitySurvey {
     private final ReusedAnswer<GetActivityResponse> last;
 
     /**
-     * @param views the newest; empty if this process knows no cluster layer
-     * @param channels to the process of a node at an address
+     * @param views gives the newest view of the cluster; empty if this process knows no cluster layer
+     * @param channels gives the channel to the process of a node at an address
      */
     public ActivitySurvey(
             OwnActivity own,
@@ -62,7 +62,7 @@ public final class ActivitySurvey {
         this.last = new ReusedAnswer<>(clock, this::survey);
     }
 
-    /** Members that fail are marked in the answer. */
+    /** A member that is down or does not answer is marked as such in the response, and does not fail the survey. */
     public CompletionStage<GetActivityResponse> answer(GetActivityRequest request) {
         if (request.getLocal()) {
             return own.get(request.getWithSizes()).thenApply(self -> response(List.of(self)));
@@ -107,7 +107,10 @@ public final class ActivitySurvey {
                 .toList();
     }
 
-    /** A member that has been dead for long is only in the agreement. A coordinator need not be a member. */
+    /**
+     * The nodes to report on. The agreed state adds members that have been dead for so long that the view lacks them.
+     * This node is added if it coordinates requests, because a coordinator need not be a member.
+     */
     private SortedSet<NodeId> namesIn(ClusterView view) {
         SortedSet<NodeId> names = new TreeSet<>(own.hasRequests() ? List.of(own.node()) : List.of());
         view.members().forEach(member -> names.add(member.node()));
@@ -115,7 +118,7 @@ public final class ActivitySurvey {
         return names;
     }
 
-    /** The replication layer and the storage of a member can be two processes. */
+    /** Asks both the replication layer and the storage of a member, because they can be two processes. */
     private CompletionStage<NodeActivity> ask(NodeId node, ClusterView view, GetActivityRequest question) {
         boolean isSelf = node.equals(own.node());
         Optional<Member> member = view.member(node).filter(Member::isLive);
@@ -126,7 +129,7 @@ public final class ActivitySurvey {
                         at.storage().filter(_ -> !(isSelf && own.hasStorage())).stream()))
                 .distinct()
                 .map(address -> ask(node, address, question));
-        // A member with neither layer has nothing to tell.
+        // A live member that runs neither of these layers has nothing to report, and counts as having answered.
         ActivityState unasked =
                 member.isPresent() ? ActivityState.ACTIVITY_STATE_ANSWERED : ActivityState.ACTIVITY_STATE_DOWN;
         return Stream.concat(others, isSelf ? Stream.of(own.get(question.getWithSizes())) : Stream.empty())
@@ -147,7 +150,7 @@ public final class ActivitySurvey {
                         question);
     }
 
-    /** Of two processes of a member. It has answered only if both have. */
+    /** Merges the answers of a member's two processes. The member counts as having answered only if both have. */
     private static NodeActivity both(NodeActivity one, NodeActivity other) {
         NodeActivity.Builder both = one.toBuilder();
         if (other.hasRequests()) {

@@ -25,10 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
-/**
- * Counts the reads and writes of clients, and how long they took. It counts even if metrics are switched off. Any
- * thread.
- */
+/** Counts the reads and writes of clients and their durations, even if metrics are switched off. Any thread. */
 public final class RequestTally {
     private static final int[] BOUNDS = {
         100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000, 1_000_000, 2_000_000,
@@ -70,8 +67,8 @@ public final class RequestTally {
     }
 
     /**
-     * Whether an operation is counted. Those that a console sends without a user's action are left out, so that an idle
-     * cluster looks idle.
+     * Whether an operation is counted. Operations that the console sends without a user's action are left out, so that
+     * an idle cluster looks idle.
      */
     private static boolean counts(Operation<?> operation) {
         return switch (operation) {
@@ -119,7 +116,6 @@ public final class RequestTally {
         }
     }
 
-    /** The counts since the start of the process. */
     public RequestCounts counts() {
         RequestCounts.Builder counts = RequestCounts.newBuilder()
                 .setUptimeMillis(TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - startNanos))

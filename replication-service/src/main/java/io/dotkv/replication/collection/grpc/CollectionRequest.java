@@ -38,8 +38,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns one gRPC request on a collection into a command. It checks the fields that have the same name in all requests.
- * One thread.
+ * Turns one gRPC request on a collection into a command. It checks the fields that all such requests share, such as the
+ * key and the level, and finds them by name. One thread.
  */
 final class CollectionRequest {
 
@@ -82,7 +82,7 @@ final class CollectionRequest {
         return id;
     }
 
-    /** The given kind if it is allowed, and otherwise the first allowed kind. */
+    /** Returns the given kind if it is allowed. Otherwise refuses the request, and returns the first allowed kind. */
     Kind kind(Kind given, Kind... allowed) {
         if (List.of(allowed).contains(given)) {
             return given;
@@ -91,7 +91,6 @@ final class CollectionRequest {
         return allowed[0];
     }
 
-    /** The one member that the request names. */
     Bytes member() {
         if (field("member") instanceof String text) {
             return Bytes.utf8(text);
@@ -117,7 +116,7 @@ final class CollectionRequest {
         }
     }
 
-    /** Refuses a field that is set, although the kind has no use for it. */
+    /** Refuses the request if this field is set, because the field does not apply to this kind of collection. */
     void refuse(boolean isSet, String field, Kind kind) {
         if (isSet) {
             check.wrong(field, "does not apply to the kind " + kind);
@@ -154,12 +153,11 @@ final class CollectionRequest {
     }
 
     /**
-     * Makes the operation that runs the request as a command. An error reply becomes a failure, so {@code encode} never
-     * sees one.
+     * Makes the operation that runs the command. An error reply becomes a failure, and never reaches {@code encode}.
      */
     <T> Decoded<?, T> run(Verb verb, List<Bytes> arguments, Decoded.Encode<Reply, T> encode) {
         Command command = new Command(verb, key, arguments);
-        // A generated id is returned to the client, which may retry the write with that id.
+        // Every write may be a retry, even without an id of the client: the client is told the generated id.
         boolean writes = command.verb().writes();
         RunCommands run = new RunCommands(List.of(command), level, idOf(verb.name()), 0, writes, deadlineNanos)
                 .retry(field("retry") != null);

@@ -59,8 +59,7 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
     }
 
     /**
-     * The arguments for one element: its score, member and value, as far as the kind has them. All verbs take them in
-     * this order.
+     * The arguments for one element, in the order of all verbs: score, member and value, as far as the kind has them.
      */
     private List<Bytes> wordsOf(Element element, Kind kind, String path, CollectionRequest request) {
         List<Bytes> words = new ArrayList<>();

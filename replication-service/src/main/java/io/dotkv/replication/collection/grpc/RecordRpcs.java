@@ -61,7 +61,7 @@ final class RecordRpcs {
     static Decoded<?, LoadRecordsResponse> load(LoadRecordsRequest load, CollectionRequest request) {
         Kind kind = request.kind(load.getKind(), Kind.STREAM, Kind.HASH, Kind.STRING);
         request.count("records", load.getRecordsCount());
-        // The key keeps its other records. A collection also keeps its expiry.
+        // With the option 0, the key keeps its other records. With the expiry -1, a collection keeps its expiry.
         long expiry = kind == Kind.STRING ? expiryOfString(load, request) : -1;
         Stream<Bytes> options = Stream.of(Bytes.utf8(kind.name()), Argument.of(0), Argument.of(expiry));
         Stream<Bytes> triples = load.getRecordsList().stream()
