@@ -5,7 +5,7 @@ import com.google.common.hash.Hashing;
 import io.dotkv.proto.security.v1.Token;
 import java.nio.charset.StandardCharsets;
 
-/** The secrets of tokens. A secret has 256 random bits, so a fast hash without salt is enough to protect it. */
+/** Hashes the secrets of access tokens. A secret has 256 random bits, so a fast hash without salt protects it. */
 public final class Secrets {
     private static final int ID_DIGITS = 16;
 

@@ -7,7 +7,7 @@ import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.CommandReply;
 import java.util.List;
 
-/** Converts the replies of commands to messages and back. */
+/** Converts the replies of Redis commands to protobuf messages and back. */
 public final class ReplyCodec {
     private ReplyCodec() {}
 

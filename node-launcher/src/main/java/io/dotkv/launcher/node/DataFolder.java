@@ -66,7 +66,7 @@ final class DataFolder {
         Path data = settings.data();
         PrivateFiles.createFolders(data);
         try {
-            // The engine makes its files readable by all; in a private folder nobody reaches them.
+            // The engine makes its files readable by all, but other users cannot reach files in a private folder.
             boolean hadOpenData = !isEmpty(data) && PrivateFiles.isOpenToOthers(data);
             int tightened = PrivateFiles.tighten(data);
             if (hadOpenData) {

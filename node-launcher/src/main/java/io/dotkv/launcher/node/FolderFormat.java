@@ -27,11 +27,7 @@ final class FolderFormat {
 
     private FolderFormat() {}
 
-    /**
-     * Refuses a folder of a later release, and changes nothing.
-     *
-     * @throws IOException when a later release has used the folder
-     */
+    /** @throws IOException if a later release has used the folder. Nothing is changed */
     static void check(Path data) throws IOException {
         for (Service layer : LAYERS) {
             long format = read(file(data, layer));
@@ -67,7 +63,7 @@ final class FolderFormat {
         return new DurableFile(data.resolve(layer.toString()).resolve("format"), FILE_FORMAT);
     }
 
-    /** The format in a file; 0 if there is no file. What follows the number is left to later releases. */
+    /** The format in a file; 0 if there is no file. Bytes after the number are ignored, for use by later releases. */
     private static long read(DurableFile file) throws IOException {
         Optional<byte[]> content = file.read();
         try {

@@ -89,7 +89,7 @@ final class Layers {
     private @Nullable TransferGrpcService transferService;
     private @Nullable Cluster followed;
 
-    /** @param fatal is told when the process cannot go on */
+    /** @param fatal is called with the cause when the process cannot go on */
     Layers(NodeSettings settings, Ports ports, NodeMetrics metrics, Consumer<Throwable> fatal) {
         this.settings = settings;
         this.ports = ports;
@@ -182,12 +182,12 @@ final class Layers {
         ports.security().follow(members);
     }
 
-    /** Starts the work of the layers. Call it when other nodes can reach this one. */
+    /** Starts the work of the layers. Call this once other nodes can reach this node. */
     void start() {
         assembly.start();
     }
 
-    /** Gives the layers to the supervisor of a pod, whose process always runs all layers. */
+    /** Starts the supervisor of a Kubernetes pod. The process of a pod always runs all layers. */
     void startSupervisor(PodSupervisor pod) {
         pod.start(
                 Objects.requireNonNull(cluster),
@@ -251,7 +251,6 @@ final class Layers {
         return storage;
     }
 
-    /** How many replicas a key has. */
     int replicas() {
         return replicas;
     }
@@ -375,7 +374,7 @@ final class Layers {
         offer(programService, this::self);
     }
 
-    /** A node without the Redis port needs the bus too: clients of other nodes want to hear of keys expiring here. */
+    /** A node without the Redis port needs the bus too, to tell the clients of other nodes of keys that expire here. */
     private void buildBus(Cluster members, LocalReplication local) {
         Bus own = new Bus(
                 new BusPorts(settings.name(), ports.clock(), ports.watches(), channels::replication),

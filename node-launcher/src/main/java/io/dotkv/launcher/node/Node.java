@@ -37,10 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node, from its start to its stop.
- *
- * <p>The stop leaves nothing half done: the health check says NOT_SERVING, accepted requests are finished, new requests
- * are refused as surely not applied, the other members are told, and the storage is synced and closed last.
+ * One node, from its start to its stop. A stop goes in this order: the health check says NOT_SERVING, accepted requests
+ * are finished while new ones are refused as not applied, the other members are told, and the storage is synced and
+ * closed.
  */
 final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -216,17 +215,14 @@ final class Node {
 
     /**
      * The shutdown hook. It does not wait for a durable engine that is still opening. It does wait for an engine in
-     * memory, which has to save what it has loaded.
+     * memory, which has to save the data that it has loaded.
      */
     private static void endOfProcess(NodeSettings settings, CompletableFuture<Optional<Node>> built, LogQueue log) {
         Optional<Node> node = settings.storage().engine().isDurable() ? built.getNow(Optional.empty()) : built.join();
         node.ifPresent(running -> running.stopAndHalt(log));
     }
 
-    /**
-     * Stops the node and halts the JVM, so that an orderly stop has the exit code 0. Without the halt, the exit code
-     * would be that of the signal.
-     */
+    /** Stops the node, and halts the JVM so that an orderly stop has the exit code 0 instead of that of the signal. */
     private void stopAndHalt(LogQueue log) {
         pod.ifPresent(PodSupervisor::awaitStop);
         stop();
@@ -297,7 +293,6 @@ final class Node {
         return isServing() ? layers.isReadyWith(members) : CompletableFuture.completedStage(false);
     }
 
-    /** The fatal error, if there was one. */
     Optional<Throwable> failure() {
         return failure;
     }
@@ -348,7 +343,7 @@ final class Node {
         ended.countDown();
     }
 
-    /** Stops in order. A second caller waits for the first, so that a signal does not cut a stop short. */
+    /** Stops the node. A second caller waits for the first, so that a signal does not cut a stop short. */
     synchronized void stop() {
         if (!stopping.compareAndSet(false, true)) {
             return;

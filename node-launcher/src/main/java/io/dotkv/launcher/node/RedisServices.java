@@ -167,8 +167,8 @@ final class RedisServices {
     }
 
     /**
-     * A blocking pop is unconfirmed until its client sends a further command. If the client never does, the node itself
-     * pushes the elements back, so no user's roles are checked.
+     * A blocking pop is unconfirmed until its client sends a further command. If the client never does, the node pushes
+     * the elements back on its own behalf. It therefore uses a client API that checks no user's roles.
      */
     private UnconfirmedPops unconfirmedPops(
             Layers layers, Ports ports, DatabaseSettings settings, Databases.Listeners listeners) {

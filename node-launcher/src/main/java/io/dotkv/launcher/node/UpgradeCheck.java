@@ -22,7 +22,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a node from taking over its data folder while its cluster still runs with members that are too old for this
+ * Keeps a node from upgrading its data folder while its cluster still runs with members that are too old for this
  * release. The folder then stays as the earlier release has written it.
  *
  * <p>If no member answers with an earlier release, the operator has stopped all nodes to upgrade them together. The
@@ -47,7 +47,7 @@ final class UpgradeCheck {
         }
     }
 
-    /** Asks the storages of all members at once, because the storage of every release reports its format. */
+    /** Asks all members at once for their format. It asks their storages, which report it in every release. */
     private static Map<NodeId, Integer> runningFormats(ClusterView saved, PeerChannels channels) {
         Map<NodeId, Future<DescribeResponse>> asked = new TreeMap<>();
         for (Member member : saved.members()) {

@@ -45,8 +45,8 @@ final class BusLink {
     private static final long REQUEST_BYTES = 256 << 10;
 
     /**
-     * While a member is silent, topics that have lost their listeners pile up unsent. Beyond this many bytes of them,
-     * opening a new stream is cheaper.
+     * While a member does not answer, the topics that have lost their listeners pile up unsent. Beyond this many bytes
+     * of them, opening a new stream is cheaper than sending them.
      */
     private static final long ENDED_BYTES = 1 << 20;
 
@@ -60,7 +60,7 @@ final class BusLink {
     /**
      * The keys that blocked clients wait for, in the request that is under way to a far member. That member does not
      * report elements that are added to these keys before the request arrives. So when it acknowledges the request, the
-     * local listeners are told that the keys may have got elements.
+     * local listeners are told that the keys may have new elements.
      */
     private final List<Topic> unsignalled = new ArrayList<>();
 
@@ -69,7 +69,7 @@ final class BusLink {
     private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
     private long endedBytes;
 
-    /** Whether the member has failed to answer since its last acknowledgement. Nobody waits for it then. */
+    /** Whether the member has failed to answer since its last acknowledgement. If so, no caller waits for it. */
     private boolean isSilent;
 
     /** Completes when the member has the changes that are not in a request yet; null if there are none. */
@@ -91,7 +91,6 @@ final class BusLink {
         this.channel = channel;
     }
 
-    /** Opens the stream now, unless it is open. */
     void open() {
         if (attempt == null) {
             stopTimer();
@@ -106,7 +105,7 @@ final class BusLink {
         }
     }
 
-    /** Sends the present state of these topics, and the setting for keyspace notifications. */
+    /** Sends the member the number of local listeners of these topics, and the setting for keyspace notifications. */
     void tell(Collection<Topic> topics) {
         if (attempt == null) {
             return;

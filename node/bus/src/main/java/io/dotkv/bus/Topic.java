@@ -3,27 +3,24 @@ package io.dotkv.bus;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.proto.bus.v1.Space;
 
-/**
- * What listeners subscribe to on the bus, which carries messages between nodes: a name within a namespace, such as a
- * channel or a key.
- */
+/** A name within a namespace, such as a channel or a key, to which listeners subscribe on the bus between nodes. */
 public record Topic(Space space, Bytes name) {
 
-    /** Has room for the longest key behind the prefix of a keyspace notification. */
+    /** Large enough for the channel of a keyspace notification, which is a prefix and the longest key. */
     public static final int MAX_NAME_BYTES = 8 << 10;
 
-    /** The keys that change at any replica. */
+    /** Carries the keys that change at any replica, for client-side caching. */
     public static final Topic INVALIDATIONS = new Topic(Space.INVALIDATION, Bytes.EMPTY);
 
-    /** The commands of all Redis clients. */
+    /** Carries the commands of all Redis clients, for {@code MONITOR}. */
     public static final Topic MONITOR = new Topic(Space.MONITOR, Bytes.EMPTY);
 
-    /** A node listens to the address of its Redis port, and so makes that address known. */
+    /** A node announces the address of its Redis port to the other nodes by subscribing to this topic. */
     public static Topic redisAddress(String address) {
         return new Topic(Space.REDIS_ADDRESS, Bytes.utf8(address));
     }
 
-    /** A node listens to the names by which Sentinel clients ask for the master, and so makes them known. */
+    /** A node announces a name by which Sentinel clients ask for the master by subscribing to this topic. */
     public static Topic masterName(String name) {
         return new Topic(Space.MASTER_NAME, Bytes.utf8(name));
     }

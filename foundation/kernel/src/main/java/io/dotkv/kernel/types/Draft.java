@@ -24,12 +24,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the delta of an update at its coordinating replica. Each new leaf and each removal takes the actor's next dot.
- * If two leaves shared a dot, removing one would remove the other, and a removal without a dot would be invisible to
- * the clocks. A step sees the row as the steps before it have left it, and the delta is the join of the deltas of all
- * steps.
+ * Builds the delta of an update at its coordinating replica. A <i>step</i> is one change of the update. It examines
+ * every leaf of the key, as the earlier steps have left them, and the delta is the join of the deltas of all steps.
  *
- * <p>A <i>step</i> is one change of the update, and examines every leaf of the key. One thread.
+ * <p>Each new leaf and each removal takes the actor's next dot. If two leaves shared a dot, removing one would remove
+ * the other, and a removal without a dot would be invisible to the clocks. One thread.
  */
 public final class Draft {
     /* The contexts of the steps are not joined one by one, since each would list all dots that it must not cover. A dot
@@ -61,12 +60,10 @@ public final class Draft {
     private boolean keepsCopies;
     private ExpiryRole role = ExpiryRole.OWN;
 
-    /** The kept leaves as readers see them; null until first needed. */
+    /** The leaves of {@link #kept} as readers see them, after marks and cancels are applied; null until needed. */
     private @Nullable Row shown;
 
     /**
-     * A delta without any effect yet.
-     *
      * @param exported the row of the key at the coordinating replica, with its context filled
      * @param next the actor's next dot in the partition
      */
@@ -80,7 +77,7 @@ public final class Draft {
         this.time = time;
     }
 
-    /** Sets when new leaves expire, and the present time. */
+    /** Sets the expiry of new leaves, and the wall time that decides which existing leaves have expired. */
     void expire(long atMillis, long nowMillis) {
         expiresMillis = atMillis;
         wallMillis = nowMillis;
@@ -126,7 +123,6 @@ public final class Draft {
         return leaves;
     }
 
-    /** The present leaves in one part of the key. */
     List<Leaf> leaves(ExactContext.Part part) {
         List<Leaf> leaves = new ArrayList<>();
         kept.stream().filter(part::holds).forEach(leaves::add);
@@ -142,9 +138,9 @@ public final class Draft {
     }
 
     /**
-     * The {@link ExpiryRole} of a new leaf at a path. For a change of an existing string, the role records how long ago
-     * that string was created, and for an expiry mark, how long ago the key was created. A changed value sets the key's
-     * expiry if the previous value did.
+     * The {@link ExpiryRole} of a new leaf at a path. For a change of an existing string, the role records the age of
+     * that string, and for an expiry mark the age of the key. A changed value sets the key's expiry if the previous
+     * value did.
      */
     private ExpiryRole roleAt(Bytes path) {
         boolean isMark = path.equals(Marks.EXPIRY);
@@ -255,7 +251,6 @@ public final class Draft {
         }
     }
 
-    /** Removes what the context covers. */
     void remove(ExactContext covered) {
         if (kept.removeIf(leaf -> covered.part().holds(leaf) && replaced.add(leaf))) {
             shown = null;
@@ -270,10 +265,10 @@ public final class Draft {
     /**
      * The delta of all steps, with the leaves that must be sent with it.
      *
-     * <p>A <i>dead</i> dot is one whose leaf was replaced or removed. A step that covers dead dots also covers those of
-     * the key's other parts, since a dead dot does not tell its part. A replica that lacks the replacing leaf would
-     * then have neither the old nor the new leaf, and for ever if the new leaf is lost. So the delta also carries the
-     * leaves that a replica may lack.
+     * <p>A <i>dead</i> dot is one whose leaf was replaced or removed. A dead dot does not tell which part of the key it
+     * belonged to, so a step that covers dead dots covers those of all parts. At a replica that lacks the replacing
+     * leaf, the delta would then remove the old leaf and leave nothing, for ever if the replacing leaf is lost. So the
+     * delta also carries the leaves that a replica may lack.
      *
      * @param everywhere the events that all replicas have durably
      */

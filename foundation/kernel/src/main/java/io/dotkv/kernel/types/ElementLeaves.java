@@ -60,7 +60,7 @@ public final class ElementLeaves {
 
     private ElementLeaves() {}
 
-    /** The type of the leaves of a kind that has elements. */
+    /** The data type of the leaves that store a kind of collection. */
     public static DataType typeOf(Kind kind) {
         return Arrays.stream(DataType.values())
                 .filter(type -> type.code() == kind.pathCode())
@@ -68,13 +68,13 @@ public final class ElementLeaves {
                 .orElseThrow();
     }
 
-    /** The kind that a leaf is a part of; null for heads, flags, remove-wins sets and last-write registers of keys. */
+    /** The Redis type that a leaf belongs to; null for heads, flags, remove-wins sets and last-write registers. */
     public static @Nullable Kind kindOf(Leaf leaf) {
         byte[] path = leaf.path().array();
         return path.length == 0 || path[0] == SHARE || path[0] == DECIMAL ? Kind.STRING : kindOf(path[0]);
     }
 
-    /** The kind that the leaves of a type are a part of, if any. */
+    /** The Redis type that the leaves of a data type belong to; null if there is none. */
     public static @Nullable Kind kindOf(DataType type) {
         return type == DataType.REGISTER || type == DataType.COUNTER ? Kind.STRING : kindOf(type.code());
     }
@@ -83,7 +83,7 @@ public final class ElementLeaves {
         return BY_CODE[code & 0xff];
     }
 
-    /** What the paths of all leaves of an element begin with. */
+    /** The common prefix of the paths of an element's leaves. */
     public static Bytes pathOf(Kind kind, Bytes name) {
         ByteWriter writer = new ByteWriter(pathBytes(name));
         writer.writeByte(kind.pathCode());
@@ -127,7 +127,6 @@ public final class ElementLeaves {
         return !parts.shares.isEmpty() && !parts.string().equals(parts.decimalSum());
     }
 
-    /** The name of the element that a leaf of a collection belongs to. */
     public static Bytes nameOf(Leaf leaf) {
         return nameIn(leaf.path());
     }
@@ -155,7 +154,7 @@ public final class ElementLeaves {
         return named;
     }
 
-    /** The element that these leaves form. The list must not be empty. */
+    /** Decodes one element from its leaves. The list must not be empty. */
     public static Element element(Kind kind, List<Leaf> leaves) {
         Bytes name = nameOf(leaves.getFirst());
         if (isOnlyName(kind)) {
@@ -180,15 +179,12 @@ public final class ElementLeaves {
         return record;
     }
 
-    /** The leaf that has the value of the element with these leaves; null if the element has only increments. */
+    /** The newest value among the leaves of one element; null if the element has only increments. */
     static @Nullable Leaf newestValue(List<Leaf> leaves) {
         return Parts.of(leaves, pathBytes(nameOf(leaves.getFirst()))).newest;
     }
 
-    /**
-     * Whether a leaf is the value of an element, and another row has a newer value for that element, or the removal
-     * mark of a newer value.
-     */
+    /** Whether another row supersedes an element's value, by a newer value or by the removal mark of a newer value. */
     public static boolean hasLost(Leaf leaf, Row other) {
         return !other.leaves().isEmpty() && !Addition.isCounter(leaf.path()) && Marks.hasLost(leaf, other.leaves());
     }
@@ -198,7 +194,7 @@ public final class ElementLeaves {
         return leaves.size() == 1 ? sum(leaves) : HyperLogLog.merged(sum(leaves), leaves);
     }
 
-    /** The newest plain value among these leaves, with the increments. */
+    /** The newest plain value among these leaves, plus the increments among them. */
     static Bytes sum(List<Leaf> leaves) {
         return leaves.size() == 1 && leaves.getFirst().path().isEmpty()
                 ? leaves.getFirst().payload()
@@ -270,7 +266,7 @@ public final class ElementLeaves {
             return newest == null ? null : newest.payload();
         }
 
-        /** @param at where the type of a leaf stands in its path */
+        /** @param at the index of the type code in the path of each leaf */
         static Parts of(List<Leaf> leaves, int at) {
             Leaf newest = null;
             List<Leaf> shares = new ArrayList<>(0);

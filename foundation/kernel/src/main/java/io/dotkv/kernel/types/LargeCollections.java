@@ -39,13 +39,12 @@ public final class LargeCollections {
         return Bytes.wrap(new byte[] {HEAD, (byte) kind.pathCode()});
     }
 
-    /** The kind of which a leaf is a head; null for any other leaf. */
+    /** The kind of collection that a head stands for; null if the leaf is no head. */
     public static @Nullable Kind headOf(Leaf leaf) {
         byte[] path = leaf.path().array();
         return LeafKind.of(leaf) == LeafKind.HEAD ? ElementLeaves.kindOf(path[1]) : null;
     }
 
-    /** Whether the row of a key has a head of any kind. */
     public static boolean hasHead(Row row) {
         for (Leaf leaf : row.leaves()) {
             if (headOf(leaf) != null) {
@@ -66,9 +65,8 @@ public final class LargeCollections {
     }
 
     /**
-     * The heads of a kind, each with the expiry of its key; empty unless Redis commands have written all of these
-     * heads. The returned heads decide when the elements expire, and the deadline in the control row only repeats their
-     * expiry.
+     * The heads that decide when a collection's elements expire, each with the expiry of its key. The deadline in the
+     * control row then only repeats that expiry. Empty unless Redis commands have written all heads of the kind.
      */
     public static List<Leaf> decidingHeads(Row owner, Kind kind) {
         List<Leaf> heads = heads(owner, kind);
@@ -80,7 +78,7 @@ public final class LargeCollections {
         return KeyExpiry.isUniform(owner.leaves()) ? heads : heads(owner.shown(), kind);
     }
 
-    /** When all elements expire; 0 for never. */
+    /** When all elements expire: with the last deciding head, or at the deadline if there is none. 0 for never. */
     public static long endMillis(List<Leaf> decidingHeads, Row control) {
         long last = decidingHeads.isEmpty() ? deadlineMillis(control) : 1;
         for (Leaf head : decidingHeads) {
@@ -132,7 +130,7 @@ public final class LargeCollections {
         return clocksOf(clearMarks(control));
     }
 
-    /** The deadline that counts. Concurrent writes can leave several, and the newest wins. */
+    /** The newest deadline, which wins if concurrent writes have left several. */
     public static Optional<Leaf> deadline(Row control) {
         return control.leaves().isEmpty()
                 ? Optional.empty()

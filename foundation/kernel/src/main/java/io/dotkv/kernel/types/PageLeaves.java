@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class PageLeaves {
     static final byte PAGE = 21;
 
-    /** A decoded leaf of an element row. */
+    /** A page that was decoded from the leaf of an element row. */
     record InRow(int number, StringOrigin origin, StringPage page) {}
 
     private PageLeaves() {}
@@ -47,7 +47,6 @@ public final class PageLeaves {
         return LeafKind.of(leaf) == LeafKind.HEADER;
     }
 
-    /** Whether a leaf is a header or a page, or the head of the pages. */
     public static boolean isOfPages(Leaf leaf) {
         return isHeader(leaf) || isPage(leaf) || isHead(leaf);
     }
@@ -81,7 +80,6 @@ public final class PageLeaves {
         return isHeader(leaf) && leaf.payload().length() > 1 && leaf.payload().array()[1] != StringOrigin.BLANK_CODE;
     }
 
-    /** Whether one of the leaves of a key is the header of a string whose pages have rows. */
     public static boolean needRows(List<Leaf> leaves) {
         for (int index = 0; index < leaves.size(); index++) {
             if (needsRows(leaves.get(index))) {
@@ -91,7 +89,7 @@ public final class PageLeaves {
         return false;
     }
 
-    /** Whether a leaf is a header or a page that merges with another leaf of its row. */
+    /** Whether a leaf is a header or a page, and merges with another leaf of its row because their origins match. */
     public static boolean mergesWithAnother(Leaf leaf, List<Leaf> row) {
         StringOrigin origin = originOf(leaf);
         return origin != null
@@ -112,7 +110,7 @@ public final class PageLeaves {
         return pageIn(leaf) != null;
     }
 
-    /** The name of a page as an element. */
+    /** The element name under which a page is stored. */
     public static Bytes nameOf(int number) {
         return Bytes.wrap(new byte[] {(byte) (number >> Byte.SIZE), (byte) number});
     }
@@ -146,7 +144,7 @@ public final class PageLeaves {
         }
     }
 
-    /** The header of a string without rows. */
+    /** Encodes the header of a string whose pages are in the header. */
     static Bytes headerOf(StringOrigin origin, int length, SortedMap<Integer, StringPage> pages) {
         ByteWriter writer = begin(false, origin, length);
         writer.writeVarint(pages.size());
@@ -158,7 +156,7 @@ public final class PageLeaves {
         return Bytes.wrap(bytes.length >= length ? bytes : Arrays.copyOf(bytes, length));
     }
 
-    /** The header of a string with rows. */
+    /** Encodes the header of a string whose pages are element rows. */
     static Bytes headerOf(StringOrigin origin, int length, DotSet copies, long firstCopy) {
         ByteWriter writer = begin(true, origin, length);
         Encoding.writeDotSet(writer, copies);
@@ -175,8 +173,8 @@ public final class PageLeaves {
     }
 
     /**
-     * Reads the dots of copied pages. A write stages its header last, so the pages of the write have the dots just
-     * before the header's dot.
+     * Reads the dots of the events that have copied pages to element rows. A write stages its header last, so the pages
+     * that it has copied have the dots just before the header's dot.
      */
     private static DotSet readCopies(ByteReader reader, Dot header) throws MalformedException {
         DotSet earlier = Encoding.readDotSet(reader);

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The plain value of a key as its readers see it, made from its {@link PlainLeaves}. */
+/** Computes a key's plain value, which a get or {@code GET} returns, from its {@link PlainLeaves}. */
 public final class PlainValue {
 
     private PlainValue() {}
@@ -96,9 +96,9 @@ public final class PlainValue {
     }
 
     /**
-     * The dots that a put with a client's context replaces. A share holds all increments of its actor, so a share that
-     * is newer than the context would count again the increments that the client has read. The put therefore replaces
-     * all shares in this row.
+     * The dots that a put with a client's context replaces. A share holds all increments of its actor. If a share that
+     * is newer than the context stayed, the increments that the client has read would count a second time. The put
+     * therefore replaces all shares in this row.
      */
     public static DotSet replacedBy(DotSet context, Row exported) {
         List<Leaf> leaves = exported.leaves();

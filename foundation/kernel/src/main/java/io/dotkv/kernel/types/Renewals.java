@@ -13,10 +13,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The two ways to give everything under a key a new expiry. Expired leaves and the marks of removals keep their old
- * expiry.
- *
- * <p>Leaves that differ only in dot and expiry are copies of one write. Both ways keep one of the copies.
+ * The two ways to give everything under a key a new expiry: {@link #inPlace} and {@link #byCopy}. Expired leaves and
+ * the marks of removals keep their old expiry. Leaves that differ only in dot and expiry are <i>copies</i> of one
+ * write, and both ways keep one of them.
  *
  * <p>The laws and their reasons: {@code docs/internals/decisions/0044-renewals.md}.
  */
@@ -57,8 +56,8 @@ final class Renewals {
     }
 
     /**
-     * Renews each leaf by copying it under a new dot, which no concurrent delete covers. This is used if the client's
-     * request does not set the field {@code in_place}.
+     * Renews each leaf by copying it under a new dot, which no concurrent delete covers. This is used if the update in
+     * the storage's gRPC request does not set the field {@code in_place}.
      */
     static void byCopy(Draft draft) throws ImpossibleChangeException {
         List<List<Leaf>> writes = renewable(draft, false);
@@ -67,7 +66,7 @@ final class Renewals {
         writes.forEach(draft::copy);
     }
 
-    /** The copies of each write, in ascending order of dot. */
+    /** Groups the leaves to renew into lists of copies, each in ascending order of dot. */
     private static List<List<Leaf>> renewable(Draft draft, boolean isInPlace) throws ImpossibleChangeException {
         Map<Write, List<Leaf>> writes = new LinkedHashMap<>();
         for (Leaf leaf : draft.leaves()) {

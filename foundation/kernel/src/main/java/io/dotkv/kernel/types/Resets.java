@@ -141,7 +141,7 @@ public final class Resets {
                 && PlainLeaves.rankOf(other).compareTo(PlainLeaves.rankOf(value)) >= 0;
     }
 
-    /** Whether a leaf is a record that this write makes needless, or the expiry mark of a row that it leaves empty. */
+    /** Whether this write makes a record needless, or leaves only marks and cancels beside an expiry mark. */
     private boolean isObsolete(Leaf leaf) {
         return switch (LeafKind.of(leaf)) {
             case EXPIRY_MARK ->
@@ -160,8 +160,8 @@ public final class Resets {
     }
 
     /**
-     * Whether a reset cancel is needless: a new reset cancel subtracts at least as much, or the share's own actor
-     * removes the cancel and it applies to no remaining share.
+     * Whether the cancel of an earlier reset is needless. It is if a new cancel subtracts at least as much. It also is
+     * if the actor of the cancelled share removes the cancel, and no remaining share has the cancelled amount.
      */
     private boolean isResetObsolete(Leaf reset) {
         return records.stream().anyMatch(further -> CancelLeaves.isReset(further) && Cancels.isWithin(reset, further))

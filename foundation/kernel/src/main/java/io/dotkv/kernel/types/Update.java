@@ -23,12 +23,11 @@ public record Update(List<Step> steps, long expiresMillis) {
         }
     }
 
-    /** An update whose leaves do not expire. */
     public Update(List<Step> steps) {
         this(steps, 0);
     }
 
-    /** Gives everything under a key this expiry; 0 for none. */
+    /** An update that gives everything under a key this expiry; 0 for none. */
     public static Update renewal(long expiresMillis) {
         return new Update(List.of(new Step(Place.PLAIN, new TypeChange.Renew(true))), expiresMillis);
     }
@@ -38,7 +37,7 @@ public record Update(List<Step> steps, long expiresMillis) {
         return steps.getFirst().change() instanceof TypeChange.Renew;
     }
 
-    /** Whether the update writes a row of a backup. */
+    /** Whether the update replaces the key's leaves by those of a backup. */
     public boolean isRestore() {
         return steps.getFirst().change() instanceof TypeChange.Restore;
     }
@@ -76,8 +75,8 @@ public record Update(List<Step> steps, long expiresMillis) {
 
     /**
      * As {@link #draft}, for a row that may hold several attempts of a retried write. A renewal normally keeps only one
-     * of the leaves that differ only in dot and expiry. Here it keeps all, because a replica that sees one attempt
-     * removed would remove the other attempts too.
+     * of the leaves that differ only in dot and expiry. Here it keeps all of them: such leaves can be attempts of one
+     * write, and a replica that sees one attempt removed would remove the others too.
      */
     public Draft draftKeepingCopies(Key key, Row exported, Dot next, HybridTime time, long wallMillis)
             throws ImpossibleChangeException {

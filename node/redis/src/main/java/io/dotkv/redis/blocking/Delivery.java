@@ -21,9 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Delivers popped elements to their client. The reply is sent first, and claimed elements are removed after it has left
  * the node. If the node dies in between, the claim ends and the elements are still there. Elements that were already
- * removed are pushed back if the reply does not reach the client.
- *
- * <p>Runs on the session's scheduler.
+ * removed are pushed back if the reply does not reach the client. Runs on the session's scheduler.
  */
 final class Delivery {
     private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
@@ -80,7 +78,7 @@ final class Delivery {
     private CompletionStage<?> atMostSendingTime(CompletionStage<Boolean> sent) {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         Scheduler.Cancellable timer = session.scheduler().schedule(() -> ended.complete(false), SENDING_NANOS);
-        // A separate task lets all other callbacks of the sending run first.
+        // As a separate task, this runs after all other callbacks of the stage "sent".
         var _ = sent.thenRunAsync(() -> ended.complete(true), session.scheduler()::execute);
         return ended.thenRun(timer::cancel);
     }
@@ -118,7 +116,7 @@ final class Delivery {
         }
     }
 
-    /** If the removal fails, the claim ends by itself, and the elements are delivered again. */
+    /** Removes claimed elements. If that fails, the claim ends by itself, and the elements are delivered again. */
     private CompletionStage<Void> remove(Pop.@Nullable Claimed claimed) {
         return claimed == null
                 ? CompletableFuture.completedFuture(null)

@@ -102,7 +102,7 @@ record EndPop(List<Key> sources, End end, long count) implements Pop {
         return keyspace.require(popOf(source)).thenApply(popped -> replyOf(source, popped));
     }
 
-    /** A strict database is linearizable, so its pops are committed before their replies. */
+    /** The strict database is linearizable, so a pop there takes no claim, and commits before it replies. */
     @Override
     public CompletionStage<Reply> offerFrom(Session session, Key source, Keyspace keyspace, Consumer<Claimed> made) {
         if (session.caller().isStrict(keyspace.database())) {

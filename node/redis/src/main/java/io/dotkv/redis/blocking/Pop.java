@@ -16,10 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a blocking command does once one of its keys has elements. Most commands take from the first key that has
- * elements.
- */
+/** What a blocking command does once one of its keys has elements. Most commands take from the first such key. */
 sealed interface Pop permits EndPop, MovePop, StreamRead {
 
     List<Key> sources();
@@ -49,7 +46,6 @@ sealed interface Pop permits EndPop, MovePop, StreamRead {
      */
     CompletionStage<Reply> takeFrom(Session session, Key source, Keyspace keyspace);
 
-    /** The elements of a key that a pop has claimed. */
     record Claimed(Key source, Claim claim) {}
 
     /**
@@ -71,7 +67,7 @@ sealed interface Pop permits EndPop, MovePop, StreamRead {
         return fromFirst(source -> takeFrom(session, source, keyspace));
     }
 
-    /** Tries the sources in their order, until one has something. */
+    /** Tries the sources in their order, until one gives a reply other than nil. */
     default CompletionStage<Reply> fromFirst(Function<Key, CompletionStage<Reply>> take) {
         CompletionStage<Reply> taken = take.apply(sources().getFirst());
         for (Key source : sources().subList(1, sources().size())) {

@@ -17,7 +17,7 @@ import java.util.List;
  *
  * <pre>
  * record    the database, 1 if it is the strict one, and the commands up to the end
- * command   the place of its verb among lpush, rpush and zadd, the key, the number of arguments, the arguments
+ * command   the index of its verb among lpush, rpush and zadd, the key, the number of arguments, the arguments
  * </pre>
  */
 record PopRecord(int database, boolean isStrict, List<Command> undo) {

@@ -32,10 +32,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>While a returned element waits in its key, an internal row has its count. The row is named by a hash of the
  * database, the key and the element, so a pop at any node finds it. That pop <i>takes</i> the count out of the row, and
- * writes the next one only if the element returns again. So a confirmed pop leaves nothing behind, and equal elements
- * that several workers hold do not add up their returns. A count that cannot be read or written starts again at 0.
- *
- * <p>Any thread.
+ * writes the increased count only if the element returns again. So a confirmed pop leaves nothing behind, and equal
+ * elements that several workers hold do not add up their returns. A count that cannot be read or written starts again
+ * at 0. Any thread.
  */
 final class ReturnCounts {
     private static final Logger LOG = LoggerFactory.getLogger(ReturnCounts.class);
@@ -94,7 +93,7 @@ final class ReturnCounts {
             });
         }
 
-        /** The commands that push back the elements which may return once more. */
+        /** The commands that push back the elements, without those that have reached the limit of returns. */
         List<Command> undo() {
             if (counts.isEmpty()) {
                 return undo;
@@ -112,10 +111,7 @@ final class ReturnCounts {
             return rest;
         }
 
-        /**
-         * Counts the return of the elements of {@link #undo}. The elements must not be pushed before the stage has
-         * completed.
-         */
+        /** Stores the increased counts of the elements of {@link #undo}. Push those only after the stage completes. */
         CompletionStage<Void> raise() {
             if (counts.containsValue(MAX_RETURNS) && mayWarn()) {
                 LOG.warn(

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@code XREAD} or {@code XREADGROUP}. Each attempt reads all its streams. The first attempt replaces {@code $} by
- * the last id, and the ids stay the same from then on.
+ * One {@code XREAD} or {@code XREADGROUP}. Each try reads all streams of the command. The first try replaces {@code $}
+ * by the stream's last id, so that later tries find the entries that were added since.
  */
 final class StreamRead implements Pop {
 
@@ -82,10 +82,7 @@ final class StreamRead implements Pop {
         return new Scope(sources.stream().map(Key::bytes).toList(), true, isOfGroup());
     }
 
-    /**
-     * Nothing is pushed back. Entries that were delivered to a client that has gone stay pending in their consumer
-     * group.
-     */
+    /** Nothing is pushed back. Entries for a client that has gone stay pending in their consumer group. */
     @Override
     public List<Command> undo(Reply reply) {
         return List.of();
@@ -145,8 +142,8 @@ final class StreamRead implements Pop {
                     return keyspace.run(new Command(
                                     Verbs.XREADGROUP, keyAt(at), member.acknowledges() ? words.subList(0, 4) : words))
                             .thenApply(reply -> {
-                                // Any other error may replace the entries read so far, since the client can still find
-                                // them as pending. With NOACK they are not pending, so no error may replace them.
+                                // After "not applied", reply with the entries read so far. Other errors may replace
+                                // them, since they stay pending. With NOACK they do not, so no error replaces them.
                                 boolean endsEarly = member.acknowledges()
                                         ? Reply.hasCause(reply, Reply.Cause.NOT_APPLIED)
                                         : reply instanceof Reply.Failed;

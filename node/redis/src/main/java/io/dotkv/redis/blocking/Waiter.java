@@ -24,10 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Waiter {
 
-    /**
-     * The pause between polls. Polls find elements for which no wake-up came, as when they were added by gRPC or during
-     * a cut.
-     */
+    /** Polls find elements for which no wake-up came, as when they were added by gRPC or during a cut. */
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Session session;
@@ -63,7 +60,7 @@ final class Waiter {
         return sinceNanos;
     }
 
-    /** The read that tells whether a key has something for this waiter. Any thread, once the waiter is queued. */
+    /** The read that tells whether a key has elements for this waiter. Any thread, once the waiter is queued. */
     Command look(Key key) {
         return pop.look(key);
     }
@@ -153,8 +150,8 @@ final class Waiter {
     }
 
     /**
-     * Handles a read of the key that leads to no pop, and tells whether the next waiter should try the key. It should
-     * if the key has the wrong type, because a later waiter may want that type.
+     * Handles a read of the key's size that leads to no pop, and tells whether the next waiter should try the key. The
+     * next waiter should if the key has the wrong type for this one, because it may want that type.
      */
     private CompletionStage<Boolean> looked(Key key, Reply size) {
         if (size instanceof Reply.Int || Reply.hasCause(size, Reply.Cause.NOT_APPLIED)) {
@@ -168,8 +165,8 @@ final class Waiter {
     }
 
     /**
-     * Handles the reply of a pop, and tells whether the next waiter should try the key. After the last element it need
-     * not, since any new element is offered to the waiters anew.
+     * Handles the reply of a pop, and tells whether the next waiter should try the key. After a pop of the last element
+     * that is needless, since each new element is offered to the waiters again.
      */
     private CompletionStage<Boolean> ended(Reply reply, boolean wasLast, Consumer<CompletionStage<?>> caused) {
         if (reply instanceof Reply.Nil || Reply.hasCause(reply, Reply.Cause.NOT_APPLIED)) {

@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** {@code CLIENT}. A user sees and ends its own connections to this node, and an admin all of them. */
+/** {@code CLIENT}. A user can list and kill only its own connections to this node. An admin can do so for all. */
 record ClientCommand(RedisPort port) {
 
     private static final int MAX_LABEL_BYTES = 1024;
@@ -204,7 +204,7 @@ record ClientCommand(RedisPort port) {
         return flags.isEmpty() ? "N" : flags;
     }
 
-    /** A subcommand is shown like {@code client|list}. */
+    /** The connection's last command for {@code CLIENT LIST}, where a subcommand appears as {@code client|list}. */
     private static String commandOf(ClientProfile profile) {
         String subcommand = profile.lastCommand() + "|" + profile.lastArgument();
         return CommandDocs.has(subcommand) ? subcommand : profile.lastCommand();

@@ -49,8 +49,8 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) impleme
     }
 
     /**
-     * A node that cannot serve redirects a command with keys by {@code MOVED}, if the command has changed nothing.
-     * After {@code TRYAGAIN}, cluster clients would stay at this node.
+     * If this node cannot serve and a command with keys has changed nothing, replaces the error by {@code MOVED}. After
+     * {@code TRYAGAIN}, cluster clients would stay at this node.
      */
     @Override
     public Reply insteadOf(Session session, CommandSpec command, Request request, Reply.Failed error) {
@@ -69,9 +69,9 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) impleme
     }
 
     /**
-     * The primary, if this node has to tell a client that it is a replica. StackExchange.Redis takes the roles from
-     * {@code INFO} instead of {@code CLUSTER}, and would list each key once for each node. Other clients are always
-     * told {@code master}, since clients without cluster mode refuse to write to a replica.
+     * The address of the primary, if {@code INFO} has to tell this client that the node is a replica. That is only so
+     * for StackExchange.Redis, which takes the roles from {@code INFO}, and would list each key once for each master.
+     * Other clients are always told {@code master}, since those without cluster mode refuse to write to a replica.
      */
     Optional<HostPort> primaryFor(ClientConnection client) {
         if (!node.isClusterMode() || !client.profile().library().startsWith("SE.Redis")) {
@@ -86,8 +86,8 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) impleme
     }
 
     /**
-     * Fails if no serving node is known, so that client libraries ask their next node. Some libraries would believe an
-     * empty list of nodes.
+     * Fails if no serving node is known, so that client libraries ask their next node. Some libraries would accept an
+     * empty list of nodes as true.
      */
     private ShardReplies replies(ClientConnection client) {
         Answer answer = sentinel.ask(List.of());

@@ -36,10 +36,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/** The table of the commands of this package, and the handlers of the commands without subcommands. */
+/** Adds the commands of this package to the command table, and implements those without subcommands. */
 public final class ConnectionCommands {
 
-    /** By this text, clients recognize a server without hash slots. */
+    /** Client libraries recognize a server without cluster mode by this text. */
     private static final String NO_CLUSTER = "ERR This instance has cluster support disabled";
 
     /**
@@ -76,7 +76,7 @@ public final class ConnectionCommands {
                         CommandSpec.local("sentinel", -2, sentinel.subcommands(), NO_SCRIPT),
                         immediate("role", 1, (session, _) -> sentinel.role(clientOf(session)), NO_SCRIPT),
                         CommandSpec.local("command", -1, new CommandCommand(table, node.isClusterMode())),
-                        // CONFIG runs during BUSY, so that an administrator can always change the threshold of BUSY.
+                        // CONFIG runs even while a script causes BUSY errors, so an admin can raise their threshold.
                         CommandSpec.local("config", -2, config, NO_SCRIPT, WHILE_BUSY),
                         CommandSpec.local(
                                 "info", -1, new InfoCommand(port, cluster, counters, observation.tracking, parameters)),

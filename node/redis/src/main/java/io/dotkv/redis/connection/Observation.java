@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Passes the commands of a node's Redis port to the statistics, the slow log and the monitors. Any thread. */
 public final class Observation implements CommandObserver {
 
-    /** As in Redis, monitors do not see what administrators do. */
+    /** As in Redis, {@code MONITOR} does not show these administrative commands. */
     private static final Set<String> UNSHOWN = Set.of("monitor", "config", "slowlog", "commandlog", "latency");
 
     final CommandStatistics statistics = new CommandStatistics();
@@ -48,9 +48,9 @@ public final class Observation implements CommandObserver {
     }
 
     /**
-     * Takes a new view of the cluster. Each new layout invalidates all that tracking clients have cached. A client may
-     * have read from a replica that lacked a write, and a replica that gives its partition away may never get that
-     * write, and so never report it.
+     * Takes a new view of the cluster. A new layout invalidates all that clients with {@code CLIENT TRACKING} have
+     * cached. The reason: a client may have read from a replica that lacked a write. If that replica gives its
+     * partition away, it may never get the write, and so never send the invalidation.
      */
     public void follow(ClusterView newest) {
         ClusterView former = view;

@@ -5,10 +5,9 @@ import io.dotkv.replication.api.Failure;
 import io.dotkv.storage.api.Partitioning;
 import org.jspecify.annotations.Nullable;
 
-/** What a node knows of its cluster's settings. Any thread. */
+/** What a node knows of the settings of the Redis databases, on which its cluster agrees. Any thread. */
 @FunctionalInterface
 public interface AgreedSettings {
-    /** The settings of a cluster in which nobody has changed the defaults. */
     AgreedSettings DEFAULT = () -> KeyspaceSettings.DEFAULT;
 
     KeyspaceSettings current();

@@ -69,8 +69,8 @@ final class AvailableDatabase implements Database {
     }
 
     /**
-     * Runs a program under latches. If a run is ended before it has changed anything, as to resolve a deadlock, the
-     * program runs again. The next run latches from its start also the keys that the ended run has used.
+     * Runs a program under latches. If a run gives way before it has changed anything, as to resolve a deadlock, the
+     * program runs again. The next run begins by also latching the keys that the earlier run has used.
      */
     private CompletionStage<Reply> runLatched(
             Requester caller,
@@ -107,7 +107,7 @@ final class AvailableDatabase implements Database {
         AtomicReference<@Nullable Reply> ofSteps = new AtomicReference<>();
         Function<LatchedRun, KeyProgram> program =
                 run -> _ -> run.inSteps(command, origin).whenComplete((reply, _) -> ofSteps.set(reply));
-        // A pop that a fault has cut short replies the elements of its committed steps, although its run fails.
+        // If a fault cuts a pop short, its run fails, but the client must get the elements of the committed steps.
         return runLatched(caller, scope, new TreeMap<>(), program, MAX_RUNS)
                 .thenApply(ofRun -> ofSteps.get() instanceof Reply.Items popped ? popped : ofRun);
     }

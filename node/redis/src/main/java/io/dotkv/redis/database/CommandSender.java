@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 record CommandSender(Databases databases, int database, Requester caller, long holder) {
 
     /**
-     * Runs the requests in order, and gives their results. It may stop early, but runs at least the first request. The
-     * arguments are those of {@link RunCommands}.
+     * Runs the requests in order, and gives their results. It may stop early, but runs at least the first request.
+     * {@link RunCommands} describes {@code instantMillis} and {@code staged}.
      */
     CompletionStage<List<Executed>> send(
             List<? extends KeyRequest> requests, long instantMillis, @Nullable StagedWrites staged) {
@@ -41,7 +41,7 @@ record CommandSender(Databases databases, int database, Requester caller, long h
                         : CompletableFuture.completedFuture(executed(requests, result)));
     }
 
-    /** Works like {@link #send}, but tells the results on any thread. */
+    /** Works like {@link #send}, but passes the results to {@code onEnd} on any thread. */
     void start(
             List<? extends KeyRequest> requests,
             long instantMillis,
@@ -83,7 +83,7 @@ record CommandSender(Databases databases, int database, Requester caller, long h
                 databases.deadlineNanos());
     }
 
-    /** Whether the commands were denied together, although some of them may be allowed. */
+    /** Whether several requests were denied as a whole for lack of a role, although some of them may be allowed. */
     private static boolean maySplit(List<? extends KeyRequest> requests, Result<?> result) {
         return requests.size() > 1
                 && result instanceof Result.NotApplied<?>(Failure failure)

@@ -8,9 +8,7 @@ import io.dotkv.replication.api.RunCommands;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/**
- * One numbered Redis database. It is called on the caller's scheduler. Failures are error replies, so no stage fails.
- */
+/** One numbered Redis database. Call it on the caller's scheduler. Failures are error replies, so no stage fails. */
 public interface Database {
     int number();
 
@@ -27,17 +25,17 @@ public interface Database {
 
     CompletionStage<Reply> run(Requester caller, Scope scope, KeyProgram program);
 
-    /** Whether a program of this caller would hold latches for all its keys, and so can run at the home. */
+    /** Whether a program would hold latches for all its keys. Only such a program can be forwarded to the home. */
     default boolean latches(Requester caller, Scope scope) {
         return false;
     }
 
-    /** Whether a call that has this number of commands and bytes has room for another command. */
+    /** Whether one {@link RunCommands} with this number of commands and bytes has room for another command. */
     static boolean hasRoom(int commands, long bytes) {
         return commands < RunCommands.MAX_COMMANDS && bytes < 1 << 20;
     }
 
-    /** The index behind the last request that fits into one call with the request at {@code from}. */
+    /** The exclusive end index of the requests, starting at {@code from}, that fit into one {@link RunCommands}. */
     static int endOfCall(List<? extends KeyRequest> requests, int from) {
         int to = from + 1;
         long bytes = requests.get(from).sizeBytes();

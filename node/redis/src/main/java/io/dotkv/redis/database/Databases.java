@@ -43,13 +43,12 @@ public final class Databases {
 
         public static final Listeners NONE = of((_, _) -> null);
 
-        /** Without keyspace notifications. */
         public static Listeners of(Arrivals arrivals) {
             return new Listeners((_, _, _, _, _) -> {}, arrivals);
         }
     }
 
-    /** Hears that a list, sorted set or stream has got elements. Any thread. */
+    /** Is told when elements were added to a list, sorted set or stream. Any thread. */
     @FunctionalInterface
     public interface Arrivals {
 
@@ -57,10 +56,7 @@ public final class Databases {
         @Nullable
         CompletionStage<?> arrived(int database, Bytes key);
 
-        /**
-         * The stage completes when all elements that this node's blocked clients have got so far are removed from their
-         * keys.
-         */
+        /** The stage completes when all elements given to this node's blocked clients so far have left their keys. */
         default CompletionStage<?> removed() {
             return CompletableFuture.completedFuture(null);
         }
@@ -104,9 +100,7 @@ public final class Databases {
         return settings.agreed().current().strictDatabase();
     }
 
-    /**
-     * Throws an error reply unless a caller can use a database now. Running commands in the database checks that too.
-     */
+    /** Throws an error reply unless a caller can use a database now. Running a command makes this check too. */
     public void requireOpen(Requester caller, int number) {
         Failure refusal = number == 0 ? null : enter(caller, number);
         if (refusal != null) {
@@ -114,7 +108,7 @@ public final class Databases {
         }
     }
 
-    /** Notes that a caller uses a database other than 0, or tells why it cannot. */
+    /** Notes that a caller uses a database other than 0. Returns why the caller cannot use it, or null if it can. */
     @Nullable
     Failure enter(Requester caller, int number) {
         Failure doubt = settings.agreed().doubtAbout(number);
@@ -127,11 +121,7 @@ public final class Databases {
         return null;
     }
 
-    /**
-     * Reads the number of a database.
-     *
-     * @throws CommandException if there is none with that number
-     */
+    /** @throws CommandException if the word is not the number of a database */
     public int numberIn(Bytes word) {
         long number = Argument.integer(word);
         CommandException.unless(number >= 0 && number < count(), "ERR DB index is out of range");
@@ -143,12 +133,12 @@ public final class Databases {
         return new MemoryValue().run(command, clock.wallMillis(), new CommandId(1, 1), settings.maxValueBytes());
     }
 
-    /** Sets the source that tells whether commands have a home. Until it is set, they have none. */
+    /** Sets where this object looks up the home. Until then, it assumes that there is no home. */
     public void home(CommandHome known) {
         home = known;
     }
 
-    /** Whether commands have a home now, which makes programs atomic. */
+    /** Whether the cluster has a home now. With a home, programs are atomic. */
     public boolean hasHome() {
         CommandHome known = home;
         return known != null && known.current(settings.level()).isPresent();

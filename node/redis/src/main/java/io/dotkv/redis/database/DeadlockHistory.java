@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the scripts that have lately risked a deadlock: they had written, and then waited for a program that was
- * waiting itself. It also remembers when a program last gave way, that is, released its latches to end a deadlock. Any
- * thread.
+ * waiting itself. It also remembers when a program last gave way to end a deadlock. Any thread.
  */
 final class DeadlockHistory {
 

@@ -41,7 +41,7 @@ class DirectKeyspace implements Keyspace {
                 .thenApply(reply -> mayHaveChanged && !isUndoable() ? Errors.partly(reply) : reply);
     }
 
-    /** Whether a fault would undo all that the commands of the program have done. */
+    /** Whether a fault would undo all changes that the program has made so far. */
     boolean isUndoable() {
         return false;
     }
@@ -74,7 +74,6 @@ class DirectKeyspace implements Keyspace {
         return executed.reply();
     }
 
-    /** Notes whether a command may have changed something. */
     void noteChange(Executed executed) {
         mayHaveChanged |=
                 executed.effect() != Executed.Effect.NONE || Reply.hasCause(executed.reply(), Reply.Cause.UNKNOWN);

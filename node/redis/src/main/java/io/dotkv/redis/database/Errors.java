@@ -50,8 +50,7 @@ public final class Errors {
     }
 
     /**
-     * Whether a reply is an error of Redis with this code. To recognize a fault, use the reply's {@link Reply.Cause}
-     * instead.
+     * Whether a reply is an error with this code. To recognize a fault, use the reply's {@link Reply.Cause} instead.
      */
     public static boolean hasCode(Reply reply, String code) {
         return reply instanceof Reply.Failed(String text, var _) && text.startsWith(code);
@@ -79,10 +78,7 @@ public final class Errors {
         return result.orElseThrow();
     }
 
-    /**
-     * Adapts the reply of a command of which some steps have taken effect: an error that says "not applied" becomes an
-     * unknown outcome.
-     */
+    /** Turns an error that says "not applied" into an unknown outcome, for a command that has taken effect in part. */
     public static Reply partly(Reply reply) {
         return reply instanceof Reply.Failed error && error.cause() == Reply.Cause.NOT_APPLIED
                 ? Reply.Failed.unknown("The command was applied in part. " + error.sentence())
@@ -99,7 +95,7 @@ public final class Errors {
      * The error of a command that gets no memory for its work. The error invites a retry only if the command would fit
      * into an otherwise unused budget.
      *
-     * @param neededBytes all that the command would hold, with its request
+     * @param neededBytes all memory that the command needs, including that for its request
      */
     public static CommandException noRoom(String what, long neededBytes, ByteBudget room) {
         return new CommandException(

@@ -10,9 +10,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A database as one run of a program sees it. It is used for one call at a time, on the caller's scheduler, where its
- * stages complete too. Unless it {@linkplain #isTentative is tentative}, a worker thread may call it as well, and may
- * then get a stage that is already complete. A failure is an error reply.
+ * A database as one run of a program sees it. Failures are error replies.
+ *
+ * <p>Make one call at a time, on the caller's scheduler, where the stages complete too. Unless the run
+ * {@linkplain #isTentative is tentative}, a worker thread may call as well, and may then get a completed stage.
  */
 public interface Keyspace {
 
@@ -28,9 +29,7 @@ public interface Keyspace {
         return run(List.of(command)).thenApply(List::getFirst);
     }
 
-    /**
-     * Runs a command for a caller that can continue on any thread, which saves the switch to the caller's scheduler.
-     */
+    /** Runs a command, and may complete on any thread. That saves the switch to the caller's scheduler. */
     default CompletionStage<Reply> call(Command command) {
         return run(command);
     }
@@ -54,13 +53,10 @@ public interface Keyspace {
      */
     default void requireTimeToList() {}
 
-    /**
-     * Undoes the changes of a program that the node has stopped before its end, if that is possible. The run then ends
-     * with the error.
-     */
+    /** Undoes the changes of a program that the node has stopped, if possible. The run then ends with this error. */
     default void undoIfPossible(String error) {}
 
-    /** Whether the changes of this run can still be dropped, and the program be run again. */
+    /** Whether this run's changes can be dropped, and the program be run again. True only in the strict database. */
     boolean isTentative();
 
     /**
@@ -71,9 +67,7 @@ public interface Keyspace {
         return CompletableFuture.completedFuture(null);
     }
 
-    /**
-     * Makes sure that no later change survives a fault without the changes so far. It may have to {@link #commitSoFar}.
-     */
+    /** Makes sure that no later change survives a fault without the changes so far, if need be by a commit. */
     default CompletionStage<Void> barrier() {
         return commitSoFar();
     }
@@ -88,7 +82,7 @@ public interface Keyspace {
 
     /**
      * Postpones an effect, such as publishing a message, until the changes so far are durable. If this returns false,
-     * {@link #commitSoFar} and then run the effect.
+     * the caller must call {@link #commitSoFar} and then run the effect itself.
      */
     default boolean holdBack(Supplier<CompletionStage<?>> effect, long sizeBytes) {
         return false;

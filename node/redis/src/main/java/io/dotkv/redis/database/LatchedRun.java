@@ -28,10 +28,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives one {@link ProgramRun}: passes events to it, and carries out the effects that it returns. Events come on any
- * thread, and the run goes on in that thread, so that no switch of threads prolongs the time for which it holds its
- * latches. The run is called under this object's lock, and its effects are carried out outside of the lock. Timers fire
- * on the caller's scheduler.
+ * Drives the state machine {@link ProgramRun}: passes events to it, and carries out the effects that it returns. An
+ * event is handled on whichever thread brings it, because a switch of threads would prolong the time for which the
+ * program holds its latches. The state machine is called under this object's lock, and its effects are carried out
+ * outside of the lock. Timers fire on the caller's scheduler.
  */
 final class LatchedRun {
 
@@ -44,7 +44,7 @@ final class LatchedRun {
     private final ProgramRun run;
     private final Keys keyspace;
 
-    /** The program's requests to the run that have not ended, in order. The run works only on the first. */
+    /** The steps that the program has asked for and that have not ended, in order. Only the first is running. */
     private final ArrayDeque<Asked> steps = new ArrayDeque<>(2);
 
     private Scheduler.Cancellable alarm = () -> {};
@@ -115,7 +115,7 @@ final class LatchedRun {
         return run.keys();
     }
 
-    /** Runs a step when those before it have ended. The future completes on any thread. */
+    /** Queues a step, which runs when the earlier steps have ended. The future completes on any thread. */
     private CompletableFuture<List<Executed>> ask(ProgramStep step) {
         Asked asked = new Asked(step, new CompletableFuture<>());
         boolean isFirst;
@@ -145,7 +145,7 @@ final class LatchedRun {
         return ended.results;
     }
 
-    /** Tells the run of an event of the present step. A defect fails that step, so that the latches are released. */
+    /** Passes an event of the present step to the run. An exception fails the step, so the latches are released. */
     private void decide(LongFunction<List<ProgramEffect>> event) {
         decideAt(clock.monotonicNanos() - beganNanos, nowNanos -> {
             try {

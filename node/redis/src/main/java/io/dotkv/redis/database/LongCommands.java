@@ -12,12 +12,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Runs each command either in one piece or, if it is a long command, in {@link Steps}. Most commands are sent as they
- * are, because only their replica knows how many elements they concern. The replica refuses a long command without a
- * change.
+ * Runs each command either in one piece or, if it is a long command, in {@link Steps}. Most commands are first sent in
+ * one piece, because only their replica knows how many elements they concern. The replica refuses a long command and
+ * changes nothing, and the command then runs in steps.
  *
  * @param atOnce runs commands in order, each in one piece. It may stop after any of them
- * @param inSteps runs a command that has steps, under the latch of its key
+ * @param inSteps runs one long command in steps, under the latch of its key
  */
 record LongCommands(
         Function<List<Command>, CompletionStage<List<Executed>>> atOnce,

@@ -16,10 +16,7 @@ record ProgramPath(Scope scope, boolean hasHome) {
      */
     static final int MAX_LATCHED_GROUPS = 256;
 
-    /**
-     * Whether a program with this number of groups of keys acquires latches. If not, its commands are not isolated as a
-     * whole.
-     */
+    /** Whether a program with this number of groups acquires latches. If not, it is not isolated as a whole. */
     boolean isLatched(int groups) {
         return scope.isSeparable() ? groups <= 1 && scope.keys().size() != 1 : groups <= maxGroups();
     }
@@ -28,7 +25,6 @@ record ProgramPath(Scope scope, boolean hasHome) {
         return hasHome ? StagedWrites.MAX_ATOMIC_WRITES : MAX_LATCHED_GROUPS;
     }
 
-    /** How a program with latches commits. */
     CommitMode commit() {
         return hasHome ? CommitMode.ATOMIC : scope.commit();
     }

@@ -8,21 +8,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The keys that a program is known to use. It may use more. Within one group (the keys that share a tag), a program is
- * isolated.
+ * The keys that a program is known to use, and how it runs. The program may use more keys. A <i>group</i> is the keys
+ * that share a hash tag, and a program whose keys are in one group is isolated.
  *
- * @param isSeparable whether the program's commands may run without common isolation if the keys are of several groups.
- *     Otherwise an available database acquires the latches of all groups, and the strict database refuses the program
+ * @param isSeparable whether the program's commands may run independently if the keys are in several groups, as those
+ *     of {@code MSET} may. Otherwise an available database acquires the latches of all groups, and the strict database
+ *     refuses the program
  * @param writes false if the program changes nothing
  * @param instantMillis the wall time of the transaction of which the program is a step; 0 if it is not part of a
  *     transaction
- * @param commit how the program commits where commands have no home
- * @param script the text or SHA-1 of a script; empty for any other program
+ * @param commit how the program commits if the cluster has no home
+ * @param script the text or SHA-1 of a script, or the name of a function; empty for any other program
  */
 public record Scope(
         List<Bytes> keys, boolean isSeparable, boolean writes, long instantMillis, CommitMode commit, Bytes script) {
 
-    /** Leaves out the names that no key can have, since there is nothing to isolate. */
+    /** Leaves out invalid key names, since no key with such a name exists that would have to be isolated. */
     public Scope {
         for (Bytes name : keys) {
             if (!KeyNames.isValid(name)) {

@@ -50,7 +50,7 @@ public final class SettingsRegister implements AgreedSettings {
     private volatile @Nullable Partitioning regionalPartitioning;
     private volatile CompletionStage<Void> oldPoliciesEnded = CompletableFuture.completedFuture(null);
 
-    /** @param option the strict database that this node was started with */
+    /** @param option the value of this node's {@code --redis-strict-database} */
     public SettingsRegister(Cluster cluster, Scheduler scheduler, OptionalInt option, DeclaredCaches declared) {
         this.cluster = cluster;
         this.scheduler = scheduler;
@@ -95,8 +95,8 @@ public final class SettingsRegister implements AgreedSettings {
     }
 
     /**
-     * Whether the next settings may replace an eviction policy. That is assumed if this node has missed a revision,
-     * which may have had any policy.
+     * Whether the next settings may replace an eviction policy. This is assumed if this node has missed a revision of
+     * the settings, because that revision may have had any policy.
      */
     private boolean mayEndPolicy(SettingsRecord next) {
         return next.revision() > newest.revision() + 1
@@ -131,9 +131,9 @@ public final class SettingsRegister implements AgreedSettings {
     }
 
     /**
-     * Applies this node's options to the agreed settings. Settings that were never stored are stored even if the
-     * options change nothing. A node whose options declare databases as caches always asks the register, because it may
-     * have missed a change of the cache settings while it was down.
+     * Applies this node's options to the agreed settings. If the register has no settings yet, they are stored even if
+     * the options change nothing. A node whose options declare databases as caches always asks the register, because it
+     * may have missed a change of the cache settings while it was down.
      */
     private void tellOption() {
         KeyspaceSettings known = current();
@@ -152,7 +152,7 @@ public final class SettingsRegister implements AgreedSettings {
 
     /**
      * The settings after this node's option for the strict database is applied. A node that is still joining has no
-     * node number, so 0 stands in for it. That node does not propose the result.
+     * node number, so 0 stands in for it. Such a node never proposes the result to the register.
      */
     private KeyspaceSettings withOption(KeyspaceSettings before) {
         ClusterView known = Objects.requireNonNull(view);
@@ -173,7 +173,7 @@ public final class SettingsRegister implements AgreedSettings {
                 && withOption(current()).strictDatabase() != current().strictDatabase();
     }
 
-    /** Whether the node may report that it serves. */
+    /** Whether this node knows which database is the strict one. Until then, it must not report that it serves. */
     public boolean isReady() {
         return isKnown() && !isMoving();
     }

@@ -76,7 +76,7 @@ final class StrictRun implements Keyspace {
         return failure;
     }
 
-    /** Reads the keys of which the run has no copy yet, at one instant. */
+    /** Reads the keys of which the run has no copy yet, all in one atomic read. */
     CompletionStage<?> load(List<Bytes> keys) {
         List<Bytes> missing =
                 keys.stream().filter(key -> !copies.containsKey(key)).distinct().toList();
@@ -96,7 +96,7 @@ final class StrictRun implements Keyspace {
         });
     }
 
-    /** Makes copies of keys that were read at one instant. */
+    /** Makes copies of keys that one atomic read has returned. */
     void take(List<StrictOperation.Entry> entries) {
         if (reads++ == 0) {
             nowMillis = databases.clock().wallMillis();
@@ -145,8 +145,8 @@ final class StrictRun implements Keyspace {
     }
 
     /**
-     * Reads the stamps of the absent keys whose version a command asks for. An absent key has no version, so its stamp,
-     * a number that differs after each change of the key, takes that place.
+     * Reads the <i>stamps</i> of the absent keys whose version a command asks for, as for {@code WATCH}. An absent key
+     * has no version, so the command gets the stamp instead: a number that differs after each change of the key.
      */
     private CompletionStage<?> stamp(List<Command> commands) {
         List<Bytes> absent = commands.stream()
@@ -222,10 +222,7 @@ final class StrictRun implements Keyspace {
         return executed;
     }
 
-    /**
-     * Ends the run, and commits its changes. If they were not applied, the verdict has the present values of the run's
-     * keys.
-     */
+    /** Ends the run, and commits it. If the commit is not applied, the verdict has the present values of the keys. */
     CompletionStage<Result<StrictOperation.Verdict>> commit() {
         isOver = true;
         if (failure != null) {

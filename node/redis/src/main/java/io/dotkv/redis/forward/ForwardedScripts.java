@@ -19,10 +19,7 @@ public interface ForwardedScripts {
     /** For scripts that are built into every node and cannot be killed. Nothing has to be done for them. */
     ForwardedScripts BUILT_IN = new ForwardedScripts() {};
 
-    /**
-     * The texts of the scripts that the requests name by their SHA-1. Null if this node would refuse one of the
-     * requests.
-     */
+    /** The texts of the scripts that the requests name by SHA-1. Null if this node would refuse one of the requests. */
     default @Nullable List<Bytes> textsOf(Session session, List<Request> scripts) {
         return List.of();
     }
@@ -38,7 +35,7 @@ public interface ForwardedScripts {
         return () -> {};
     }
 
-    /** Keeps the texts of {@code EVAL} that have compiled at the home, for later calls of {@code EVALSHA}. */
+    /** At the client's node: caches the scripts of {@code EVAL} that the home has compiled, for {@code EVALSHA}. */
     default void returned(Session session, List<Request> scripts, List<String> compiled) {}
 
     /** At the home: finds the scripts of a forwarded program. Returns null if they can run, and else why not. */

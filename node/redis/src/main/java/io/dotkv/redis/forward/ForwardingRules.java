@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Which programs can run at another node than that of their client. */
+/** Decides which programs can be forwarded to the home. */
 final class ForwardingRules {
 
-    /** A larger program would hold up all others on its stream. */
+    /** The largest program that is forwarded. A larger one would hold up all others on its stream. */
     private static final long MAX_BYTES = 4 << 20;
 
     /** The commands without keys whose result does not depend on the node. */

@@ -14,7 +14,7 @@ public sealed interface FromHome {
     /** A message that a program has published, for the client's node to pass on to the subscribers. */
     record Relayed(long id, Topic topic, Bytes payload, Kind kind) implements FromHome {
 
-        /** What waits until the client's node has room for further messages. */
+        /** The flow control for a message: who waits until the bus of the client's node has room for more. */
         public enum Kind {
             /** The message is from {@code PUBLISH}. The program's reply waits until the bus has room again. */
             PUBLISHED,

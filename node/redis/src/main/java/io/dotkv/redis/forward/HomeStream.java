@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One stream to a home, and the programs that are under way on it. While the stream is in use, it pings the home and
- * checks that the home responds. When the stream breaks, all programs that were sent are lost.
+ * checks that the home responds. When the stream breaks, each program that was sent ends as
+ * {@link ProgramOutcome.Lost}.
  *
  * <p>A program is sent only shortly after a pong, and the home refuses to begin it later than one second after that
  * pong. As a result, a home that hangs gets few programs, and begins none of them after this node has found it silent.
@@ -32,8 +33,8 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
     private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * After a ping has had no answer for this many ticks of the timer, programs that wait for the pong are not
-     * forwarded. Ticks are counted instead of time, so that a pause of this process does not make the home seem silent.
+     * After a ping has had no answer for this many ticks of the timer, programs that wait for the pong end as not
+     * begun. Ticks are counted instead of time, so that a pause of this process does not make the home seem silent.
      */
     private static final int DOUBT_TICKS = 10;
 
@@ -68,10 +69,7 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
         final Consumer<EndedCall> onCall;
         final CompletableFuture<ProgramOutcome> outcome = new CompletableFuture<>();
 
-        /**
-         * Completes when the bus has room again after the messages that the program has published. Null if it has
-         * published none.
-         */
+        /** Completes when the bus has room again after the program's messages; null if it has published none. */
         @Nullable
         CompletableFuture<?> room;
 
@@ -103,9 +101,9 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
     }
 
     /**
-     * The future completes on any thread, and never fails.
+     * Forwards a program. The future completes on any thread, and never fails.
      *
-     * @param onCall is told of the commands of the program before the future completes, on any thread
+     * @param onCall gets each command that the program has run, on any thread and before the future completes
      */
     CompletableFuture<ProgramOutcome> send(ForwardedProgram program, Consumer<EndedCall> onCall) {
         PendingProgram pending = new PendingProgram(program, onCall);

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class HostedProgram implements RemoteClient {
 
-    /** After so many bytes of messages, the program waits until the bus of its client's node has room. */
+    /** After this many bytes of published messages, the program waits until the bus of its client's node has room. */
     private static final long WINDOW_BYTES = 256 << 10;
 
     private static final long MESSAGE_OVERHEAD_BYTES = 128;
@@ -84,7 +84,7 @@ final class HostedProgram implements RemoteClient {
         return room;
     }
 
-    /** Ends the wait for room. */
+    /** Ends the program's wait for the bus of the client's node. With false, its further messages are dropped. */
     void proceed(boolean isThereRoom) {
         CompletableFuture<Boolean> room;
         synchronized (this) {

@@ -61,10 +61,7 @@ public final class ProgramForwarder implements ProgramRoute {
         return ports.self().equals(home) ? null : home;
     }
 
-    /**
-     * Adds to a program what the home needs to run it. Null if this node cannot vouch for the client's user at the
-     * home.
-     */
+    /** Adds what the home needs to run a program. Null if this node cannot vouch for the client's user at the home. */
     private @Nullable ForwardedProgram pack(Session session, ClientProgram program) {
         Voucher user = ports.users().vouchFor(session.context().caller());
         if (user == null) {

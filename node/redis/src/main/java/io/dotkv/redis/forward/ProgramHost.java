@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the programs that other nodes send, each in a session of its own and in the name of its user. The host does so
+ * Runs the programs that other nodes forward, each in a session of its own and in the name of its user. It runs them
  * even if this node believes that another node is the home, and never forwards a program again. Any thread.
  */
 public final class ProgramHost {
@@ -89,7 +89,7 @@ public final class ProgramHost {
         finished.complete(null);
     }
 
-    /** The programs of one stream. They go on if the stream breaks. */
+    /** The programs of one stream. They keep running if the stream breaks. */
     private final class IncomingStream implements Receiver<ToHome> {
 
         private final String node;
@@ -167,10 +167,7 @@ public final class ProgramHost {
             });
         }
 
-        /**
-         * Opens the session for a forwarded program. Null if this node cannot run the program as the node of its client
-         * would.
-         */
+        /** Opens the session for a forwarded program. Null if this node cannot run it as the client's node would. */
         private @Nullable Session sessionFor(ForwardedProgram forwarded, HostedProgram hostedProgram) {
             int database = forwarded.program().database();
             if (isBroken

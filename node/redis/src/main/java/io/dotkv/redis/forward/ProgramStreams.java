@@ -7,10 +7,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface ProgramStreams {
 
-    /**
-     * Opens a stream to a home. Null if that member takes no programs of this node, as when it is in another region.
-     * Any thread.
-     */
+    /** Opens a stream to a home, on any thread. Null if this node cannot forward there, as to another region. */
     @Nullable
     Sender<ToHome> open(NodeId home, Receiver<FromHome> answers);
 
@@ -20,7 +17,7 @@ public interface ProgramStreams {
         /** Does nothing if the stream has broken. */
         void send(T message);
 
-        /** Whether many bytes wait to be sent. */
+        /** Whether the stream is congested, because many bytes wait to be sent. */
         boolean isBehind();
 
         /** Breaks the stream. */

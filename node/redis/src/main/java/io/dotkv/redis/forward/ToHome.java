@@ -9,6 +9,6 @@ public sealed interface ToHome {
     /** @param latestNanos the time on the home's monotonic clock after which the program must not begin */
     record Run(long id, long latestNanos, ForwardedProgram program) implements ToHome {}
 
-    /** The bus has room again after an {@linkplain FromHome.Relayed.Kind#AWAITED awaited} message. */
+    /** The client's node has room on its bus after an {@linkplain FromHome.Relayed.Kind#AWAITED awaited} message. */
     record Proceed(long id) implements ToHome {}
 }

@@ -2,8 +2,9 @@
  * Scripts and transactions that run at the home. At the node of the client,
  * {@link io.dotkv.redis.forward.ProgramForwarder} decides by the {@link ForwardingRules} whether a program is
  * forwarded, and sends it as a {@link io.dotkv.redis.forward.ForwardedProgram} on a {@link HomeStream}. At the home,
- * the {@link io.dotkv.redis.forward.ProgramHost} runs it in a session of its own, like a program of its own clients. A
- * {@link HostedProgram} sends back the program's messages and its {@link io.dotkv.redis.forward.ProgramOutcome}.
+ * the {@link io.dotkv.redis.forward.ProgramHost} runs it in a session of its own, like a program of the home's own
+ * clients. A {@link HostedProgram} sends back the program's messages and its
+ * {@link io.dotkv.redis.forward.ProgramOutcome}.
  *
  * <p>{@link io.dotkv.redis.forward.ToHome} and {@link io.dotkv.redis.forward.FromHome} are the messages, and
  * {@link io.dotkv.redis.forward.ProgramStreams} carries them: by gRPC, or in the simulator.

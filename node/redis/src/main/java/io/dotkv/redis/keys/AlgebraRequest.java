@@ -31,7 +31,7 @@ final class AlgebraRequest {
         DIFF
     }
 
-    /** What becomes of the result. */
+    /** Whether the command returns the result, stores it in a key, or only counts its members. */
     enum Use {
         REPLY(""),
         STORE("store"),

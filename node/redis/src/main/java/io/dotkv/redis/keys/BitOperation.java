@@ -61,8 +61,8 @@ final class BitOperation {
     }
 
     /**
-     * Stores the result. {@code SET} would refuse a result above the limit for values, so that one is written through a
-     * {@link Destination}, as {@code COPY} does.
+     * Stores the result. {@code SET} would refuse a result above the size limit for values, so such a result is written
+     * through a {@link Destination}, as {@code COPY} does.
      */
     private static CompletionStage<Reply> store(Bytes result, Key target, Session session, Keyspace keyspace) {
         if (result.length() > session.databases().settings().maxValueBytes()) {

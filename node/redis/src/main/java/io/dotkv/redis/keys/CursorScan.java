@@ -30,9 +30,10 @@ import java.util.function.Predicate;
  * {@code SCAN}. A cursor is a hash of the last key that was listed, with 53 bits so that it survives as a double. The
  * node remembers the keys of recent cursors, and asks the other nodes for a cursor that it does not know.
  *
- * <p>If no node knows the cursor, the node searches for a key with that hash: from where the last scan with the same
- * prefix has stopped, and then from the start. A call searches a bounded part, and returns the same cursor without keys
- * if it has to go on. If the key has been deleted the scan begins again. So keys can come twice, but none is missed.
+ * <p>If no node knows the cursor, the node searches for a key with that hash: first from where the last scan with the
+ * same prefix has stopped, and then from the start. One {@code SCAN} searches a limited number of keys, and returns the
+ * same cursor without keys if the search has to go on. If the key was deleted, the scan begins again. So keys can be
+ * listed twice, but none is missed.
  */
 final class CursorScan {
 

@@ -25,17 +25,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Adds the commands on data that are more than one verb on one key. */
+/** Adds to the command table the data commands that need more than one verb on one key. */
 public final class DataCommands {
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private DataCommands() {}
 
-    /**
-     * Adds the commands, with blocking pops whose reply counts as delivered once it has left the node. The node does
-     * not wait for a sign that the client has received the popped element.
-     */
+    /** Adds the commands. A blocking pop counts as delivered once its reply has left the node, without confirmation. */
     public static void addTo(Sessions sessions, WaitingLines lines, PeerBookmarks bookmarks, IntSupplier replicas) {
         addTo(sessions, lines, null, bookmarks, replicas);
     }
@@ -90,7 +87,7 @@ public final class DataCommands {
                 .thenApply(_ -> Reply.OK);
     }
 
-    /** A script holds keys of one database, so it can select only that database. */
+    /** {@code SELECT} in a script. A script holds keys of one database, so it can select only that database. */
     private static CompletionStage<Reply> selectAgain(Session session, Request request, Keyspace keyspace) {
         int number = session.databases().numberIn(request.words().get(1));
         CommandException.unless(

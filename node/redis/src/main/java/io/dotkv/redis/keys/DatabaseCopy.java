@@ -19,11 +19,11 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@code COPY} or {@code MOVE} between two databases, as a program in one database that runs within a program in
- * the other. The outer program is always in an available database, where it latches its key. If both databases are
- * available, it is in the one with the lower number, so two moves never wait for each other in a cycle. If the inner
- * program is in the strict database, it runs again after a conflict. An earlier run may have written the target
- * already, but the latch of the outer program keeps other clients from seeing that copy.
+ * One {@code COPY} or {@code MOVE} between two databases. It runs as two nested programs, one in each database. The
+ * outer program is always in an available database, where it latches its key. If both databases are available, the
+ * outer program is in the one with the lower number, so two moves never wait for each other in a cycle. An inner
+ * program in the strict database runs again after a conflict. Its earlier run may have written the target already, but
+ * the latch of the outer program keeps other clients from seeing that copy.
  *
  * <p>The copy is durable before the source is deleted, so a fault can leave both keys, but cannot lose both.
  */

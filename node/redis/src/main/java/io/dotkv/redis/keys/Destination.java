@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A key that is overwritten with a collection, part by part. Writing the first part deletes the key's old content. */
+/** A key that is overwritten with a string or collection, part by part. The first part deletes the old content. */
 final class Destination {
 
     private static final long PART_BYTES = 1 << 20;
@@ -69,10 +69,7 @@ final class Destination {
         });
     }
 
-    /**
-     * Writes the last elements, and replies with the size of the collection. If no element was written at all, the key
-     * is deleted.
-     */
+    /** Writes the last elements, and replies with the collection's size. If it has no elements, the key is deleted. */
     CompletionStage<Reply> finish(List<Element> last) {
         return write(last)
                 .thenCompose(_ -> isBegun

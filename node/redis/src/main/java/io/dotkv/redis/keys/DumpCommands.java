@@ -172,10 +172,7 @@ final class DumpCommands {
             return number;
         }
 
-        /**
-         * The command that sets the key's idle time and frequency of use; none unless {@code IDLETIME} or {@code FREQ}
-         * was given.
-         */
+        /** The command that applies {@code IDLETIME} or {@code FREQ} to the key; none if neither was given. */
         List<Command> setUse(Key key) {
             return idleSeconds < 0 && frequency < 0
                     ? List.of()

@@ -71,7 +71,7 @@ final class EachKeyCommands {
                         .toList()));
     }
 
-    /** @param options follow the value in each {@code SET} */
+    /** @param options the words that follow the value in each {@code SET} */
     private static List<Command> sets(List<Bytes> keysAndValues, List<Bytes> options, int maxBytes) {
         List<List<Bytes>> pairs = Lists.partition(keysAndValues, 2);
         CommandException.unless(

@@ -62,9 +62,7 @@ final class GeoCommands {
                                 ReplyParts.bytes(pair.getFirst()), ReplyParts.bytes(pair.getLast()), Bytes.EMPTY))));
     }
 
-    /**
-     * A command that only reads, unless an option names a destination. Only with a destination does it latch its keys.
-     */
+    /** A {@code GEORADIUS} command. It only reads, without latches, unless an option names a destination key. */
     private record RadiusCommand(Verb reading, Verb storing) {
 
         void addTo(CommandTable table, String name) {

@@ -42,7 +42,7 @@ record KeyListing(Session session, int database, Bytes prefix) {
 
     static final int MAX_PAGE_KEYS = 1_000;
 
-    /** Patterns are limited, because the time to match a key can grow with the product of both lengths. */
+    /** Patterns are limited, because the time to match can grow with the key's length times the pattern's. */
     private static final int MAX_PATTERN_BYTES = 1_024;
 
     /** How long one command may list keys. */
@@ -98,7 +98,7 @@ record KeyListing(Session session, int database, Bytes prefix) {
     }
 
     /**
-     * Reads a page of about {@code count} keys. The strict database lists whole groups, and continues behind the group
+     * Reads a page of about {@code count} keys. The strict database lists whole groups, and continues after the group
      * of {@code after}.
      *
      * @param after the last key of an earlier page; empty for the first

@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyspaceCommands {
 
-    /** A command that reads all pages of keys. */
     @FunctionalInterface
     private interface Lister {
 
@@ -86,7 +85,10 @@ final class KeyspaceCommands {
         };
     }
 
-    /** A strict transaction cannot list keys, because it covers only one key, or the keys with one hash tag. */
+    /**
+     * Commits a program's changes, so that a listing sees them. A program in the strict database is refused, because it
+     * covers only one key, or the keys with one hash tag.
+     */
     private static CompletionStage<Void> beforeListing(Keyspace keyspace) {
         Errors.orThrow(keyspace.isTentative() ? Errors.CROSSSLOT : Reply.OK);
         keyspace.requireTimeToList();

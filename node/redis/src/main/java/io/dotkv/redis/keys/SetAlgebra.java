@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes a union, intersection or difference in bounded memory. A union reads all sources. An intersection or a
- * difference reads one source, and looks each page of it up in the other sources. A result that is stored and outgrows
- * the memory is merged into its key part by part.
+ * difference reads one source, and looks each page of it up in the other sources. If a result that is to be stored
+ * outgrows the memory, it is merged into its target key part by part.
  */
 final class SetAlgebra {
 
@@ -109,7 +109,7 @@ final class SetAlgebra {
         });
     }
 
-    /** Adds a page of members to the result. Returns false when a count has reached its limit. */
+    /** Adds a page of members to the result. Gives false once the {@code LIMIT} of a count is reached. */
     private CompletionStage<Boolean> take(SequencedMap<Bytes, Double> page) {
         if (asked.use == Use.CARD) {
             count += page.size();
@@ -134,10 +134,7 @@ final class SetAlgebra {
         return drain(destination).thenCompose(destination::write);
     }
 
-    /**
-     * Returns and forgets the members that are in memory. Their scores are combined with those that earlier parts have
-     * stored for the same members.
-     */
+    /** Takes the members out of memory, and combines their scores with those that the target key has for them. */
     private CompletionStage<List<Element>> drain(Destination written) {
         boolean overlaps = written.isBegun() && asked.operator == Operator.UNION && asked.kind == Kind.SORTED_SET;
         List<Bytes> names = overlaps ? List.copyOf(held.sequencedKeySet()) : List.of();

@@ -25,9 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Opens a stream to the replication layer of another member of the region, on the connection that exists. Any thread.
- */
+/** Opens streams to the replication layers of near members, over the existing gRPC channels. Any thread. */
 public final class GrpcProgramStreams implements ProgramStreams {
 
     /** A stream counts as congested ({@code isBehind}) while this many bytes wait to be sent. */
@@ -45,7 +43,7 @@ public final class GrpcProgramStreams implements ProgramStreams {
         this.channels = channels;
     }
 
-    /** Takes note of the members, each time they change. */
+    /** Updates the addresses of the near members. Call it whenever the members change. */
     public void follow(List<Member> members, FarMembers far) {
         Map<NodeId, String> near = new TreeMap<>();
         for (Member member : members) {
@@ -73,7 +71,7 @@ public final class GrpcProgramStreams implements ProgramStreams {
         return stream;
     }
 
-    /** The end of one stream at the node of the clients. */
+    /** The forwarding node's end of one stream. */
     private final class Opened
             implements ClientResponseObserver<RunProgramsRequest, RunProgramsResponse>, Sender<ToHome> {
 
