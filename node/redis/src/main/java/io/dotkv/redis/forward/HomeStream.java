@@ -103,7 +103,8 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
     /**
      * Forwards a program. The future completes on any thread, and never fails.
      *
-     * @param onCall gets each command that the program has run, on any thread and before the future completes
+     * @param onCall gets the commands that the home reports for the program, on any thread and before the future
+     *     completes
      */
     CompletableFuture<ProgramOutcome> send(ForwardedProgram program, Consumer<EndedCall> onCall) {
         PendingProgram pending = new PendingProgram(program, onCall);
