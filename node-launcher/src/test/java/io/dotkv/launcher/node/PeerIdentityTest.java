@@ -3,6 +3,7 @@ package io.dotkv.launcher.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
@@ -315,7 +316,9 @@ class PeerIdentityTest {
                     @Override
                     public void onNext(ExchangeRequest request) {
                         calls.incrementAndGet();
-                        out.onNext(ExchangeResponse.getDefaultInstance());
+                        out.onNext(ExchangeResponse.newBuilder()
+                                .setFormat(Feature.CURRENT_FORMAT)
+                                .build());
                     }
 
                     @Override

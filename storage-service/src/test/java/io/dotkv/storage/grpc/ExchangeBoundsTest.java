@@ -46,7 +46,7 @@ class ExchangeBoundsTest {
         @Override
         public StreamObserver<ExchangeRequest> exchange(StreamObserver<ExchangeResponse> responses) {
             ((ServerCallStreamObserver<ExchangeResponse>) responses).disableAutoRequest();
-            responses.onNext(ExchangeResponse.getDefaultInstance());
+            responses.onNext(Messages.GREETING);
             return new Collected<>();
         }
     }
@@ -316,7 +316,7 @@ class ExchangeBoundsTest {
 
         @Override
         public StreamObserver<ExchangeRequest> exchange(StreamObserver<ExchangeResponse> responses) {
-            responses.onNext(ExchangeResponse.getDefaultInstance());
+            responses.onNext(Messages.GREETING);
             return new Collected<>() {
                 @Override
                 public void onNext(ExchangeRequest request) {

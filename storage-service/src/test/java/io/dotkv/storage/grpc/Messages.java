@@ -5,6 +5,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -23,6 +24,7 @@ import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.proto.storage.v1.ExchangeRequest;
+import io.dotkv.proto.storage.v1.ExchangeResponse;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.Mutation;
@@ -47,6 +49,10 @@ import java.util.TreeSet;
 
 /** Draws and makes requests and answers of the storage layer. */
 public final class Messages {
+    /** The first message of a storage that takes no packed calls. */
+    static final ExchangeResponse GREETING =
+            ExchangeResponse.newBuilder().setFormat(Feature.CURRENT_FORMAT).build();
+
     static final Key KEY = Key.of("cart:42");
     static final Actor ACTOR = new Actor(1, 1);
 

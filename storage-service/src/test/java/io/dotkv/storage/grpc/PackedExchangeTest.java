@@ -50,6 +50,7 @@ class PackedExchangeTest {
         private final List<Collected<ExchangeRequest>> requests = new ArrayList<>();
         private final List<StreamObserver<ExchangeResponse>> responses = new ArrayList<>();
         private boolean takesPacked = true;
+        private int format = Feature.CURRENT_FORMAT;
         private boolean isDeaf;
 
         @Override
@@ -61,7 +62,7 @@ class PackedExchangeTest {
             responses.add(out);
             out.onNext(ExchangeResponse.newBuilder()
                     .setTakesPacked(takesPacked)
-                    .setFormat(Feature.CURRENT_FORMAT)
+                    .setFormat(format)
                     .build());
             return requests.getLast();
         }
@@ -154,7 +155,18 @@ class PackedExchangeTest {
     }
 
     @Test
-    void aPeerThatWasDowngradedGetsMessagesAgain() {
+    void aStorageBeforeTheLastReleaseIsRefusedAlsoIfItTakesNoPackedCalls() {
+        peer.takesPacked = false;
+        peer.format = 0;
+        int streams = peer.responses.size();
+        peer.responses.getLast().onCompleted();
+
+        assertThat(both.time.runUntil(both.remote::isReachable, SECOND)).isFalse();
+        assertThat(peer.responses).hasSizeGreaterThan(streams);
+    }
+
+    @Test
+    void aPeerThatTakesNoPackedCallsGetsMessages() {
         peer.takesPacked = false;
         peer.responses.getLast().onCompleted();
         assertThat(both.time.runUntil(both.remote::isReachable, SECOND)).isTrue();

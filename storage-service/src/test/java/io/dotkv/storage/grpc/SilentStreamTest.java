@@ -41,7 +41,7 @@ class SilentStreamTest {
         public StreamObserver<ExchangeRequest> exchange(StreamObserver<ExchangeResponse> responses) {
             Stream stream = new Stream(responses);
             streams.add(stream);
-            responses.onNext(ExchangeResponse.getDefaultInstance());
+            responses.onNext(Messages.GREETING);
             return stream;
         }
     }

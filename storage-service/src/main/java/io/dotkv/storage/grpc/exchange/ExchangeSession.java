@@ -311,7 +311,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
         if (!established) {
             packs = response.getTakesPacked();
             format = response.getFormat();
-            if (packs && format < Feature.OLDEST_FORMAT) {
+            if (format < Feature.OLDEST_FORMAT) {
                 abort("the storage at " + peer + " runs a release before " + Feature.OLDEST_RELEASE);
                 return;
             }
