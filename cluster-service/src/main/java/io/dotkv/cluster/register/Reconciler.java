@@ -64,7 +64,8 @@ final class Reconciler {
     }
 
     /**
-     * @param hasMet whether another node has admitted this node, or no other node exists
+     * @param hasMet whether this node has made contact with another node since its start, or has no other node to
+     *     contact
      * @param own the region, zone and capacity that this node is to have
      */
     List<RegisterEffect> tick(boolean hasMet, ClusterSettings.OwnNode own, Now now) {
@@ -176,6 +177,9 @@ final class Reconciler {
     /**
      * Proposes the region of this member. A member that starts without a region option keeps its region. The first
      * region of a cluster is proposed only when all members run a release that can read regions in the agreed state.
+     *
+     * <p>An unchanged region is proposed again if that turns regions on for the cluster. This is so when regions are
+     * still off, although all members that hold partitions are now in one named region.
      */
     private List<RegisterEffect> name(RegisteredMember self, ClusterState state, String option, Now now) {
         String named = state.regions().named(self.number());
@@ -216,8 +220,11 @@ final class Reconciler {
                 .orElse(List.of());
     }
 
-    /* A proposer may die before it announces a chosen value. An acceptor then learns that value by making a proposal
-     * that changes nothing. */
+    /**
+     * Learns a chosen value whose proposer has died before it could announce the value. The sign of this is that the
+     * own acceptor is <i>ahead</i>: it has accepted a newer value than the one that this node knows to be chosen. If
+     * that lasts for {@link #AHEAD_NANOS}, this node learns the value by a proposal that changes nothing.
+     */
     private List<RegisterEffect> learn(Now now) {
         if (!register.isAhead()) {
             aheadSinceNanos = Long.MAX_VALUE;

@@ -16,7 +16,10 @@ import java.util.Optional;
  * folder, because a layer treats a row or record that it cannot decode as damaged, and repairs it.
  *
  * <p>The storage and the cluster layer can run in different processes, so each has the number in its own subfolder.
- * Folders of the formats 1 and 2 have no such number, and their releases check the format of the identity file instead.
+ *
+ * <p>Folders of the formats 1 and 2 have no such number, and the releases that write those formats do not look for it.
+ * They check only the version of the file in which the storage keeps its identity. So {@link #raise} also raises the
+ * version of that file, which makes those releases refuse the folder.
  */
 final class FolderFormat {
     /** A release raises this number if it writes anything to disk that the release before cannot read. */
@@ -39,7 +42,7 @@ final class FolderFormat {
         }
     }
 
-    /** Whether this release has used the folder of the cluster layer before. */
+    /** Whether the subfolder of the cluster layer already has the format of this release. */
     static boolean isCurrent(Path data) throws IOException {
         return read(file(data, Service.CLUSTER)) == CURRENT;
     }

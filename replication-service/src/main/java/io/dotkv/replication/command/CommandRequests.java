@@ -22,11 +22,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
-/** Begins the operations on commands, each on the path that {@link CommandPath} chooses. Any thread. */
+/**
+ * The coordinator's entry for running Redis commands and latch requests at their replicas, and for committing the
+ * writes of a program. {@link CommandPath} chooses how the requests are sent, such as in sequence or side by side. Any
+ * thread.
+ */
 public final class CommandRequests {
 
     /**
-     * The key of the latch for {@link LatchRequest.Target#COMMON}. A client's key of this name only shares the latch.
+     * The name of the common latch. If a client has a key of this name, that key merely has the same latch. Nothing is
+     * stored for a latch, so the key's value is not affected.
      */
     private static final Key COMMON = Key.of("\0common latch");
 
@@ -117,8 +122,9 @@ public final class CommandRequests {
     }
 
     /**
-     * Replaces the key of a request by the name of its latch. The key was needed to check the client's roles, but a
-     * replica needs the name of the latch.
+     * Replaces the key of a request by the name of the latch that is meant: the key itself, its hash tag, or
+     * {@link #COMMON}. For example, the tag latch of {@code {user1}:cart} is named {@code {user1}}. The request has
+     * carried the client's key so far, because the client's roles are checked against that key.
      */
     private static LatchRequest resolved(LatchRequest request) {
         Key key = switch (request.target()) {

@@ -21,11 +21,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Deletes the victims: the keys that the own storage has chosen for eviction.
+ * Deletes the victims: the keys that the own storage has chosen for eviction. Each victim comes with its
+ * <i>version</i>, a hash of the dots of the live leaves that the key had in that storage.
  *
  * <p>A delete removes only what its replica has seen. An older value that the replica has missed would outlive the
- * eviction, and be read again. So a victim is first read at a quorum, and is spared unless the read shows the version
- * that was chosen. The read also repairs the replica, so a later round can evict the key. One page of victims is
+ * eviction, and be read again. So a victim is first read at a quorum, and is spared unless the read shows the same
+ * version. The read also repairs the replica, so the key can be evicted when it is chosen again. One list of victims is
  * deleted at a time.
  */
 final class VictimDeletion {

@@ -17,7 +17,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The replicas of one partition under one topology. Immutable, except for the state of each {@link ReplicaClient}. */
+/**
+ * The replicas of one partition under one {@link Topology}, which is a snapshot of the layout with the clients of all
+ * storages. Immutable, except for the state of each {@link ReplicaClient}.
+ */
 final class ReplicaSet {
     /** The replicas that answer reads come first, then the others. The own replica is the first of its group. */
     private final ReplicaClient[] replicas;
@@ -31,7 +34,14 @@ final class ReplicaSet {
     private final List<ReplicaClient> ranked;
     private final @Nullable Local local;
 
-    /** The replicas that serve the requests of this node's region, see {@link Regions#serving}. */
+    /**
+     * The replicas that serve the local requests of this node: those in its region. If the region has none, they are
+     * those in the region of the placement's first replica.
+     *
+     * @param current these replicas before a move of the partition
+     * @param next these replicas after the move
+     * @param ranked those that answer reads, in the order in which they are preferred for commands
+     */
     private record Local(List<NodeId> current, List<NodeId> next, List<ReplicaClient> ranked) {}
 
     ReplicaSet(Topology topology, PartitionId partition) {
@@ -78,7 +88,11 @@ final class ReplicaSet {
         return isLocal && local != null ? local.ranked : ranked;
     }
 
-    /** See {@link Topology#preferred}. */
+    /**
+     * The replicas in the order in which a request tries them: the own replica, then the reachable ones by their
+     * {@linkplain ReplicaClient#distance distance}, then the unreachable ones. Replicas that answer no reads are sorted
+     * in the same way, and follow all others.
+     */
     ReplicaClient[] preferred() {
         ReplicaClient[] sorted = replicas.clone();
         int[] ranks = new int[sorted.length];
@@ -98,7 +112,11 @@ final class ReplicaSet {
         return sorted;
     }
 
-    /** See {@link Topology#targetsOfWrite}. */
+    /**
+     * The replicas to which a write goes: {@link #preferred}, followed by the {@link #former} ones if the level needs
+     * all replicas. A former replica that has not heard of the move still answers reads at {@code ONE}. So it must take
+     * such a write, or say that it no longer holds the partition.
+     */
     ReplicaClient[] targetsOfWrite(Consistency level) {
         return needsFormer(level) ? ObjectArrays.concat(preferred(), former, ReplicaClient.class) : preferred();
     }
@@ -142,7 +160,10 @@ final class ReplicaSet {
         return !placement.isMoving() && level != Consistency.LOCAL_QUORUM && level != Consistency.EACH_QUORUM;
     }
 
-    /** See {@link Topology#isAnyAhead}. */
+    /**
+     * Whether another replica may have writes that the own replica lacks, as far as this node knows. If
+     * {@code isLocal}, the replicas in other regions do not count.
+     */
     boolean isAnyAhead(boolean isLocal) {
         // The joining replicas are skipped, because they have coordinated no writes yet.
         int count = placement.phase() == Placement.Phase.JOINING ? readers : replicas.length;
@@ -155,7 +176,12 @@ final class ReplicaSet {
         return false;
     }
 
-    /** What a request knows of the replicas, in the order of {@code preferred}. Former replicas come last. */
+    /**
+     * The given replicas as a request counts them: their nodes, which of them are reachable, and which count for the
+     * level. Each set is a bit mask whose bit i stands for {@code preferred[i]}.
+     *
+     * @param preferred all replicas in any order, optionally followed by the {@link #former} ones
+     */
     Candidates candidates(ReplicaClient[] preferred, Consistency level) {
         NodeId[] nodes = new NodeId[preferred.length];
         long reachable = 0;

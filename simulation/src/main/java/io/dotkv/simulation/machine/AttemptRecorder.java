@@ -24,12 +24,19 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Tells {@link Attempts} what the storage of one process is asked to run, and which write ids it stores. */
+/**
+ * Watches the calls to the storage of one simulated process, and records in {@link Attempts} which attempts of writes
+ * the storage runs, and which write ids it stores. The checks of a simulation use that record to decide whether an
+ * anomaly that clients have seen is excused.
+ */
 final class AttemptRecorder {
     private final SimulatedNode node;
     private final Attempts attempts;
     private final BooleanSupplier disk;
-    /** By answer to a pull: the writes whose ids have arrived, but whose events arrive only with the answer's end. */
+    /**
+     * The writes whose ids an answer to a pull has brought without their rows, by the number of that answer. The
+     * replica gets their events only with the answer's last message, so the ids count as stored only then.
+     */
     private final Map<Long, List<IdentifiedWrite>> held = new TreeMap<>();
 
     AttemptRecorder(SimulatedNode node, Attempts attempts) {

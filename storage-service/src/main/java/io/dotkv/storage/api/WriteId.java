@@ -54,8 +54,9 @@ public record WriteId(long firstHalf, long secondHalf) {
     }
 
     /**
-     * Extends a request id by the paths of the leaves that a delta writes, so that two attempts get the same id only if
-     * they write the same paths. Empty for an empty request id.
+     * Hashes a request id together with the <i>shape</i> of a delta: for each event, the path (the place in the key) of
+     * the leaf that the event writes, if any. The result is used like a request id. So two attempts get the same id
+     * only if they write the same places. Empty for an empty request id.
      */
     public static String ofShape(String requestId, Delta delta) {
         return ofShape(requestId, delta, delta.events());

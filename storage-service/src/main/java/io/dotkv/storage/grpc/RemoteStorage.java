@@ -246,7 +246,11 @@ public final class RemoteStorage implements Storage {
                 reply(true, result).send(TraceHeaders.inCurrentSpan(stub), timeoutNanos(call), rpc, request));
     }
 
-    /** Sends an rpc that changes the storage. It is refused unless the streams are established. */
+    /**
+     * Sends an rpc that changes the storage. It is refused unless the streams are established, which shows that the
+     * other process is reachable. A refusal tells the caller that nothing was done, whereas a failed rpc would have an
+     * unknown outcome.
+     */
     private <R, T, Q, M extends Message> CompletionStage<Outcome<R>> changing(
             StorageCall<T> call, Rpc<StorageServiceStub, Q, M> rpc, Q request, UnaryReply.Decode<M, T> result) {
         if (!isReachable()) {

@@ -24,8 +24,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The verbs for a sorted set whose scores are {@linkplain GeoPoint positions}. The internal verbs, whose names begin
- * with a dot, search for a command that stores its result. They reply with each member's name and encoded score.
+ * The verbs for a sorted set whose scores are {@linkplain GeoPoint positions}. Verbs whose names begin with a dot are
+ * internal. They do the search of a command such as {@code GEOSEARCHSTORE}, and their caller stores the result in the
+ * destination key. They reply with each member's name and encoded score.
  */
 public final class GeoVerbs {
 

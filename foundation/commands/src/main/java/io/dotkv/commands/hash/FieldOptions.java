@@ -56,8 +56,9 @@ record FieldOptions(List<String> given, @Nullable ExpiryUnit unit, Bytes amount)
     }
 
     /**
-     * Whether the command has made its fields expire at once. The time of the command is not known here, so only an
-     * amount of 0 or a deleted key shows this.
+     * Whether the expiry time of these options had already passed when the command ran, so that its fields expired at
+     * once. The time of the command is not known here, so this is true only for an amount of 0, or if the command has
+     * deleted the key. Other times in the past, as in {@code EXAT 1}, go unnoticed while the hash has further fields.
      */
     boolean hasEnded(Executed executed) {
         return executed.hasDeleted() || amount.equals(Argument.of(0));

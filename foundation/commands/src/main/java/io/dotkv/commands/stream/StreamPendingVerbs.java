@@ -26,9 +26,10 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The verbs for pending entries, which a group has delivered and which are not yet acknowledged. All verbs take the
- * same arguments as in Redis. {@code .xclaim} and {@code .xautoclaim} reply with two items: the reply of Redis, and
- * whether the consumer is new.
+ * The verbs for the pending entries of a stream: those that a consumer group has delivered, and that are not yet
+ * acknowledged. All verbs take the same arguments as in Redis. Verbs whose names begin with a dot are internal: the
+ * Redis command of that name runs them. {@code .xclaim} and {@code .xautoclaim} reply with two items: the reply of
+ * Redis, and whether the consumer is new.
  */
 public final class StreamPendingVerbs {
 
@@ -214,8 +215,9 @@ public final class StreamPendingVerbs {
         }
 
         /**
-         * Gives an idle entry to the consumer, or removes the pending record of a deleted entry. Returns false if the
-         * reply has no room for the entry.
+         * Gives an idle entry to the consumer, or removes the pending record of a deleted entry. An entry can also be
+         * absent because it has not reached this replica yet. If that is possible, its pending record stays. Returns
+         * false if the reply has no room for the entry.
          */
         boolean attempt(SlotGroup group, StreamId id, @Nullable Pending pending) {
             Entry entry = group.stream().entry(id, pending == null ? Origin.UNKNOWN : pending.origin());

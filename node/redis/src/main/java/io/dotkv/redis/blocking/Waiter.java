@@ -113,10 +113,12 @@ final class Waiter {
     }
 
     /**
-     * Tries to pop from one key. The stage tells whether the next waiter with an equal {@link #look} should try that
-     * key too. Any thread.
+     * Tries to pop from one key. The waiters of a key get this call one after the other, oldest first. If the stage
+     * gives false, the key is not offered this time to later waiters that wait for the same elements, which are those
+     * with an equal {@link #look}. Any thread.
      *
-     * @param isTurn tells whether this waiter may pop from a key that has the given number of elements
+     * @param isTurn tells whether this waiter may pop from a key that has the given number of elements. It may not if
+     *     these elements are left for clients that have waited longer at other nodes
      * @param caused if the pop moves an element to another key, gets a stage that completes when the waiters for that
      *     key are served
      */

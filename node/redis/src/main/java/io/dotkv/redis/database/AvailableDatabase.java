@@ -99,7 +99,10 @@ final class AvailableDatabase implements Database {
                 .run(commands);
     }
 
-    /** A long command is a program of its own. It latches only its key, so other keys with the same tag stay free. */
+    /**
+     * Runs a long command as a program of its own. It latches only its key, and not the key's hash tag, such as {@code
+     * {user1}}. So other keys with the same tag stay free.
+     */
     private CompletionStage<Reply> runInSteps(
             Requester caller, Command command, long instantMillis, @Nullable String origin) {
         Scope scope =

@@ -6,8 +6,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the scripts that have lately risked a deadlock: they had written, and then waited for a program that was
- * waiting itself. It also remembers when a program last gave way to end a deadlock. Any thread.
+ * Remembers the scripts that have lately risked a deadlock. Such a script had written, and then waited for a latch of a
+ * program that had also written and was waiting itself. A program that has written cannot give way, so later runs of
+ * the script take the common latch first.
+ *
+ * <p>It also remembers when a program last gave way to end a deadlock. For a while after that, waiting programs check
+ * for deadlocks more often.
+ *
+ * <p>Any thread.
  */
 final class DeadlockHistory {
 

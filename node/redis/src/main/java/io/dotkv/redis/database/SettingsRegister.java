@@ -27,8 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the settings in the cluster register, and changes them by compare-and-set. Once after each start, it also
- * applies this node's options for the strict database and for caches to the settings. Any thread.
+ * Follows the settings of the Redis databases in the cluster register, and changes them by compare-and-set. The
+ * settings say which database has the strict keys, and which databases are caches, with which limit and eviction
+ * policy. Once after each start, this class also applies this node's options for the strict database and for caches to
+ * the settings. Any thread.
  */
 public final class SettingsRegister implements AgreedSettings {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsRegister.class);
@@ -107,7 +109,10 @@ public final class SettingsRegister implements AgreedSettings {
                 });
     }
 
-    /** Completes when no node can begin an eviction under a policy that the {@link #current} settings have replaced. */
+    /**
+     * Completes when no node can begin an eviction under a policy that the {@link #current} settings have replaced. A
+     * node may evict for {@link Evictions#LEASE_NANOS} after it has last checked the settings, so this takes that long.
+     */
     public CompletionStage<Void> oldPoliciesEnded() {
         return oldPoliciesEnded;
     }

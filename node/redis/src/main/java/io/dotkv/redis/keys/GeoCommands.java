@@ -107,7 +107,8 @@ final class GeoCommands {
                 return keyspace.run(commandOf(reading, request.after(0)));
             }
             List<Bytes> words = new ArrayList<>(request.after(0));
-            // The arguments of a verb must not contain keys, so the names of the destinations are blanked.
+            // The search is a verb on the source key alone, and store() writes the destination. So the verb gets an
+            // empty word in place of each destination's name.
             targets.forEach(at -> words.set(at - 1, Bytes.EMPTY));
             return store(commandOf(storing, words), request.words().get(targets.getLast()), keyspace);
         }

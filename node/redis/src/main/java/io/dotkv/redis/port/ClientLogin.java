@@ -54,7 +54,7 @@ public final class ClientLogin {
         return validity == null;
     }
 
-    /** Whether the node has users at all. */
+    /** Whether the node can check credentials. It has users and tokens only if it runs with certificates of its own. */
     public boolean hasPasswords() {
         return port.security().certificates().isPresent();
     }

@@ -25,9 +25,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which connections of a node get invalidations for which keys. As in Redis, a name stands for the keys of that
- * name in all databases. While the table has trackers, it listens for the changes of all nodes on the bus, the
- * cluster's publish and subscribe. When it is full, it invalidates the keys that it has had longest.
+ * Records which connections of a node get invalidations for which keys. A <i>tracker</i> stands for one connection that
+ * has turned {@code CLIENT TRACKING} on. A <i>name</i> is a key without its database: as in Redis, a change of the key
+ * in any database invalidates the name. While the table has trackers, it listens for the changes of all nodes on the
+ * bus, the cluster's publish and subscribe. When it is full, it invalidates the keys that it has had longest.
  *
  * <p>Any thread. While the table holds its lock, it only queues messages, and sends none.
  */
@@ -57,8 +58,9 @@ public final class TrackingTable implements BusListener {
     public record Size(int clients, int keys, int items, int prefixes) {}
 
     /**
-     * @param bytes the memory of the table: five eighths for keys, and an eighth each for prefixes, waiting
-     *     invalidations, and the writes that are remembered for {@code NOLOOP}
+     * @param bytes the memory of the table. Five eighths are for keys, and one eighth is for prefixes. One eighth is
+     *     for invalidations that wait to be sent ({@link #inboxes}). One eighth is for the writes of connections with
+     *     {@code NOLOOP}, which get no invalidations for their own writes ({@link #ownWrites})
      */
     public TrackingTable(Bus bus, long bytes) {
         this.bus = bus;

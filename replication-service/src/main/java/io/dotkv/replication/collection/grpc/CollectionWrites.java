@@ -59,7 +59,8 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
     }
 
     /**
-     * The arguments for one element, in the order of all verbs: score, member and value, as far as the kind has them.
+     * The arguments that add one element: its score, member and value, in this order, as far as the kind has them. For
+     * example, {@code ZADD} gets score and member, and {@code HSET} gets member and value.
      */
     private List<Bytes> wordsOf(Element element, Kind kind, String path, CollectionRequest request) {
         List<Bytes> words = new ArrayList<>();

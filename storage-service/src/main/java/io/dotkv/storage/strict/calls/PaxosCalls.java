@@ -64,7 +64,9 @@ public final class PaxosCalls {
             long wallMillis = state.found(replica).shard().clock().wallMillis();
             queues.add((into, limit) -> replica.dueGroups().take(wallMillis, into, limit));
         }
-        // The rows of strict keys whose expiry was missed, and which the sweep has found since, come last.
+        // Last come the rows of strict keys that are already overdue, and that a replica's background search for
+        // expired rows has found. That search cannot remove them itself, because a strict key expires only by a
+        // proposal.
         state.held().forEach(replica -> queues.add(replica.expiry()::takeDueGroups));
         return dueQueues.take(queues, DUE_AT_ONCE);
     }
@@ -136,7 +138,11 @@ public final class PaxosCalls {
                 });
     }
 
-    /** Waits for a version above that of the step. It registers for changes before it reads, so it misses none. */
+    /**
+     * Reads the row of a group of strict keys, once the group has a higher version than {@code step.version()}. After
+     * half of the time until the deadline, it answers with the row as it is. It registers for changes before it reads,
+     * so it misses none.
+     */
     private CompletionStage<Outcome<PaxosReply>> await(StorageState.Found found, PaxosCall call, PaxosCall.Await step) {
         if (!waiting.tryAcquire()) {
             return prepare(found, call);
@@ -174,7 +180,8 @@ public final class PaxosCalls {
             if (reply instanceof PaxosReply.Proposed) {
                 proposer.proposed(new GroupProposer.LastProposal(reply.ballot(), written));
             }
-            // A replica that is far behind refuses the call, so that the coordinator turns to another replica.
+            // A replica is far behind if it has had its ballot for a while, and still lacks events that a majority has.
+            // It refuses the call, so that the coordinator turns to another replica.
             return reply instanceof PaxosReply.Rejected && proposer.isFarBehind(clock)
                     ? Outcome.refused(found.state().notVoting(found.replica().partition()))
                     : Outcome.done(reply);

@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** Computes the key that a logged command such as {@code BITOP} or {@code ZUNIONSTORE} makes of its source keys. */
+/**
+ * Computes the destination key of a command in a Redis append-only file, such as {@code BITOP} or {@code ZUNIONSTORE},
+ * from the command's source keys.
+ */
 final class StoreCommands {
 
     private StoreCommands() {}
