@@ -11,13 +11,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 
-/** Begins sequences of commands. Any thread. */
+/** Begins <i>sequences</i>: lists of commands that run one after the other. Any thread. */
 @FunctionalInterface
 interface SequenceRunner {
 
     CompletionStage<Result<List<Result<Executed>>>> run(CommandSequence sequence);
 
-    /** Runs one sequence for each sublist (share) of a split, side by side, and gives the results of each sequence. */
+    /**
+     * Runs several sequences side by side, and gives the results of each sequence.
+     *
+     * @param split divides a list of commands into one sublist for each shard or node that serves some of them. Such a
+     *     sublist is called a <i>share</i> here, and has nothing to do with the share of a counter
+     * @param sequenceOf gives the sequence for the share with this number
+     */
     default CompletionStage<List<Result<List<Result<Executed>>>>> runShares(
             CommandSplit split, IntFunction<CommandSequence> sequenceOf) {
         CompletionStage<List<Result<List<Result<Executed>>>>> all =

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends {@code TOUCH} for keys that were read without a command, so that eviction knows of their use. Such a read may
- * not have asked the preferred replica, which tracks the uses. While a batch is full, further keys are dropped. Any
- * thread.
+ * Tells eviction of keys that were read without a Redis command, as by a read of the client API. The preferred replica
+ * of a key tracks its uses, but such a read may have asked only other replicas. So this class sends {@code TOUCH} for
+ * these keys, in batches. While a batch is full, further keys are dropped. Any thread.
  */
 final class Touches {
     private static final Verb TOUCH = Verbs.named("touch");

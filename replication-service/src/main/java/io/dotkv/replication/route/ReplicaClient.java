@@ -26,8 +26,10 @@ import java.util.function.Consumer;
 /**
  * The storage of one member as requests use it, with its reachability and number of unanswered calls. The unanswered
  * calls are bounded in number and bytes, but a call above the byte limit passes if it is alone. Beyond the bound, calls
- * are refused here, so that a replica that hangs costs a bounded amount of memory. The number of calls also decides
- * which replica is preferred.
+ * are refused here, so that a replica that hangs costs a bounded amount of memory.
+ *
+ * <p>Requests ask the replicas with the lowest {@linkplain #distance distance} first. That is the number of unanswered
+ * calls, plus the constants below that apply. The <i>own storage</i> is that of this node.
  *
  * <p>Any thread.
  */
@@ -124,7 +126,8 @@ public final class ReplicaClient {
     }
 
     /**
-     * Whether the storage can keep hints as a fallback.
+     * Whether the storage can keep hints as a fallback. Once it has refused a hint as {@code NOT_A_FALLBACK}, it gets
+     * no more until the member has a later registration.
      *
      * @param registration the version of the agreed state since which the member is a fallback; 0 if it is none
      */

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams from one node to the other nodes of its region, over the simulated network.
+ * The streams on which one node forwards scripts and transactions to a home in its region, over the simulated network.
  *
  * @param hosts gives the {@link ProgramHost} that runs forwarded programs in a node's current process
  */

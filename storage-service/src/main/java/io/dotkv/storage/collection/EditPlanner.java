@@ -30,9 +30,11 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Decides which rows the edit of a command goes to. A collection stays <i>inline</i>, in the row of its key, while that
- * row is small. Otherwise each element that is written gets a row of its own, and loses its inline leaves. Only a write
- * moves an element, since a copy with a new dot would survive a concurrent removal.
+ * Decides which rows the <i>edit</i> of a command goes to: the change that the command makes to its key. A collection
+ * stays <i>inline</i>, in the row of its key, while that row is small. Otherwise it <i>spills</i>: each element that is
+ * written gets a row of its own, and loses its inline leaves. An increment of an inline element is the exception, and
+ * stays beside the leaves that it adds to. Only a write moves an element, since a copy with a new dot would survive a
+ * concurrent removal.
  */
 final class EditPlanner {
 
@@ -48,7 +50,11 @@ final class EditPlanner {
     private final CollectionPorts.Peers peers;
     private final long expiresMillis;
 
-    /** The {@link ExpiryRole} of a new leaf that leaves the expiry of its key as it is. */
+    /**
+     * The role of a new leaf that leaves the expiry of its key as it is. The {@link ExpiryRole} of a leaf says whether
+     * it sets the expiry of its key ({@code SETS}), ends with its key ({@code KEEPS}), or has an expiry of its own
+     * ({@code OWN}).
+     */
     private final ExpiryRole keeping;
 
     EditPlanner(StoredKey state, Edit edit, KeyWrite write, CollectionPorts.Peers peers) {
@@ -62,7 +68,9 @@ final class EditPlanner {
 
     /**
      * Whether the key has a value that no Redis command has written, and whose own expiry makes {@code TTL} differ from
-     * the expiry that a command has set.
+     * the expiry that a command has set. For example, a command has set 10 s, and a put has added a value that lives
+     * for 60 s, so {@code TTL} says 60. New leaves then get these 60 s as their own expiry, since they would otherwise
+     * end after 10 s. False if the edit clears the key or sets an expiry.
      */
     private boolean hasValueBeyondExpiry() {
         Leaf setter = edit.clears() || edit.expiry().isPresent()

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Applies {@link DuplicateWriteRules} to writes that have events of several attempts.
+ * Settles writes that have run more than once, because a retry has reached a replica that did not know the earlier
+ * attempt. {@link DuplicateWriteRules} finds what is surplus. If the value of one attempt has been replaced or deleted,
+ * the values of the attempts without a higher rank are removed too. If several attempts have made the same addition,
+ * all but one are cancelled.
  *
  * <p>One thread, the shard's.
  */
@@ -40,15 +43,17 @@ final class DuplicateWrites {
                     settle(own, wallMillis, key, names);
                 }
             } catch (DamagedRowException | DamagedDataException e) {
-                // The next reader of the row reports the damage, and the engine has noted its own damage.
+                // The key is skipped. A damaged row is reported by its next reader, and an engine that finds its data
+                // damaged has noted that itself.
             }
         });
     }
 
     /**
-     * Removes or cancels the surplus attempts of the writes of one key. The delta carries the whole row. Otherwise a
-     * removal could reach a replica without the write that has replaced the attempt, or a cancel without the addition
-     * that is to count. The removal or cancel could then outlive that write.
+     * Removes or cancels the surplus attempts of the writes of one key. The delta carries the whole row, so that no
+     * replica gets a removal or cancel without the write that justifies it. For a removal, that is the write that has
+     * replaced another attempt. For a cancel, it is the addition that is to count. If that write were lost and the
+     * removal or cancel survived, no attempt would be left.
      */
     private void settle(Actor own, long wallMillis, Key key, List<WriteId> names) throws DamagedRowException {
         Row row = rows.row(key);

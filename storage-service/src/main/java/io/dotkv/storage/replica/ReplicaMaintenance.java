@@ -56,7 +56,10 @@ public final class ReplicaMaintenance {
     private boolean isLogHeld;
     private volatile Agreed agreed = new Agreed(Retirements.NONE, null);
 
-    /** What the cluster has agreed on about retired actors, and the actor of this process; null without a boot. */
+    /**
+     * What the cluster has agreed on about retired actors, and the actor of this process. {@code own} is null while
+     * this process has no boot.
+     */
     private record Agreed(Retirements retirements, @Nullable Actor own) {}
 
     /** The sweeps that remove expired data, and old versions of keys when their history is too large. */
@@ -73,7 +76,10 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * Whether the replica's jobs may have something to do in this second. Called once for each second.
+     * Whether the shard's background jobs, such as pruning and expiry, should visit this replica in this second. They
+     * visit a replica each second while it is in use, and for a while afterwards. They visit an idle one when a peer
+     * has reported its clock, when a row may have expired, and otherwise only now and then. Called once for each
+     * second.
      *
      * @param view what readers see now, which is another object after each batch
      */
@@ -108,8 +114,10 @@ public final class ReplicaMaintenance {
      * @return how many rows were looked at
      */
     public int strip(int limit) {
-        // While a replica catches up by a full answer, its rows are stripped only once, at the end of the answer.
-        // Stripping also waits for the end of any other answer to a pull, if many rows have a residual.
+        // The rows of an answer to a pull keep a residual until the rest of that answer has come. Stripping them
+        // meanwhile would write them again and again. So stripping waits for the end of a full answer (one is
+        // unfinished while there is a resume point) if the replica does not vote yet. It waits for the end of any
+        // answer if many rows have a residual.
         boolean areMany = rows.residualCount() > MANY_RESIDUALS;
         boolean isCopying =
                 (!catchUp.isVoting() || areMany) && rows.answers().resumePoint().isPresent();
@@ -143,7 +151,8 @@ public final class ReplicaMaintenance {
         }
         boolean isQuiet = nowNanos - lastClockNanos >= QUIET_NANOS;
         if (log.size() > 0 && (isQuiet || log.size() >= MANY_RECORDS)) {
-            // The events of the last seconds stay, for a consumer of a feed that switches here from another replica.
+            // The oldest sample is the own clock of about 20 s ago. Newer events stay in the log, for a consumer of a
+            // feed that switches here from another replica.
             DotSet confirmed =
                     peers.confirmed(clock.intersect(peers.oldestSample().orElse(clock)));
             if (isQuiet || log.recorded(confirmed).size() >= MANY_RECORDS) {
@@ -200,7 +209,10 @@ public final class ReplicaMaintenance {
         }
     }
 
-    /** Makes the next flush write the whole clock, so that the next start has no log to read. */
+    /**
+     * Makes the next batch write the whole clock. A start rebuilds the clock from the last such copy and the log
+     * records after it, so the next start has no log to read. This is not the checkpoint of a lane.
+     */
     public void checkpoint() {
         log.checkpoint();
     }
@@ -266,7 +278,8 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * The events that a consumer of a feed has seen. The floor of recently retired actors is added if the consumer has
+     * The events that a consumer of a feed has seen, with the floors of recently retired actors where possible. The log
+     * cannot supply a floor, so a consumer that lacks one gets all rows again. A floor is added if the consumer has
      * seen all events of these actors that the retirement has kept, and no others. Any thread.
      */
     public DotSet withFloors(FeedPosition position) {

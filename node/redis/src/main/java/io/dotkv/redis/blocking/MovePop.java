@@ -65,7 +65,10 @@ record MovePop(Key source, Key target, End from, End to) implements Pop {
                 .thenCompose(_ -> keyspace.require(pop));
     }
 
-    /** Nothing has to be undone, because the element is safe in the target. */
+    /**
+     * Gives no commands. Other pops push their elements back if the reply does not reach the client. A moved element is
+     * safe in the target list, so it stays there.
+     */
     @Override
     public List<Command> undo(Reply reply) {
         return List.of();

@@ -19,12 +19,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards the programs of this node's clients to the home. A program that has surely not begun there goes to the next
- * home, or runs at this node. A program that may have changed something is never sent again. Any thread.
+ * Forwards the programs of this node's clients to the home. A program that has surely not begun there is sent again, to
+ * the node that is the home by then, or runs at this node. A program that may have changed something is never sent
+ * again. Any thread.
  */
 public final class ProgramForwarder implements ProgramRoute {
 
-    /** The most attempts to forward a program: the first one, and one retry for each reason in {@link NotBegun}. */
+    /**
+     * The most attempts to forward a program: the first one, and a retry for each of the three reasons in {@link
+     * NotBegun}. These are that the home cannot be reached or cannot run the program, that the program has arrived too
+     * late, and that the home lacks the text of a script.
+     */
     private static final int MAX_ATTEMPTS = 4;
 
     private final ForwardingPorts ports;

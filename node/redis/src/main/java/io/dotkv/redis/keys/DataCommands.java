@@ -32,12 +32,21 @@ public final class DataCommands {
 
     private DataCommands() {}
 
-    /** Adds the commands. A blocking pop counts as delivered once its reply has left the node, without confirmation. */
+    /**
+     * Adds the commands. The elements of a blocking pop count as delivered once the reply has left the node. The client
+     * need not confirm them.
+     */
     public static void addTo(Sessions sessions, WaitingLines lines, PeerBookmarks bookmarks, IntSupplier replicas) {
         addTo(sessions, lines, null, bookmarks, replicas);
     }
 
-    /** @param replicas how many replicas a key has */
+    /**
+     * Adds the commands.
+     *
+     * @param unconfirmed records the elements of blocking pops until their clients confirm them by a further command,
+     *     so that they can return to their keys otherwise; null if no pop needs a confirmation
+     * @param replicas how many replicas a key has
+     */
     public static void addTo(
             Sessions sessions,
             WaitingLines lines,

@@ -24,11 +24,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latches of one program, by two-phase locking. Keys with the same hash tag form a <i>group</i>, and a key without
- * a tag is a group by itself. The program first acquires one latch for each group of the keys that it names. It does so
- * in sorted order, so programs cannot deadlock over these keys. Each key is then latched by the first command on it, so
- * that commands outside of programs have to wait too. All latches are renewed until the program ends. While a step
- * waits, the renewals also {@linkplain DeadlockProbe look for a deadlock}.
+ * The latches of one program, by two-phase locking. Keys with the same hash tag form a <i>group</i>, whose name is the
+ * tag with its braces, such as <code>{user1}</code>. A key without a tag is a group by itself, and is also its name.
+ * The program first acquires one latch for each group of the keys that it names. It does so in sorted order, so
+ * programs cannot deadlock over these keys. Each key is then latched by the first command on it, so that commands
+ * outside of programs have to wait too.
+ *
+ * <p>A program works in <i>steps</i>, one at a time, such as acquiring the latches of its groups or running some
+ * commands. Meanwhile a timer <i>ticks</i>, so that all latches are renewed until the program ends. While a step waits,
+ * some ticks also send a <i>probe</i>: a renewal that {@linkplain DeadlockProbe looks for a deadlock}. It leaves a note
+ * on the program's latches, and brings back the notes on the latches that the program waits for.
  */
 final class HeldLatches {
 
@@ -61,7 +66,10 @@ final class HeldLatches {
     /** One key of each group, by the name of the group. */
     private final LinkedHashMap<Bytes, Key> groups = new LinkedHashMap<>();
 
-    /** The keys that commands have latched. A key that is itself the name of one of the groups is left out. */
+    /**
+     * The keys that commands have latched. A key that is the name of one of the {@link #groups} is left out, because
+     * the latch of that group is the latch of the key itself.
+     */
     private final LinkedHashSet<Key> keys = new LinkedHashSet<>();
 
     /** The requests for the latches that the present step has yet to acquire. */

@@ -20,9 +20,9 @@ import java.util.Objects;
 final class PostponedRemovals {
 
     /**
-     * A postponed removal is carried out early if a later command on its key depends on it, and that may need a commit.
-     * After this has happened so many times, no further removals are postponed. A loop in a script would otherwise wait
-     * for the disks in each round.
+     * The most removals that are carried out early, because a later command on their key depends on them. After that,
+     * no further removals are postponed. An early removal may have to commit the script's earlier changes first, so
+     * that it cannot survive a fault without them. A loop in a script would otherwise wait for the disks in each round.
      */
     private static final int MAX_RETURNS = 64;
 

@@ -8,7 +8,11 @@ import io.dotkv.replication.api.StagedWrites;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link ProgramRun} asks its caller to do. The caller sends all requests with the run's holder number. */
+/**
+ * What a {@link ProgramRun} asks its caller to do. The caller sends all requests with the run's holder number. A
+ * <i>step</i> is one thing that the program has asked of its run, such as to run some commands or to commit. There is
+ * one step at a time, and {@link Answer} or {@link Fail} ends it.
+ */
 public sealed interface ProgramEffect {
 
     /**
@@ -16,7 +20,8 @@ public sealed interface ProgramEffect {
      * stop after any request.
      *
      * @param instantMillis the wall time at which the commands take place; 0 for latch requests
-     * @param staged takes the changes of the commands; null if each command waits until its change is durable
+     * @param staged collects the changes of the commands for a later {@link Commit}; null if each command waits until
+     *     its change is durable
      */
     record Send(
             List<? extends KeyRequest> requests,
@@ -27,8 +32,8 @@ public sealed interface ProgramEffect {
     record Commit(StagedWrites staged, long instantMillis) implements ProgramEffect {}
 
     /**
-     * Sends the notices of committed changes and the published messages in order, and then calls
-     * {@link ProgramRun#announced}.
+     * Tells listeners and blocked clients of the committed changes, and sends the messages that the program has
+     * published, all in the order of the list. Then calls {@link ProgramRun#announced}.
      *
      * @param copies the least number of replicas that have confirmed one of the changes
      */

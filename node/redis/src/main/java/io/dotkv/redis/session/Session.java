@@ -274,7 +274,10 @@ public final class Session {
         return databases().clock().monotonicNanos();
     }
 
-    /** Tells the session's read listener and the node's {@link CommandObserver} that a command begins. */
+    /**
+     * Tells the node's {@link CommandObserver} that a command begins. If the client keeps copies of what it reads, the
+     * session has a {@link ReadListener}, which is told first.
+     */
     public void began(CommandObserver.Source source, CommandSpec command, Request request) {
         ReadListener listener = reads;
         if (listener != null) {
@@ -332,9 +335,12 @@ public final class Session {
     }
 
     /**
-     * Runs a command that a script has called. Any thread. The stage never fails. On a {@link WorkerThread}, a command
-     * of an available database begins in that thread, and the stage is complete on return or completes on any thread.
-     * In all other cases the stage completes on the scheduler.
+     * Runs a command that a script has called. Any thread. The stage never fails.
+     *
+     * <p>The command begins in the calling thread if that is a {@link WorkerThread} (a thread that may wait for the
+     * disk), the database is an available one, and the command's handler takes the keyspace. The stage is then complete
+     * on return, or completes on any thread. In all other cases the command runs on the scheduler, and the stage
+     * completes there.
      */
     public CompletionStage<Reply> call(Keyspace keyspace, Request request) {
         CommandSpec command = commands().find(request.words().getFirst());
@@ -358,8 +364,9 @@ public final class Session {
     }
 
     /**
-     * Runs a request as a step of a program. In a tentative run, a command with the flag {@code EFFECT}, such as
-     * {@code PUBLISH}, is put off until the commit and replies 0.
+     * Runs a request as a step of a program. In the strict database a run of a program is <i>tentative</i>: its changes
+     * can be dropped, and the program be run again. So there a command with the flag {@code EFFECT}, such as {@code
+     * PUBLISH}, which cannot be taken back, is put off until the commit and replies 0.
      */
     public CompletionStage<Reply> runInside(Keyspace keyspace, CommandSpec command, Request request) {
         return caller.guard(() -> startInside(keyspace, command, request));
@@ -403,7 +410,8 @@ public final class Session {
     }
 
     /**
-     * Runs a script or transaction, at the home if it can be forwarded.
+     * Runs a script or transaction. It may be forwarded to the home if it would hold latches for all its keys, unless
+     * another node has already forwarded it to this one.
      *
      * @param program carries the script or transaction out at this node
      */

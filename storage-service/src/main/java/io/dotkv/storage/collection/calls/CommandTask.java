@@ -79,8 +79,9 @@ final class CommandTask implements Task {
     }
 
     /**
-     * The shards that the task needs. A call with a command of many arguments runs only at the shard of its first key,
-     * because that shard can pause the command to run tasks of other partitions.
+     * The shards that the task needs. A call with a command of many arguments takes only the shard of its first key,
+     * and stops before the first command of another shard. A shard that works alone can pause such a slow command to
+     * run the tasks of other partitions, which would otherwise wait for it.
      */
     private Collection<Shard> shardsOfCommands() {
         if (request.requests().size() == 1 || first.state().shardCount() == 1 || isLong()) {
@@ -125,7 +126,10 @@ final class CommandTask implements Task {
                 .toList();
     }
 
-    /** Earlier writes of the same program may still wait for its commit, and this task must not overtake them. */
+    /**
+     * Whether the task may run before earlier tasks of other partitions, while the shard pauses a slow task. The task
+     * of a program may not, because earlier writes of that program may still wait for its commit.
+     */
     @Override
     public boolean mayOvertake() {
         return request.holder() == 0 && !request.mode().isDeferred();
@@ -271,8 +275,10 @@ final class CommandTask implements Task {
     }
 
     /**
-     * Answers with the executions and their fences. A fence is valid only if it is read when the change is durable, so
-     * a deferred change gets its fence later, with its {@link ConfirmRequest}.
+     * Answers with the executions and their fences. A fence is valid only if it is read when the change is durable. A
+     * replica raises its fence before it takes a snapshot for a replica that catches up, so then either that snapshot
+     * has the change, or the answer has the raised fence. A deferred change is not durable yet. It gets its fence with
+     * the {@link ConfirmRequest} that waits until it is.
      */
     private void answerDone() {
         for (int index = 0; index < done.size() && !request.mode().isDeferred(); index++) {

@@ -16,9 +16,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says when the expiry sweep may remove the leaves of a row. A leaf goes at the
- * {@linkplain KeyExpiry expiry of its key}, which can differ from the expiry that is stored in the leaf. This class
- * changes nothing.
+ * Says when the <i>expiry sweep</i>, the job of a replica that removes expired leaves, may remove the leaves of a row.
+ * This class changes nothing.
+ *
+ * <p>A leaf goes at the {@linkplain KeyExpiry expiry of its key}, which can differ from the expiry that is stored in
+ * the leaf. For example, {@code HSET} stores the expiry that it sees, and a concurrent {@code EXPIRE} sets another. The
+ * <i>shown</i> row is the row as readers see it: without marks and the values that they hide, and with the expiry of
+ * the key in each leaf that follows that expiry.
  */
 public final class DueLeaves {
     private final Row row;
@@ -33,7 +37,10 @@ public final class DueLeaves {
         this.kept = new KeptAttempts(shown);
     }
 
-    /** The first wall time at which a leaf goes or must be renewed; 0 for never. */
+    /**
+     * The first wall time at which a leaf goes or must be {@linkplain #renewed renewed}; 0 for never. A leaf must be
+     * renewed when its stored expiry comes while its key lives on.
+     */
     public long firstMillis() {
         long first = 0;
         for (Leaf leaf : row.leaves()) {
@@ -99,8 +106,10 @@ public final class DueLeaves {
     }
 
     /**
-     * Whether the sweep of this row must be an event. It must if a replica that lacks some leaves of the row would
-     * sweep the other leaves differently. Without an event, replicas with equal clocks could then differ for ever.
+     * Whether the sweep of this row must be an event. Usually it is none, because each replica removes the same leaves
+     * by itself. That fails if a leaf goes before its stored expiry, or stays with another expiry than the stored one.
+     * A replica that lacks the leaf which has set the key's expiry would then decide differently. Without an event,
+     * replicas with equal clocks could differ for ever.
      */
     public boolean needsEvent(List<Leaf> remaining, long wallMillis) {
         Row after = new Row(remaining, row.context());
