@@ -35,11 +35,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine that gets a sequence of commands run at their preferred replicas, and the resulting deltas sent to
- * the other replicas. Only one call with commands is under way at a time. It carries the next commands that go to the
- * same replica. So the commands take effect in order, while the deltas of earlier commands are still on their way to
- * the other replicas.
+ * the other replicas. The request for the whole sequence is the <i>operation</i>. Only one call with commands is under
+ * way at a time. It carries the next commands that go to the same replica. So the commands take effect in order, while
+ * the deltas of earlier commands are still on their way to the other replicas.
  *
- * <p>Each event returns the effects to carry out, in order. One thread at a time.
+ * <p>This class makes no calls and has no timers. Its <i>driver</i>, {@link PendingCommands}, tells it what has
+ * happened. It returns the effects that the driver is to carry out, in order. One thread at a time.
  */
 final class CommandCoordination {
 
@@ -110,7 +111,12 @@ final class CommandCoordination {
         return step(new ArrayList<>(1), nowNanos);
     }
 
-    /** A {@link CommandEffect.CatchUp} has ended: this replica has the next command's key as up to date as possible. */
+    /**
+     * A {@link CommandEffect.CatchUp} has ended. It has read the next command's key at a quorum, as far as replicas
+     * have answered, and has sent the result to the replica on {@code node}.
+     *
+     * @param earlier which replica has an earlier attempt of the command, or why none was found
+     */
     List<CommandEffect> caughtUp(NodeId node, EarlierAttempt earlier) {
         if (beginsNoMore) {
             return List.of();
@@ -134,7 +140,13 @@ final class CommandCoordination {
         return List.of(execute(node, 1, earlier == NotFound.BY_QUORUM && isRetryAt(node, next)));
     }
 
-    /** A {@link CommandEffect.CatchUpExpiry} has ended. */
+    /**
+     * A {@link CommandEffect.CatchUpExpiry} has ended. The replica on {@code node} had refused a command that would
+     * delete a large collection as expired, because it may have missed a write that has extended the expiry. The effect
+     * was to read the expiry at a quorum, and send it to that replica.
+     *
+     * @param mayGoOn false if too few replicas have answered
+     */
     List<CommandEffect> expiryCaughtUp(NodeId node, boolean mayGoOn, long nowNanos) {
         if (mayGoOn) {
             route.expirySentTo(node);
@@ -182,7 +194,8 @@ final class CommandCoordination {
     }
 
     /**
-     * The sending of packed deltas has ended, with the number of replicas that have confirmed them, or with a failure.
+     * The sending of all deltas of one call, in one call for each replica, has ended: with the number of replicas that
+     * have confirmed them, or with a failure.
      */
     List<CommandEffect> spread(CommandEffect.SpreadAll ended, Result<Integer> copies) {
         List<CommandEffect> effects = new ArrayList<>(1);
@@ -305,7 +318,8 @@ final class CommandCoordination {
 
     /**
      * Postpones the next command, so that the caller sends it again after the long command on its key. If it may have
-     * run in a call without an answer, it fails instead, because it must not run again under another id.
+     * run in a call without an answer, it fails instead. The caller would send it under another id, so a replica would
+     * not recognise the retry, and could run the command twice.
      */
     private void postponeNext() {
         if (route.doubtful() > 0) {
@@ -329,8 +343,9 @@ final class CommandCoordination {
     }
 
     /**
-     * Whether the program should begin again at another replica. Its atomic writes cannot move there, but the whole
-     * program can run again.
+     * Whether an atomic program should begin again at another replica. Asked when the replica that has its staged
+     * writes cannot run the next command. Those writes cannot move, but the whole program can run again if another
+     * replica takes programs: one that answers heartbeats, and has not recently failed to finish an atomic program.
      */
     private boolean isBetterBegunElsewhere(PartitionId partition) {
         StagedWrites staged = sequence.operation().staged();

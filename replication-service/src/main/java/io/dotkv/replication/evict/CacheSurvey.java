@@ -32,7 +32,10 @@ import java.util.concurrent.TimeUnit;
 final class CacheSurvey {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** While the own storage measures or evicts, the sizes at other storages are likely to change too. */
+    /**
+     * The pause between surveys while this node's storage measures the sizes of its caches or evicts keys. It is
+     * shorter, because the sizes at other storages are then likely to change too.
+     */
     private static final long BUSY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Scheduler scheduler;
@@ -72,8 +75,10 @@ final class CacheSurvey {
     }
 
     /**
-     * Asks the storages that choose keys to evict, and all that hold the own partitions. If each node looked only at
-     * its own fullness, the fullest node would evict all of its keys, and the other nodes none.
+     * Asks the storages that choose keys to evict, for the sizes of their caches. Also asks all storages that hold the
+     * own partitions how full they are, because the fullest of them decides whether this node evicts. If each node
+     * looked only at its own fullness, the fullest node would evict all keys of the partitions in which it chooses, and
+     * the other nodes would evict none.
      */
     private void ask(Topology topology, Set<PartitionId> own, Map<PartitionId, ReplicaClient> choosers) {
         List<ReplicaClient> holders = own.stream()

@@ -55,7 +55,10 @@ record KeyTransferRpcs(RequestIds requestIds) {
         return new Decoded<>(check.passed(run), all -> all.flatMap(KeyTransferRpcs::replaced), true, id);
     }
 
-    /** @param standIn replaces the keys of an invalid request, so that the caller's role is still checked */
+    /**
+     * @param standIn an empty entry, which is decoded instead of the keys if there are none or too many. The invalid
+     *     request then still has a command, for which the caller's role is checked
+     */
     private static <Q> List<Command> commands(
             List<Q> keys, Q standIn, RequestCheck check, Function<Q, Command> decode) {
         if (keys.isEmpty() || keys.size() > RunCommands.MAX_COMMANDS) {
@@ -72,7 +75,10 @@ record KeyTransferRpcs(RequestIds requestIds) {
         return new CommandId(digest.getLong(), digest.getLong());
     }
 
-    /** A string is written by {@code SET}, which does not read what the key holds. */
+    /**
+     * The command that replaces a key. A collection is written by the internal verb {@code .load}. A string is written
+     * by {@code SET}, because that verb does not read what the key holds.
+     */
     private static Command replacement(KeyReplacement replacement, RequestCheck check) {
         Key key = check.key(null, replacement.getKey());
         List<StoredRecord> records = replacement.getContent().getRecordsList();

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * A script that trims a stream up to the last delivered id of its group, or up to the lowest pending id if that is
- * lower. It is written in Java, because Lua needs threads and real time.
+ * A script that trims a stream up to the last delivered id of its consumer group, or up to the lowest pending id if
+ * that is lower. It is written in Java, because Lua needs threads and real time, which a simulation does not have.
  */
 public final class TrimScript {
 

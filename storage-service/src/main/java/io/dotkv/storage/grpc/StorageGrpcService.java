@@ -57,7 +57,8 @@ import java.util.function.Supplier;
 
 /**
  * Offers a storage to other processes. Handlers run on the event loop and never block. An answer is sent by the thread
- * on which the storage gives it, except on a stream of calls, where a sender collects the answers into batches.
+ * on which the storage gives it. The exception is the method {@code Exchange}, which carries many calls on one stream:
+ * its {@link ExchangeHandler} queues the answers, and sends them in batches.
  */
 public final class StorageGrpcService implements BindableService {
     private final Storage storage;

@@ -58,7 +58,10 @@ public final class LocalWrites {
         this.limits = limits;
     }
 
-    /** Sets the last counter that this process issued when it held the partition before. Call this before any write. */
+    /**
+     * Sets the last counter that this process issued when it held the partition before, so that no dot is issued twice.
+     * Call this before any write.
+     */
     public void continuesAfter(long counter) {
         rows.continuesAfter(counter);
     }
@@ -164,7 +167,8 @@ public final class LocalWrites {
         }
 
         Delta delta = draft.delta(peers.everywhere(rows.clock()));
-        // The leaves of a restore from a backup, or of a renewal, keep their old times. So these writes have no rank.
+        // The rank in the facts must lie between the times of the replaced leaves and the time of the new ones. The
+        // leaves of a restore from a backup, or of a renewal, keep their old times. So these writes get no facts.
         AttemptFacts facts = name == null || update.isRestore() || update.isRenewal()
                 ? null
                 : attemptOf(new Mutation.Typed<>(update), ranking)
@@ -173,7 +177,10 @@ public final class LocalWrites {
         return join(update.isRestore() ? delta : ports.withResets(delta, before, wallMillis), before, now, name);
     }
 
-    /** Whether several leaves of a row may be attempts of one write. */
+    /**
+     * Whether several leaves of a row may be attempts of one write: the key is known to have such attempts, or the
+     * write id of a leaf is not known yet.
+     */
     private boolean mayHaveAttempts(Key key, Row row) {
         return rows.writes().hasDuplicate(key)
                 || row.leaves().stream()
@@ -184,8 +191,8 @@ public final class LocalWrites {
      * Stages a delete or an update that concerns element rows, or needs them because the key's row is full. Returns
      * null for any other mutation.
      *
-     * @throws NotServedException if an element row or a control row is damaged, or if this replica may have missed a
-     *     later expiry of the collection
+     * @throws NotServedException if an element row or a control row is damaged. Also if the write would delete the
+     *     collection as expired, although this replica may have missed a write that has extended the expiry
      */
     public @Nullable StampedWrite mutateLarge(Key key, Mutation<DotSet> mutation, LargeUpdates.Origin origin)
             throws DamagedRowException, ImpossibleChangeException {
@@ -224,15 +231,19 @@ public final class LocalWrites {
     }
 
     /**
-     * An earlier attempt that can be repeated; null if there is none, so that a retry runs the write again. All its
-     * events must have arrived here, and also its entry in the history if the key keeps a history of versions. An
-     * attempt of this replica always qualifies, so no actor runs a write twice.
+     * An earlier attempt with which a retry can be answered, so that the write does not run again; null if there is
+     * none. All events of the attempt must have arrived here. If the key keeps a history of its writes for change
+     * feeds, the attempt's entry in that history must have arrived too. An attempt of this replica always qualifies, so
+     * no actor runs a write twice.
      */
     public WriteRecord.@Nullable Try repeatable(@Nullable WriteId name, Key key) {
         return name == null ? null : rows.writes().known(name, rows.clock(), each -> !history.awaits(key, each.dot(0)));
     }
 
-    /** Repeats an earlier attempt: its events, with the whole row that contains their effect. */
+    /**
+     * Answers a retry without running the write again. The result has the events of the earlier attempt, and the whole
+     * present row, which contains their effect.
+     */
     public StampedWrite repeat(WriteRecord.Try earlier, Key key, Mutation<DotSet> mutation) throws DamagedRowException {
         Delta whole = repeat(earlier.dots(), key).delta();
         return new StampedWrite(whole.withAttempt(earlier.facts()).withParts(large.rowsOf(key, mutation)), 0, true);

@@ -41,10 +41,14 @@ import org.jspecify.annotations.Nullable;
  * The proposer applies transactions to its own rows, one after the other, and does not wait until a proposal is chosen:
  * each proposal contains those before it.
  *
- * <p>The proposer prepares its ballot once for all keys. Once the replica has every event that a majority had when it
- * promised that ballot, the replica has all chosen proposals. Until then each call brings that majority's rows of its
- * group, as in plain CASPaxos. Older receipts are archived in separate rows, which no call brings, so a transaction
- * that may need such a receipt is rejected until then.
+ * <p>One ballot serves all groups of the partition. The coordinator of a transaction asks a majority of the replicas to
+ * promise that ballot, and passes their promises to the proposer. Each promise has that replica's clock, and its row of
+ * the transaction's group. Once the proposer's replica has all events of those clocks, it has all proposals that were
+ * chosen under lower ballots, and needs no further promises. Until then, each transaction must come with promises for
+ * its own group, as in plain CASPaxos.
+ *
+ * <p>A group's older receipts are archived in separate rows, which promises do not contain. So a transaction that may
+ * be a retry with an archived receipt is rejected until the replica has all chosen proposals.
  *
  * <p>Source: Rystsov, <i>CASPaxos: Replicated State Machines without logs</i>, 2018.
  *
@@ -102,7 +106,10 @@ public final class GroupProposer {
         return waits;
     }
 
-    /** What the replica knows of the age of proposals. Any thread. */
+    /**
+     * How long ago proposals were made, as far as this replica knows. A promise tells these ages to a new proposer, so
+     * that the times to live of keys go on running there. Any thread.
+     */
     public List<ProposalAges.Age> ages(Clock clock) {
         return ages.at(monotonicMillis(clock));
     }
@@ -244,7 +251,10 @@ public final class GroupProposer {
 
     /**
      * Keeps the ballot or takes a higher one. Returns false if the coordinator first has to learn of a newer version of
-     * the agreed state, or of another proposer.
+     * the agreed state, or of another proposer. A ballot's <i>epoch</i> is the version of the agreed state under which
+     * it was taken.
+     *
+     * @param known the ballot that the coordinator has named in its call
      */
     private boolean takeBallot(Actor own, PartitionBallot known, PaxosCall.Propose step, long nowMillis) {
         PartitionBallot promised = promise.ballot();
@@ -275,7 +285,11 @@ public final class GroupProposer {
         return true;
     }
 
-    /** Stages an ordinary delete of an empty group's row. Its context covers all proposals that could still arrive. */
+    /**
+     * Stages an ordinary delete of an empty group's row. A late proposal of a lower ballot must not bring the group
+     * back. So the caller has collected the dots of all such proposals from the replicas, in {@code step.drained()}.
+     * The delete is rejected unless this replica's clock, and so the delete's context, covers them.
+     */
     public PaxosReply remove(Actor own, Clock clock, PaxosCall call, PaxosCall.Remove step)
             throws DamagedRowException, MalformedException {
         Row stored = rows.row(call.key());

@@ -7,7 +7,8 @@ import java.util.stream.Stream;
 
 /**
  * One cell of a map that is cut into 2^level columns and as many rows. The number of a cell interleaves the bits of its
- * column and row, so all places in a cell form one range of scores.
+ * column and row. A position is stored as a member of a sorted set, whose score is the number of the finest cell that
+ * contains the position. So all positions in a cell of any level form one range of scores.
  */
 record GeoCell(int level, long column, long row) {
 

@@ -72,12 +72,18 @@ public final class MemoryValue implements KeyState {
         return value;
     }
 
-    /** Whether a stored value is a stream, or a hash with a field that expires. Release 1.0.0 reads neither. */
+    /**
+     * Whether a stored value is a stream, or a hash with a field that expires. A node that does not support these two
+     * forms would show such a value as a string.
+     */
     public static boolean hasStreamOrFieldExpiry(Bytes stored) {
         return ValueFormat.hasStreamOrFieldExpiry(stored);
     }
 
-    /** Whether these bytes may contain, at any offset, the stored form of a hash that has an expiring field. */
+    /**
+     * Whether these bytes may contain, at any offset, the stored form of a hash that has an expiring field. A caller
+     * with many values in one payload, such as a group of strict keys, need not decode them if this is false.
+     */
     public static boolean mayContainExpiringFields(Bytes bytes) {
         byte[] all = bytes.array();
         byte[] mark = ValueFormat.EXPIRING_HASH_MARK.array();
@@ -89,7 +95,10 @@ public final class MemoryValue implements KeyState {
         return false;
     }
 
-    /** Whether a stored value is a hash that ends because its last field expires, before the key itself does. */
+    /**
+     * Whether a stored value is a hash that ends because its last field expires, before the key itself does. Only such
+     * a value has the key's expiry in its stored form.
+     */
     public static boolean endsWithLastField(Bytes stored) {
         return stored.startsWith(ValueFormat.EXPIRING_HASH_MARK)
                 && ValueFormat.read(stored).expiry().isPresent();
@@ -112,7 +121,10 @@ public final class MemoryValue implements KeyState {
                 .toArray();
     }
 
-    /** The stored form, without the expiry: a string as it is, a collection as one value. Null for an absent key. */
+    /**
+     * The stored form: a string as it is, a collection as one value. Null for an absent key. The caller stores
+     * {@link #endMillis} beside these bytes.
+     */
     public @Nullable Bytes encode() {
         return kind == null ? null : ValueFormat.write(kind, this);
     }

@@ -65,8 +65,12 @@ public final class LargeCollections {
     }
 
     /**
-     * The heads that decide when a collection's elements expire, each with the expiry of its key. The deadline in the
-     * control row then only repeats that expiry. Empty unless Redis commands have written all heads of the kind.
+     * The heads of a kind, if they decide when the collection's elements expire. They do so if Redis commands have
+     * written all of them. Each such head is returned with the expiry of the whole key, and the deadline in the control
+     * row only repeats that expiry for readers of element rows. If any head was not written by a command, and so has an
+     * expiry of its own, the result is empty and the deadline decides.
+     *
+     * @param owner the row of the key
      */
     public static List<Leaf> decidingHeads(Row owner, Kind kind) {
         List<Leaf> heads = heads(owner, kind);
@@ -104,7 +108,11 @@ public final class LargeCollections {
         return new Leaf(head.dot(), head.path(), head.time(), encode(DotSet.EMPTY), head.expiresMillis());
     }
 
-    /** The leaves of a control row for a restore. Their dots are placeholders, since the restore gives new ones. */
+    /**
+     * The leaves of a control row for a restore from a backup: a clear mark for the {@code cleared} dots unless there
+     * are none, and a deadline unless it is 0. The dots of these leaves are placeholders, since the restore gives new
+     * ones.
+     */
     public static List<Leaf> control(DotSet cleared, long deadlineMillis, HybridTime time) {
         Actor any = new Actor(1, 1);
         List<Leaf> leaves = new ArrayList<>();

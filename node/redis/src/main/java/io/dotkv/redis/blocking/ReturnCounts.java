@@ -111,7 +111,10 @@ final class ReturnCounts {
             return rest;
         }
 
-        /** Stores the increased counts of the elements of {@link #undo}. Push those only after the stage completes. */
+        /**
+         * Stores the increased counts of the elements of {@link #undo}. Push the elements back only after the result
+         * has completed, or their next pop could miss the counts.
+         */
         CompletionStage<Void> raise() {
             if (counts.containsValue(MAX_RETURNS) && mayWarn()) {
                 LOG.warn(

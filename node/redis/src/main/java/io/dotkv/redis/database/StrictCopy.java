@@ -9,7 +9,8 @@ import io.dotkv.storage.api.strict.Transaction;
 import java.util.Optional;
 
 /**
- * The copy of a strict key on which a {@link StrictRun} works.
+ * The copy of a strict key in memory, on which one run of a program works (a {@link StrictRun}). If the run has read
+ * the key, it commits its changes on the condition that the key still has the version that was read.
  *
  * @param version the key's version when it was read; 0 if the key was absent
  * @param expiresMillis the key's expiry when it was read
@@ -43,7 +44,8 @@ record StrictCopy(Bytes key, long version, long expiresMillis, MemoryValue value
         }
         Bytes encoded = value.encode();
         if (encoded == null) {
-            // Delete even a key that this run has created, so that clients that watch the key notice a change.
+            // The key is absent now. Send a delete even if it was also absent before the run, which has created and
+            // then removed it. Clients that WATCH the key must notice a change.
             return Optional.of(new Transaction.Delete(key));
         }
         long expires = value.endMillis();

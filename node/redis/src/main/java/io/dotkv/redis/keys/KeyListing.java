@@ -48,7 +48,10 @@ record KeyListing(Session session, int database, Bytes prefix) {
     /** How long one command may list keys. */
     private static final long MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    /** @param kinds the Redis types of the key; empty if Redis commands cannot see the key */
+    /**
+     * @param kinds the Redis types of the key; empty if Redis commands cannot see the key, because its name is not
+     *     valid for them, as a name that is too long, or because it holds no data of a Redis type
+     */
     record Listed(Bytes key, Set<Kind> kinds) {}
 
     /** @param keys at least one, unless it is the last page */
@@ -115,8 +118,8 @@ record KeyListing(Session session, int database, Bytes prefix) {
     }
 
     /**
-     * The reading of one page. It may take several scans, because the client API can return an empty page although more
-     * keys follow.
+     * The reading of one page. It may take several scans, because a scan of the replication layer can return no keys
+     * although more keys follow.
      */
     private static final class Reading {
         private final Session session;

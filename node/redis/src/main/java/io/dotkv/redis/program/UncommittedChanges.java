@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The changes of a program that are not durable yet, and its announcements. An announcement is the notice of a change
  * for listeners and blocked clients, or a published message. It is sent only after the commit.
+ *
+ * <p>A <i>postponed removal</i> is a removal of elements, as by {@code LPOP}, whose reply a script has got, but which
+ * is carried out after the script's other changes. So a fault cannot lose an element that the script moves between
+ * keys.
  */
 final class UncommittedChanges {
 
@@ -48,7 +52,11 @@ final class UncommittedChanges {
         return heldBytes < (staged.isAtomic() ? StagedWrites.MAX_ATOMIC_BYTES : MAX_HELD_BYTES);
     }
 
-    /** Whether a change by one of these commands could survive a fault that loses the staged change of another key. */
+    /**
+     * Whether a change by one of these commands could survive a fault that loses the staged change of another key. That
+     * is possible unless the staged changes are ordered, which they are if they are atomic or all at the cluster's only
+     * shard.
+     */
     boolean canBeOvertakenBy(List<Command> commands) {
         if (!staged.isOrdered()) {
             for (Command command : commands) {

@@ -6,8 +6,10 @@
  *
  * <p>A run may first wait for its {@link CommonLatch}. It then acquires its {@link HeldLatches}, which look for
  * deadlocks with a {@link DeadlockProbe}. The commands of a script leave {@link UncommittedChanges} and
- * {@link PostponedRemovals}, which the run commits at its end. Only then do listeners and subscribers get the run's
- * {@link io.dotkv.redis.program.Announcement announcements}.
+ * {@link PostponedRemovals}. The latter are removals of elements, as by {@code LPOP}, that are carried out last, so
+ * that a fault cannot lose an element that the script moves. The run commits both at its end. Only then are its
+ * {@link io.dotkv.redis.program.Announcement announcements} sent: the notices of its changes, and the messages that it
+ * has published.
  *
  * <p>All times in nanoseconds count from the beginning of the run. Times in milliseconds are wall times.
  */

@@ -29,7 +29,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The commands of publish and subscribe. The client API checks roles and quota before each command acts. */
+/**
+ * The commands of publish and subscribe. Before a command subscribes, publishes or reports on channels,
+ * {@link #allowed} has the replication layer check the user's roles and quota.
+ */
 public final class PubSubCommands {
 
     private static final Flag[] SUBSCRIBING = {Flag.WHILE_SUBSCRIBED, Flag.NO_MULTI, Flag.NO_SCRIPT};

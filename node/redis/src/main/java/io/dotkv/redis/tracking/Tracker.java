@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends one connection the invalidations for its client-side cache, while {@code CLIENT TRACKING} is on.
  *
- * <p>A key enters the {@link TrackingTable} before it is read, and leaves it when its invalidation is sent.
+ * <p>The node's {@link TrackingTable} records which connections get invalidations for which keys, and hears of the
+ * changes at all nodes. A key enters the table before it is read, and leaves it when its invalidation is sent.
  * Invalidations wait while a command runs. If an invalidation overtook a reply with the old value, the client would
  * cache that value for ever.
  *

@@ -24,7 +24,10 @@ public final class SingleCall<Q, T> extends PendingCall {
         answer = new CompletableFuture<>();
     }
 
-    /** A copy of a call for another stream. The former call may have reached the peer, and both share one answer. */
+    /**
+     * A copy of a call for another gRPC stream to the same storage, which takes the place of the call's first stream.
+     * The former call may have reached that storage, and both calls share one answer.
+     */
     private SingleCall(SingleCall<Q, T> former) {
         super(former);
         form = former.form;

@@ -164,7 +164,9 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         return keys;
     }
 
-    /** Sets the last counter that this process issued when it held the partition before. */
+    /**
+     * Sets the last counter that this process issued when it held the partition before, so that no dot is issued twice.
+     */
     public void continuesAfter(long counter) {
         issuedBefore = counter;
     }
@@ -252,16 +254,22 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         return staging.newBytes();
     }
 
-    /** Whether none of the events of a delta that are new here is of a retired actor. */
+    /**
+     * Whether a delta may be staged. It may not if one of its events is new here, is of a retired actor, and lies
+     * beyond the last events that the replica has promised to take from that actor.
+     */
     public boolean admits(Delta delta) {
         return retired.admits(delta, clock());
     }
 
     /**
      * Whether the delta is a new value that replaces the row whatever the row holds, so that the row need not be read.
-     * A delete does not qualify: without the old row, a reader during the batch can tell the new state from the old one
-     * only by the new leaf, and a delete has none. An element row does not qualify, because the index of its collection
-     * needs the old row.
+     *
+     * <p>A delete does not qualify. While the batch is written, a reader must get the old row from the engine, since
+     * the batch has no copy of it. The engine shows the new row shortly before the new clock is published. The reader
+     * recognises such a row by its new leaf, and tries again. A delete has no leaf to recognise.
+     *
+     * <p>An element row does not qualify, because the index of its collection needs the old row.
      */
     private boolean overwritesUnread(Delta delta) {
         return delta.leaves().size() == 1
@@ -279,14 +287,15 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         Row joined = before.join(delta.leaves(), delta.context(), cover);
         if (delta.events().isEmpty() && !cover.containsAll(delta.context())) {
             // A read repair covers events that are missing here, and does not tell which of them were for its key. So
-            // the key counts as written, even if its leaves stay the same.
+            // the key counts as written for clients that WATCH it, even if its leaves stay the same.
             staging.stamps().written(delta.key());
         }
         DotSet copied = answers.covered(delta.key());
         if (!copied.isEmpty()) {
-            // If an unfinished full answer shows that a leaf was replaced, the leaf is dropped. The row's context keeps
-            // the dots that show this, because the replacing event may never reach the clock: its actor can be retired
-            // without that event before the answer ends.
+            // An unfinished full answer has passed this key, and its sender had seen the events in "copied". If a leaf
+            // of the delta has such a dot and is not in the row here, it was replaced, so the join drops it. The row's
+            // context then keeps those dots, because the replacing event may never reach the clock: its actor can be
+            // retired without that event before the answer ends.
             Row fewer = before.join(delta.leaves(), delta.context(), cover.union(copied));
             joined = fewer.leaves().size() == joined.leaves().size()
                     ? joined
@@ -360,7 +369,10 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         pulledUnder = base;
     }
 
-    /** Whether the rows that were pulled last keep a residual context until more of their answer has come. */
+    /**
+     * Whether the clock still lacks events of the base that was last given to {@link #pulledUnder}. The pulled rows
+     * have that base in their contexts, so they keep a residual until more of the pull's answer has come.
+     */
     public boolean isWithinAnswer() {
         return !clock().containsAll(pulledUnder);
     }

@@ -9,8 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Replays the stream commands of an append-only file that need more than one verb, or an internal verb, whose name
- * begins with a dot. Most run at the present time, because they record when consumers were seen.
+ * Replays the stream commands of a Redis server's append-only file that need more than one verb, or an internal verb,
+ * whose name begins with a dot.
+ *
+ * <p>A replay normally runs commands at a fixed time in the past, so that no key expires meanwhile. Most stream
+ * commands run at the present time instead ({@link LoggedKey#runNow}), because they record when consumers were seen.
  */
 final class LoggedStreams {
 
@@ -32,7 +35,11 @@ final class LoggedStreams {
         }
     }
 
-    /** A server logs each trim as exact, but may leave the {@code LIMIT} of an approximate one, which is ignored. */
+    /**
+     * Replays an {@code XADD} or {@code XTRIM}. The Redis server has rewritten an approximate trim ({@code ~}) as an
+     * exact one before it logged the command. It may have left the {@code LIMIT} option in place, which is ignored
+     * here.
+     */
     private static void addAndTrim(LoggedCommand command, LoggedKey key) {
         List<Bytes> trim = new ArrayList<>();
         List<Bytes> add = new ArrayList<>();
