@@ -21,9 +21,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores the state of a node from its disk. The node's SWIM incarnation is raised and saved before it is used. If the
- * disk is a copy, it may lack Paxos promises that the original has made. The acceptor's <i>start number</i> is then
- * raised and saved too, which tells other nodes that its earlier answers no longer count.
+ * Restores the state of a node from its disk. The node's SWIM incarnation, the number by which gossip tells newer news
+ * of the node from older, is raised and saved before it is used.
+ *
+ * <p>If the disk is a copy, such as a data folder that was put back from a backup, it may lack Paxos promises that the
+ * original has made. The acceptor's <i>start number</i> is then raised and saved too, which tells other nodes that its
+ * earlier answers no longer count.
  */
 final class StateLoader {
     private static final int INSTANCE_BYTES = 16;
@@ -66,7 +69,8 @@ final class StateLoader {
                 ? Optional.empty()
                 : Optional.of(decoded(chosen.get(), RegisterFormat::decodeAccepted));
         KeptGrants grants = grants();
-        // The acceptor's record is saved first. If only the members are on disk, Paxos promises have been lost.
+        // The acceptor's record is saved before the members, so a crash cannot leave the members without it. If a start
+        // finds only the members, the record was lost with its Paxos promises, and the start fails.
         AcceptorRecord acceptor = acceptor(state.instance(), members.isPresent());
         ports.store().save(Document.MEMBERS, state.encode());
         return new Start(state.with(SavedFormats.read(ports.store())), agreed, acceptor, grants, randomLong());

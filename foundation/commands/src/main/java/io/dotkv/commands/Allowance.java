@@ -3,9 +3,10 @@ package io.dotkv.commands;
 import java.util.stream.Stream;
 
 /**
- * What one command may return or change at once: {@value #MAX_ITEMS} items and {@value #MAX_BYTES} bytes. A command
- * that exceeds a limit is refused without a change, and the Redis port then runs it
- * {@linkplain io.dotkv.commands.steps in steps} if it can. Used by one thread.
+ * What one command may return or change at once: {@value #MAX_ITEMS} items and {@value #MAX_BYTES} bytes. An
+ * <i>item</i> is one entry in the array of a reply, or one changed element. A command that exceeds a limit is refused
+ * without a change, and the Redis port then runs it {@linkplain io.dotkv.commands.steps in steps} if it can. Used by
+ * one thread.
  */
 public final class Allowance {
 
@@ -21,9 +22,10 @@ public final class Allowance {
      */
     public static final int MAX_IDS = 16_000;
 
-    // Reply.Failed.decode recognizes the cause TOO_LONG by the next three texts. They must differ from the texts of a
-    // node of release 1.2 (format 6). Such a node runs the rest of a pipeline after it has refused a command, so
-    // running that command again in steps would change the order.
+    // When a reply comes from another node, Reply.Failed.decode recognizes the cause TOO_LONG by the next three texts,
+    // and the command is then run in steps. That must not happen if the other node runs release 1.2 (format 6), as it
+    // may during an upgrade. Such a node runs the rest of a pipeline after it has refused a command, so the steps would
+    // come after later commands. These texts must therefore differ from the texts of that release.
     public static final Reply.Failed REPLY_TOO_LARGE = new Reply.Failed(
             "ERR the reply would have more than 250000 items or 16 MiB: ask for fewer elements", Reply.Cause.TOO_LONG);
     public static final Reply.Failed CHANGE_TOO_LARGE = new Reply.Failed(

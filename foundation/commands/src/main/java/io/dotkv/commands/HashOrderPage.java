@@ -17,7 +17,10 @@ public record HashOrderPage(List<Element> elements, long next) {
     /** A page ends with the element that takes it beyond this number of bytes. */
     public static final int BYTES = 1 << 20;
 
-    /** The most elements of a page. They fit into one reply even if each element takes three items. */
+    /**
+     * The most elements of a page. They stay within the {@link Allowance#MAX_ITEMS} items of one reply even if each
+     * element takes three items: its name, its score or position, and its value.
+     */
     public static final int MAX_COUNT = 50_000;
 
     private static final int CURSOR_BITS = 53;

@@ -16,8 +16,10 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and changes the collection of a running command's key, within the {@link Allowance} of that command. The
- * <i>kind</i> is the Redis type of the collection, such as hash or list. Used by one thread.
+ * Reads and changes the collection of a running command's key, within the {@link Allowance} of that command: its limits
+ * on items and bytes. The <i>slot</i> has the state of the key when the command began, and the <i>edit</i> that
+ * collects the command's changes. The <i>kind</i> is the Redis type of the collection, such as hash or list. Used by
+ * one thread.
  */
 public final class SlotElements {
 
@@ -103,7 +105,10 @@ public final class SlotElements {
         return taken;
     }
 
-    /** Removes elements from one end, and skips the elements that are already marked as removed in the slot's edit. */
+    /**
+     * Removes elements from one end, and skips the elements that are already marked as removed in the slot's edit. That
+     * is how a blocking pop passes over the elements that other clients have claimed.
+     */
     public List<Element> pop(boolean isLast, long most) {
         Iterable<Element> walk = walk(Range.ALL, isLast, 0);
         SequencedMap<Bytes, Edit.Change> gone = slot.edit().elements();
@@ -163,8 +168,9 @@ public final class SlotElements {
     }
 
     /**
-     * Removes an element. In a list, its value counts against the {@link Allowance} too, because the write that removes
-     * the element contains that value. A short command could otherwise cause a huge write.
+     * Removes an element. In a list, its value counts against the {@link Allowance} too, because the write reads the
+     * element's row and holds it in memory, value included. A short command such as {@code LTRIM} could otherwise take
+     * a huge amount of memory.
      */
     public void remove(Element element) {
         changes.take(kind == Kind.LIST ? element.sizeBytes() : element.name().length());
@@ -172,7 +178,10 @@ public final class SlotElements {
         expectWritten(slot.edit().elements().size());
     }
 
-    /** Fails early if the storage could not remove so many elements in one write. Strict keys have no such limit. */
+    /**
+     * Fails early if the storage could not remove so many elements in one write. Strict keys have no such limit. The
+     * {@code writer} of their slot is 0.
+     */
     private void expectWritten(long elements) {
         CommandException.unless(elements <= Allowance.MAX_WRITTEN || slot.writer() == 0, Allowance.CHANGE_TOO_LARGE);
     }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param expiresMillis the wall time from which readers no longer see the leaf, in milliseconds since 1970; 0 if it
  *     does not expire. A later time than {@link #LAST_MILLIS} is reduced to that limit
  * @param renewal the event that set the expiry; null if the write itself did
- * @param role says whether the leaf's own expiry applies, or the expiry of its key
+ * @param role says whether the leaf has an expiry of its own, or shares the one expiry of its key, as the leaves that
+ *     Redis commands write do
  */
 public record Leaf(
         Dot dot,
@@ -34,7 +35,10 @@ public record Leaf(
     public static final Comparator<Leaf> NEWEST_FIRST =
             Comparator.comparing(Leaf::time).thenComparing(Leaf::dot).reversed();
 
-    /* A data folder of format 2 stores no renewals, so the expiry decides between two leaves without a renewal. */
+    /*
+     * Two copies of a leaf can differ in their expiry although neither names a renewal, because a data folder of format
+     * 2 stores the renewed expiry without the renewal. Of such copies, the one that expires later wins.
+     */
     private static final Comparator<Leaf> LAST_RENEWED = Comparator.comparing(
                     Leaf::renewal, Comparator.nullsFirst(Comparator.<Renewal>naturalOrder()))
             .thenComparingLong(leaf -> leaf.expiresMillis == 0 ? Long.MAX_VALUE : leaf.expiresMillis);

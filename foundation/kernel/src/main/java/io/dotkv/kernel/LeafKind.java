@@ -1,8 +1,9 @@
 package io.dotkv.kernel;
 
 /**
- * What a leaf is for. No kind is stored: {@link #of} derives the kind from path and payload, without allocating. Code
- * that treats kinds differently switches over this type, so the compiler finds that code when a kind is added.
+ * What a leaf is for. No kind is stored: {@link #of} derives the kind, without allocating, from the leaf's payload and
+ * its <i>path</i>, the bytes that name its place in the key. Code that treats kinds differently switches over this
+ * type, so the compiler finds that code when a kind is added.
  *
  * <p>Which code writes, reads and frees each kind, and how to add a kind: {@code docs/internals/convergence.md}.
  */
@@ -100,8 +101,8 @@ public enum LeafKind {
     }
 
     /**
-     * Whether such a leaf is the record of a removal. A delete keeps these records, because concurrent writes may still
-     * arrive.
+     * Whether such a leaf is the record of a removal. A delete keeps these records, because a concurrent write may
+     * still arrive. Without the record, that write could show an older value, or bring back a removed amount.
      */
     public boolean isRecord() {
         return switch (this) {

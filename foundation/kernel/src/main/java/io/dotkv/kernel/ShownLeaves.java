@@ -5,9 +5,12 @@ import java.util.List;
 
 /**
  * Turns the stored leaves of a row into those that readers see, without checking for expiry. Values that a removal mark
- * hides are left out, and so are {@link Marks} and cancels without a share. The remaining leaves get the
- * {@linkplain KeyExpiry expiry of their key}. Rows are joined, stored and sent with all their leaves, never in this
- * form.
+ * hides are left out, and so are the removal marks and expiry marks themselves, and cancels without a share.
+ *
+ * <p>Each leaf stores an expiry, and concurrent commands can leave different ones in a row. A Redis key has only one,
+ * so the leaves that commands have written are shown with the {@linkplain KeyExpiry expiry that was set last}.
+ *
+ * <p>Rows are joined, stored and sent with all their leaves, never in this form.
  */
 public final class ShownLeaves {
     private static final byte VALUE = 2;
@@ -43,7 +46,10 @@ public final class ShownLeaves {
         return CancelLeaves.followingShares(shown);
     }
 
-    /** Whether a clear mark deletes a leaf. Removal marks and reset cancels stay, for late concurrent writes. */
+    /**
+     * Whether a clear mark deletes a leaf. Removal marks and the cancels of resets stay. A concurrent write that
+     * arrives late could otherwise show an older value, or bring back a removed amount.
+     */
     public static boolean isDeleted(Leaf leaf, DotSet cleared) {
         return !cleared.isEmpty() && cleared.contains(leaf.dot()) && !Marks.isRecord(leaf);
     }

@@ -39,14 +39,17 @@ public sealed interface Operation<R>
     /** All that the operation reads, writes or administers. Its result reveals no other data. */
     List<Access> access();
 
-    /** Whether the operation waits or streams as long as its client likes, and so can outlive the client's roles. */
+    /**
+     * Whether the operation waits or streams as long as its client likes. The client can lose its roles meanwhile, so
+     * they are checked again while such an operation runs.
+     */
     default boolean lasts() {
         return false;
     }
 
     /**
      * Whether the operation only continues or finishes what earlier operations have begun, as a renewal of latches or a
-     * commit does. A user's limits do not stop such an operation.
+     * commit does. A user's limits on requests per second and on bytes in flight do not stop such an operation.
      */
     default boolean isFollowUp() {
         return false;

@@ -28,7 +28,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Carries out a {@link CommitCommands} of {@linkplain CommitMode#ATOMIC atomic} writes. The replica that has staged the
  * writes commits them in one batch, and each other replica gets them in one call. The committing replica makes reads,
- * writes and pulls of the changed rows wait until it is told that a second replica has them.
+ * writes and pulls of the changed rows wait until it is told that a second replica has them. Pulls and read repairs
+ * could otherwise copy only some of the writes, and the rest would be lost if the committing replica lost its disk.
  *
  * <p>The commit is sent again only after a refusal, and never after a lost answer. So no earlier call can still commit
  * the writes after a later call has reported them as not applied.

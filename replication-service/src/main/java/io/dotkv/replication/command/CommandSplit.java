@@ -39,10 +39,13 @@ final class CommandSplit {
     }
 
     /**
-     * The place of each command, from the start of the list up to the first command that cannot run side by side with
-     * those before it.
+     * The place of each command, from the start of the list as far as the commands may run side by side in one split.
+     * The list ends before a write that follows {@link #MAX_KEPT_REPLIES} or more replies with data. It also ends once
+     * the commands have {@link Requests.Execute#STEPS} arguments in total, because a storage begins no further command
+     * of a call beyond that number.
      *
-     * @param placeOf gives null for a command that cannot be sent at once, which ends the list
+     * @param placeOf gives null for a command that cannot be sent at once, such as one with too few reachable replicas.
+     *     That ends the list too
      */
     static <P> List<P> placesOfFirst(List<? extends KeyRequest> commands, Function<KeyRequest, @Nullable P> placeOf) {
         List<P> places = new ArrayList<>(commands.size());
@@ -60,7 +63,10 @@ final class CommandSplit {
         return places;
     }
 
-    /** How many of the first commands need a result once all have been sent: all up to the last write. */
+    /**
+     * How many of the first commands need a result once all have been sent: all up to the last write. The reads behind
+     * that write can be sent again later. A command before it cannot, because the write may already have run.
+     */
     static int required(List<? extends KeyRequest> commands) {
         int required = commands.size();
         while (required > 1 && !commands.get(required - 1).writes()) {

@@ -26,13 +26,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Retires actors in the background. {@link RetirementDecision} decides the steps, and this class makes the calls. It
- * asks all replicas for their clocks, and proposes the step that follows from the clocks. While no step follows, it
- * asks less and less often.
+ * Retires actors in the background. A retirement has three <i>steps</i>, each a change of the cluster register. It is
+ * opened when all replicas have the same dots of the actors. It is committed when all have promised to accept no
+ * further dots of them, or else aborted. Last, the floor is raised when all replicas have retired the actors.
+ *
+ * <p>{@link RetirementDecision} decides the steps, and this class makes the calls. It asks all replicas for their
+ * clocks, and proposes the step that follows from the clocks. While no step follows, it asks less and less often.
  *
  * <p>Before the first and the last step of a retirement, this class also asks the fallbacks, which may keep writes that
- * no replica has: as hints, or in partitions that they have yet to hand over. A storage deletes a partition that it has
- * not handed over if actors are retired without the events in that partition.
+ * no replica has: as hints, or in partitions that they have yet to hand over. A retirement would lose such writes: if a
+ * partition that waits for its handoff has an event of a retired actor that the replicas never got, its storage deletes
+ * the whole partition.
  *
  * <p>Used only on the scheduler of the replication layer.
  */
@@ -67,7 +71,7 @@ public final class RetirementWork {
      * Called several times a second.
      *
      * @param isOwnReady whether the actors of earlier boots of this node can be retired
-     * @param boot the recorded boot of the own storage; 0 before it has one
+     * @param boot the present boot number of this node's storage; 0 until the cluster register has recorded it
      */
     public void tick(boolean isOwnReady, int boot) {
         long nowNanos = nowNanos();
@@ -126,7 +130,9 @@ public final class RetirementWork {
     /**
      * Proposes a step if no fallback keeps a write, and none can still get a write of the actors that are being
      * retired. The fallbacks are first asked for their clocks, to check that none still serves a partition that has
-     * moved away from it. Such a fallback would not report that it has yet to hand the partition over.
+     * moved away from it. Such a fallback would not report that it has yet to hand the partition over. Then each gets
+     * {@link Requests.FenceHints}. It answers how many hints and partitions it has yet to deliver. If it keeps no
+     * hints, it refuses hints of these actors from then on.
      *
      * @param step makes the step from the version of the agreed state whose fallbacks were asked
      */

@@ -73,7 +73,8 @@ final class SimulatedStorage implements Storage {
                         it,
                         there -> new HomeCall.Commit(
                                 it.placement(), it.holder(), it.program(), it.writes(), it.holdsBack(), there)));
-            // The storage answers the other calls to a home without checking their deadline.
+            // The storage answers the other calls to a home without checking their deadline, so that deadline need not
+            // be converted to the storage's clock.
             case HomeCall<R> it -> unlessLate(it.getClass().getSimpleName(), it, _ -> it);
             case Requests.Scan it ->
                 send(
@@ -151,7 +152,9 @@ final class SimulatedStorage implements Storage {
     }
 
     /**
-     * As on a real stream, a call that runs commands or goes to a home is refused if it arrives late.
+     * As between real nodes, a call that runs commands or goes to a home is refused if it was in transit for longer
+     * than {@link Requests.Execute#LATE_NANOS}. The sender may have given the call up by then, and have run later
+     * commands at another replica.
      *
      * @param withDeadline gives the call with its deadline on the clock of the storage
      */
@@ -172,7 +175,7 @@ final class SimulatedStorage implements Storage {
         return answer;
     }
 
-    /** As on a real stream, the time in transit is subtracted from the time that the call has. */
+    /** As between real nodes, the time in transit is subtracted from the time left until the deadline. */
     private CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall call) {
         long sentNanos = client.clock().monotonicNanos();
         return send(

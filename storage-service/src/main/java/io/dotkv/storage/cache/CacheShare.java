@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of one database in the partitions whose commands this storage runs. A round walks over these keys to measure
- * and rank them. If the keys exceed their part of the database's memory limit, the round walks over them again to pick
- * the keys with the lowest ranks for eviction. One thread at a time makes the steps of a round.
+ * and rank them. The <i>rank</i> of a key is a number by the eviction policy, such as the time of its last use for LRU.
+ * If the keys exceed their part of the database's memory limit, the round walks over them again to pick the keys with
+ * the lowest ranks for eviction. One thread at a time makes the steps of a round.
  */
 final class CacheShare {
     private static final int PAGE_KEYS = 1_024;
@@ -53,7 +54,10 @@ final class CacheShare {
         this.budget = new CacheBudget(roomIn(request));
     }
 
-    /** Updates the budget with the sizes at the other storages. */
+    /**
+     * Tells the budget, which decides when a round is due and how much it must evict, how large the database's keys are
+     * at the other storages.
+     */
     void follow(Requests.ChooseVictims request) {
         budget.follow(roomIn(request));
     }
@@ -85,7 +89,7 @@ final class CacheShare {
         sizes.putAll(newest);
     }
 
-    /** A difference, to be added to the size of a partition. */
+    /** A difference, to be added to the size of a partition. <i>Pinned</i> keys may not be evicted. */
     private CacheSize sizeOf(long pinnedBytes, long evictableBytes) {
         return new CacheSize(limit, 0, pinnedBytes, evictableBytes);
     }
@@ -103,8 +107,8 @@ final class CacheShare {
     }
 
     /**
-     * Whether no eviction can make room. If nothing may be evicted and the limit is below the size of any key, this is
-     * known without a measurement.
+     * Whether the keys that may not be evicted exceed the limit by themselves. If the policy evicts nothing, and the
+     * limit is no more than the overhead of one stored value, no key fits. That is known without a measurement.
      */
     boolean isExhausted() {
         return budget.isExhausted()
@@ -130,7 +134,14 @@ final class CacheShare {
         return Objects.requireNonNull(round).step(clock, gaps);
     }
 
-    /** A key with a type that Redis lacks may not be evicted, because it was not written as a cache entry. */
+    /**
+     * A key with a type that Redis lacks may not be evicted, because it was not written as a cache entry. Neither may a
+     * key that commands do not accept ({@code mayOwn}), such as a very long one.
+     *
+     * <p>A key <i>follows a gap</i> if it has a leaf from another region, and this replica lacks an earlier event of
+     * that leaf's actor. Such a key stays too, because an older element that is still on its way would outlive the
+     * eviction.
+     */
     private boolean isEvictable(CachedKey found) {
         for (Leaf leaf : found.leaves()) {
             if ((ElementLeaves.kindOf(leaf) == null && LargeCollections.headOf(leaf) == null)

@@ -25,7 +25,14 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The element rows of a collection, as one command reads them. Close it before anything is staged. */
+/**
+ * The element rows of a collection, as one command reads them. The replica's <i>index</i> of the collection has its
+ * size and the order of its elements. The <i>digest</i> of an element is the hash of its name, and its <i>order</i> is
+ * its sort key: its score or position, followed by its name.
+ *
+ * <p>Close this object before anything is staged. Its open walks iterate over the staged changes too, so these must not
+ * change meanwhile.
+ */
 final class LargeCollection implements AutoCloseable {
 
     /** Up to this many bytes of rows that a command has read are cached for its write. */
@@ -40,7 +47,10 @@ final class LargeCollection implements AutoCloseable {
     private long knownBytes;
     private @Nullable Boolean isEmpty;
 
-    /** An element that is read on demand. Its {@code place} is its sort key in the walk: a digest or an order. */
+    /**
+     * An element that is read on demand. Its {@code place} is its sort key in the walk: its digest in
+     * {@link #byDigest}, and its order in {@link #byOrder}.
+     */
     record Found(Bytes place, Supplier<Element> element) {}
 
     LargeCollection(CollectionPorts ports, ElementIndex index, long nowMillis) {
@@ -85,7 +95,11 @@ final class LargeCollection implements AutoCloseable {
         return row;
     }
 
-    /** Whether an element has a row, and the base of the replica's clock covers the dots of all its live leaves. */
+    /**
+     * Whether an element has a row, and the base of the replica's clock covers the dots of all its live leaves. The
+     * replica then has all that the element's writers wrote before it. So an earlier element of theirs that is absent
+     * was removed, and cannot arrive later.
+     */
     boolean hasAllBefore(Bytes name) {
         List<Leaf> leaves = leaves(name);
         return !leaves.isEmpty() && ports.rows().clock().base().containsAll(Row.dotsOf(leaves));
@@ -164,7 +178,10 @@ final class LargeCollection implements AutoCloseable {
         return read(digest);
     }
 
-    /** The index of the consumer groups of a stream, once it is complete. */
+    /**
+     * The index of the consumer groups of a stream. Null for other collections, and while that index still lacks
+     * records, as it does at first in a data folder of format 5. Each call adds some of the missing records.
+     */
     @Nullable
     GroupIndex groupIndex() {
         GroupRecords records = index.groups();

@@ -1,4 +1,7 @@
-/** The verbs that work on a key of any kind: its expiry, its use in a cache, and scans of its elements. */
+/**
+ * The verbs that work on a key of any Redis type: its expiry, its size and last use (as for {@code OBJECT} and
+ * eviction), and scans of its elements.
+ */
 @NullMarked
 package io.dotkv.commands.key;
 

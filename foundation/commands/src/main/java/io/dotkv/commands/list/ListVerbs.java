@@ -87,7 +87,8 @@ public final class ListVerbs {
 
     /**
      * The pop that a command such as {@code LMOVE} runs on its source, after it has pushed the value to its target. The
-     * pop removes the end element only if that element still has the given value, and replies nil otherwise.
+     * pop removes the end element only if that element still has the given value, and replies nil otherwise. The check
+     * is needed because a fault can end the latch on the source, and another client can then change that end.
      */
     private static Verb popMoved(String pop, boolean isAtTail) {
         return writer("." + pop + "moved", 3, POPS, LIST.event(pop), (words, slot) -> {

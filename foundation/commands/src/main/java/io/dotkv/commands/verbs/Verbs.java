@@ -32,8 +32,10 @@ import org.jspecify.annotations.Nullable;
 public final class Verbs {
 
     /**
-     * Replies with {@link io.dotkv.kernel.collections.KeyState#version}. The replica appends a number that differs
-     * after each change of the key, so that {@code WATCH} also notices a change that was undone.
+     * Replies with the {@linkplain io.dotkv.kernel.collections.KeyState#version version} of a key: bytes that
+     * {@code WATCH} compares to notice a change. These bytes alone can miss a change that was undone: a key that is set
+     * and deleted again has no version before and after. So the replica appends a number that differs after each change
+     * of the key.
      */
     public static final Verb VERSION =
             Verb.inspector(".version", 2, (_, slot) -> Reply.of(slot.state().version()));

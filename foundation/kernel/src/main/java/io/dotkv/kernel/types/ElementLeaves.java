@@ -27,10 +27,11 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between the leaves of a key and its strings and elements.
+ * Converts between the leaves of a key and its strings and elements. The <i>path</i> of a leaf is the bytes that name
+ * its place in the key. A <i>kind</i> is a Redis type, and is stored as follows:
  *
  * <pre>
- * string       the newest plain value, plus the key's counter and decimal shares (16). Concurrent HyperLogLogs unite
+ * string       the newest plain value, plus the key's counter and decimal shares. Concurrent HyperLogLogs unite
  * set          the key's add-wins set
  * hash         the key's map. A field is its newest register, plus its counter and its decimal shares
  * sorted set   9, name, 2: a score     9, name, 3: an actor's share of the increments, as an exact decimal
@@ -38,9 +39,11 @@ import org.jspecify.annotations.Nullable;
  * stream       15, name, 2: the length of the rank, the rank, the value
  * </pre>
  *
- * The numbers above are the type codes in a leaf's path. The <i>rank</i> of a stream's record is its sort key.
- * Of concurrent values, scores and positions, the newest counts.
- * A leaf that cannot be decoded counts as empty or 0.
+ * The last three lines have the form "path: payload", and their numbers are the type codes in the path. <i>Decimal
+ * shares</i> hold increments such as those of {@code INCRBYFLOAT}, and have the type code 16. A <i>record</i> of a
+ * stream is an entry, or bookkeeping such as a consumer group. Its <i>rank</i> is its sort key.
+ *
+ * <p>Of concurrent values, scores and positions, the newest counts. A leaf that cannot be decoded counts as empty or 0.
  */
 public final class ElementLeaves {
 
@@ -120,7 +123,8 @@ public final class ElementLeaves {
 
     /**
      * Whether these leaves have integer increments that readers do not see, because the value is a number but no
-     * integer. Adding a decimal share at this path would make those increments count.
+     * integer. Adding a decimal share at this path would make those increments count. For example, the value 1.5 with a
+     * concurrent increment of 1 reads as 1.5. With a further decimal share of 0.25 it would read as 2.75, not as 1.75.
      */
     static boolean hidesIncrements(List<Leaf> leaves, Bytes decimalPath) {
         Parts parts = Parts.of(leaves, decimalPath.length() - 1);
@@ -189,7 +193,7 @@ public final class ElementLeaves {
         return !other.leaves().isEmpty() && !Addition.isCounter(leaf.path()) && Marks.hasLost(leaf, other.leaves());
     }
 
-    /** The string of a key with these leaves, unless that string is a {@link PagedString}. */
+    /** The string of a key with these leaves. Not for a {@link PagedString}, which is stored in pieces. */
     public static Bytes string(List<Leaf> leaves) {
         return leaves.size() == 1 ? sum(leaves) : HyperLogLog.merged(sum(leaves), leaves);
     }

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A database as one run of a program sees it. Failures are error replies.
  *
- * <p>Make one call at a time, on the caller's scheduler, where the stages complete too. Unless the run
- * {@linkplain #isTentative is tentative}, a worker thread may call as well, and may then get a completed stage.
+ * <p>Make one call at a time, on the scheduler of the {@link Requester} that has started the program. The returned
+ * stages complete there too. Unless the run {@linkplain #isTentative is tentative}, a {@code WorkerThread} (a thread
+ * that may wait for the disk) may call as well, and may then get a stage that is already complete.
  */
 public interface Keyspace {
 
@@ -29,7 +30,7 @@ public interface Keyspace {
         return run(List.of(command)).thenApply(List::getFirst);
     }
 
-    /** Runs a command, and may complete on any thread. That saves the switch to the caller's scheduler. */
+    /** Runs a command, and may complete on any thread. That saves the switch to the requester's scheduler. */
     default CompletionStage<Reply> call(Command command) {
         return run(command);
     }
@@ -47,13 +48,17 @@ public interface Keyspace {
     }
 
     /**
-     * Is called before and while the program lists the keys of a database, which takes long if there are many.
+     * Is called before and while the program lists the keys of a database, which takes long if there are many. Other
+     * clients wait for the program's latches meanwhile, so the call puts a time limit on those latches.
      *
      * @throws CommandException if the program may not hold its latches any longer
      */
     default void requireTimeToList() {}
 
-    /** Undoes the changes of a program that the node has stopped, if possible. The run then ends with this error. */
+    /**
+     * Is called when the node has stopped a script at a limit of time or memory. If the run is atomic and has committed
+     * nothing yet, its changes are undone, and it ends with this error.
+     */
     default void undoIfPossible(String error) {}
 
     /** Whether this run's changes can be dropped, and the program be run again. True only in the strict database. */
@@ -74,7 +79,8 @@ public interface Keyspace {
 
     /**
      * A {@link #barrier} that applies only to {@code removal}, the next command. That command removes an element which
-     * was just copied to another key.
+     * was just copied to another key. If the run postpones the removal until after its other changes anyway, no commit
+     * is needed.
      */
     default CompletionStage<Void> barrierBefore(Command removal) {
         return barrier();
@@ -96,7 +102,8 @@ public interface Keyspace {
 
     /**
      * Tells {@link ChangeListener listeners} that the next commands are steps of the client's command with this name.
-     * Null means that they are not steps of another command.
+     * For example, {@code rename} is carried out by other commands on its two keys. Null means that they are not steps
+     * of another command.
      */
     void stepsOf(@Nullable String origin);
 }
