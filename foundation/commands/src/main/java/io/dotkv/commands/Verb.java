@@ -17,7 +17,10 @@ public final class Verb {
         READ_WRITE
     }
 
-    /** Runs a command. The reply and the changes that it collects in the slot depend only on the two parameters. */
+    /**
+     * Runs a command. The {@link Slot} has the state of the key, and collects the command's changes. The reply and the
+     * changes depend only on the two parameters.
+     */
     @FunctionalInterface
     public interface Handler {
 
@@ -71,7 +74,11 @@ public final class Verb {
         return new Verb(name, arity, _ -> behavior, events, handler);
     }
 
-    /** @param behavior must accept any arguments, even malformed ones, and always return a behavior that writes */
+    /**
+     * @param behavior tells from the arguments how a command behaves. It must accept any arguments, even malformed
+     *     ones. It must always return a behavior that writes, because {@link #writes} is derived once, from an empty
+     *     list of arguments
+     */
     public static Verb writer(
             String name, int arity, Function<List<Bytes>, Behavior> behavior, Events events, Handler handler) {
         return new Verb(name, arity, behavior, events, handler);

@@ -6,6 +6,8 @@ import java.util.List;
 
 /**
  * Expiry marks and removal marks, which change how the other leaves of their row are read. No reader sees a mark.
+ * Values hide or supersede each other here only if Redis commands have written them. Any other value has an expiry of
+ * its own, which is how {@code role().isOwn()} tells it apart.
  *
  * <p>The path of a removal mark is the byte 18 and the path of the removed value. The mark has the time of that value,
  * and its payload is the dot of that value: 4 bytes node, 4 bytes boot, 8 bytes counter. A removal mark is written as

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A linearizable operation on strict keys, a sequence, or the functions of the Redis port. */
+/**
+ * A linearizable operation on strict keys, on a sequence of unique numbers, or on the <i>catalog</i>: the libraries of
+ * Lua functions that Redis clients have loaded with {@code FUNCTION LOAD}.
+ */
 public sealed interface StrictOperation<R> extends Operation<R> {
 
     /** A strict key, with its value if it has one. */
@@ -29,6 +32,7 @@ public sealed interface StrictOperation<R> extends Operation<R> {
 
     /**
      * Applies a transaction to keys of one group. A group is all keys with the same hash tag, or one key without a tag.
+     * The tag is the part in braces: the keys <code>{u1}:name</code> and <code>{u1}:mail</code> are in one group.
      *
      * @param shown the keys whose present values the result has, unless changes were applied
      * @param requestId makes a retry the same transaction; empty for none
@@ -115,9 +119,9 @@ public sealed interface StrictOperation<R> extends Operation<R> {
     /**
      * Takes {@code count} consecutive numbers of a sequence, which nobody else gets.
      *
-     * @param cache how many numbers to reserve at once. With 0, the numbers are higher than all that were returned
-     *     before
-     * @param after reserved numbers are used only if they are higher than this number
+     * @param cache how many numbers the node reserves at once, to answer later requests from memory. With 0, no
+     *     reserved numbers are used, so the result is higher than all numbers that any node has returned before
+     * @param after a number of this sequence that the result must exceed. Reserved numbers up to it are not used
      */
     record Next(Bytes name, int count, int cache, long after, long deadlineNanos) implements StrictOperation<Block> {
 

@@ -22,9 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A step of a program that runs in the process of its home. The program passed admission control when it acquired its
- * latches, and a step that has nothing to wait for needs no coordination: it is one call to this node's storage. If the
- * storage refuses the call, nothing has run, and a {@link CommandCoordination} takes over.
+ * Runs some requests of a program, a <i>step</i>, as one call to this node's storage. It is used if this node is the
+ * home and has its storage in this process. The step consists of commands of an atomic program, or renews or releases
+ * latches. So it waits for no other replica: writes are sent on only at the commit. The step skips admission control,
+ * which the program passed when it acquired its latches. If the storage refuses the call, nothing has run, and a
+ * {@link CommandCoordination} takes over.
  */
 final class DirectStep extends Timers.Alarm {
     private final RunCommands operation;

@@ -23,8 +23,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * brought to a second replica. That happens after a restart, a cut, or the end of a coordinator. The storage makes
  * reads, writes and pulls of the changed rows wait until a second replica has them.
  *
- * <p>The rows are released without a second replica if no replica could take all writes of the program, or if a replica
- * refuses them for good. Pulls then spread the writes partition by partition.
+ * <p>The rows are released without a second replica in two cases: no other node holds all partitions, so that none can
+ * take the program's writes in one call, or a replica refuses the writes for good. Pulls then spread the writes
+ * partition by partition.
  *
  * <p>One thread calls {@link #tick}. Answers come on any thread.
  */

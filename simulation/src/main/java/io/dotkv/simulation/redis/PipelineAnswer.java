@@ -30,7 +30,7 @@ public record PipelineAnswer(Ending ending, List<String> words) {
         if (errors.isEmpty()) {
             return new PipelineAnswer(Ending.DONE, words);
         }
-        // A client sees only the text of an error.
+        // A real client sees only the text of an error. So the cause is read from that text, not from the reply.
         boolean isRefused = replies.getLast() instanceof Reply.Failed last
                 && Reply.Failed.decode(last.text()).cause() != Reply.Cause.UNKNOWN;
         return new PipelineAnswer(isRefused ? Ending.NOT_APPLIED : Ending.UNKNOWN, errors);

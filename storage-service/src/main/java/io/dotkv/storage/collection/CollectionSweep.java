@@ -37,19 +37,23 @@ import java.util.function.Predicate;
  * replica which is away or new gets them like any other write.
  *
  * <ol>
- *   <li>The deadline, a leaf in the control row, is corrected if it differs from the expiry of the key.
+ *   <li>The <i>deadline</i>, a leaf in the control row that says when all elements expire, is corrected if it differs
+ *       from the expiry of the key.
  *   <li>A deadline that has passed becomes a clear mark.
- *   <li>The leaves that a clear mark covers are deleted. A swept mark, also in the control row, then records the clock.
+ *   <li>The leaves that a clear mark covers are deleted. A <i>swept mark</i>, another leaf in the control row,
+ *       then records the replica's clock, which includes these deletes.
  *   <li>When all replicas have that clock, the clear marks and swept marks are removed.
  *   <li>A head without elements is removed, and elements without a head get one.
- *   <li>If a string in pages has lost the header that describes them, its head becomes a clear mark.
+ *   <li>A long string is stored in <i>pages</i>, which are element rows. A leaf in the key's row, the <i>header</i>,
+ *       describes them. If the string has lost its header, its head becomes a clear mark.
  * </ol>
  *
  * <p>The node that wrote a leaf acts on that leaf. The other nodes begin a minute later, in case the writer is gone.
- * They leave the rows to the writer while it is at work, since their events would only repeat the writer's.
+ * But they delete no element rows while the writer of the clear mark votes and has lately reported its clock, since
+ * their events would only repeat the writer's.
  *
  * <p>Peers get the events by pulls. While a peer lacks more events than the log is sure to keep, the sweep takes only
- * one step a second.
+ * one step a second, so that the peer can catch up without a full answer.
  */
 public final class CollectionSweep {
 
@@ -66,7 +70,10 @@ public final class CollectionSweep {
 
     private static final long SLOW_STEP_MILLIS = 1_000;
 
-    /** A step makes no more events than the log retains, but may always handle this many rows. */
+    /**
+     * Each row that a step frees is an event, which peers pull from the log. So a step handles no more rows than the
+     * log retains events. If the log retains fewer than this number, this number is the limit instead.
+     */
     private static final int FEW_ROWS = 100;
 
     /**
@@ -135,8 +142,9 @@ public final class CollectionSweep {
     }
 
     /**
-     * Corrects the deadline if concurrent commands have made it differ from the key's expiry. Returns whether the sweep
-     * may act on the deadline as it was.
+     * Corrects the deadline if concurrent commands have made it differ from the key's expiry. Returns false if the
+     * deadline was wrong, whether or not this call has corrected it. The step then ends, so that a wrong deadline
+     * deletes nothing.
      */
     private boolean mendDeadline(ElementIndex index, Row control, boolean isFirstLook, Turn turn)
             throws DamagedRowException {
@@ -154,10 +162,10 @@ public final class CollectionSweep {
     }
 
     /**
-     * Deletes the elements of a collection whose heads are about to be removed from the row of its key, because the
-     * sweep would give elements without a head a new one. That is not needed if the deadline has passed and will delete
-     * the elements. The pages of a long string stay and do get a new head, because the leaf that describes them, the
-     * string's header, may live on.
+     * Writes a clear mark for each collection whose heads are among the expired leaves in {@code ended}, which are
+     * about to leave the row of the key. Without the mark, the sweep would find elements without a head, and give them
+     * a new one. No mark is needed if the deadline has passed and will delete the elements. The pages of a long string
+     * stay and do get a new head, because the leaf that describes them, the string's header, may live on.
      */
     public void clearEnded(Key key, Row row, List<Leaf> ended, Turn turn) throws DamagedRowException {
         if (!LargeCollections.hasHead(row)) {
@@ -186,8 +194,9 @@ public final class CollectionSweep {
     }
 
     /**
-     * Removes the values in the key's row that the leaves in {@code going} hide. Those leaves are about to leave an
-     * element row, and the older values of that element would then show again.
+     * An element can have a value in the row of its key, and a newer value or a removal mark in its element row, which
+     * hides the former. The leaves in {@code going} are about to leave the element row {@code key}. This method removes
+     * the values that they hide, which would otherwise show again.
      */
     public void removeLosers(Key key, Row going, Turn turn) throws DamagedRowException {
         ElementRows collection = ElementRows.of(key);
@@ -205,8 +214,9 @@ public final class CollectionSweep {
 
     /**
      * Stages the cancels for shares that a clear mark has deleted, and that a later version of the share has replaced
-     * since. The write of a clear mark reads no element, so it makes no cancels. The sweep usually makes them when it
-     * deletes a share, but a later version of the share can arrive before the sweep.
+     * since. For example, a share of 5 is deleted while its actor concurrently adds 1. The new share is 6, so a cancel
+     * must subtract 5. The write of a clear mark reads no element, so it makes no cancels. The sweep usually makes them
+     * when it deletes a share, but a later version of the share can arrive before the sweep.
      */
     public void cancelClearedShares(Actor own) {
         for (var each = ports.indexes().takeContinued();
@@ -289,7 +299,10 @@ public final class CollectionSweep {
         return (int) (last == null ? spent : Math.max(spent, turn.limit));
     }
 
-    /** Removes deleted leaves from an element row. The event carries the whole row, as in {@link RowWriter#rewrite}. */
+    /**
+     * Removes deleted leaves from an element row. As in {@link RowWriter#rewrite}, the delta has all leaves that stay
+     * and the row's whole context, so it removes all other leaves that this replica has seen.
+     */
     private void remove(Key key, Row row, List<Leaf> deleted, Turn turn) {
         RowWriter rows = ports.rows();
         Dot dot = rows.next(turn.own);

@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The size and the order of the element rows of one collection. Each replica derives the index from its rows, and
- * changes it in the same batch as the rows, so the index needs no merging and is exact after any concurrency.
+ * changes it in the same batch as the rows, so the index needs no merging and is exact after any concurrency. The
+ * <i>order</i> lists the elements of a sorted set, list or stream by their sort keys. For a hash it lists only the
+ * fields that expire, by their expiry.
  *
  * <p>A clear mark that covers all elements empties the index at once. After a clear mark that spares some elements, or
  * after a damaged row, the rows are counted again, a portion at a time.
@@ -51,7 +53,10 @@ final class ElementIndex {
     /** The records of consumer groups; null unless the collection is a stream. */
     private final @Nullable GroupRecords groups;
 
-    /** The dots of elements in the key's row that are known to have no element row, which saves commands a look-up. */
+    /**
+     * An element can be stored <i>inline</i>, in the row of its key, and also have an element row. These are the dots
+     * of inline elements that are known to have no element row, so that commands need not look for one.
+     */
     private DotSet onlyInline = DotSet.EMPTY;
 
     private @Nullable Row controlRow;
@@ -149,8 +154,9 @@ final class ElementIndex {
     }
 
     /**
-     * Whether the writes that made the elements have arrived completely. The answer assumes a clock without gaps. A
-     * write changes the row of its key last, so the clock must have the event that follows each actor's last element.
+     * Whether the writes that made the elements have arrived completely. A write has one event for each element row,
+     * and then one for the row of its key. So if an actor's last element has the counter 7, the clock must have that
+     * actor's event 8. The answer assumes a clock without gaps.
      */
     boolean hasWholeWrites(DotSet clock) {
         return header.highest.actors().stream()
@@ -184,7 +190,10 @@ final class ElementIndex {
         return ShownLeaves.of(row.leaves(), header.cleared);
     }
 
-    /** The leaves of an element row that a clear mark covers, and the values that these leaves hide. */
+    /**
+     * The leaves of an element row that a clear mark covers, and the values that readers do not see because a newer
+     * value was deleted. The latter must go too, or they would show again once the newer value is freed.
+     */
     List<Leaf> deleted(Row row) {
         if (!hasDeleted(row)) {
             return List.of();

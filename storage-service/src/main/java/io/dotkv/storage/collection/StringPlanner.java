@@ -14,8 +14,8 @@ import io.dotkv.kernel.types.WriteStamp;
  * key's row (the header), or as pages in element rows.
  *
  * <p>Changes of bits go to pages at any length, so that concurrent changes merge. Changes of bytes go to pages when the
- * string is long. A key with a history keeps its string in one row as long as it can, because the history has only
- * whole rows.
+ * string is long. A key can have a <i>history</i>, the record of its writes that change feeds read. Such a key keeps
+ * its string in one row as long as it can, because the history has only whole rows.
  */
 final class StringPlanner {
     /** In a string of up to this length, a change of bytes writes the whole value again. */
@@ -45,7 +45,8 @@ final class StringPlanner {
             // An increment cannot be applied to a string in pages, so its result is put as a whole value.
             edit.putString(result);
         } else if (edit.expiry().isPresent() && !edit.clears() && state.paged() != null) {
-            // A new expiry writes the head. A replica that lacks pages must refuse, or its head would omit them.
+            // A new expiry writes the head again, with this replica's clock. If pages have not arrived here yet, that
+            // clock would omit them. The call is only a check: it throws in that case, which refuses the command.
             var _ = state.pages();
         }
     }
@@ -66,7 +67,8 @@ final class StringPlanner {
     /**
      * Writes the patches that {@link #preferWholeValue} has not turned into a put.
      *
-     * @param hasWidePages whether all replicas can read the wide pages in which a long value of {@code SET} is stored
+     * @param hasWidePages whether all replicas can read pages of 32 KiB instead of 1 KiB. A long value of {@code SET}
+     *     is stored in such <i>wide</i> pages, because fewer rows are cheaper to write
      */
     void plan(Patches patches, KeyWrite write, long expiresMillis, boolean hasWidePages) {
         WriteStamp stamp = write.stamp();
@@ -96,9 +98,9 @@ final class StringPlanner {
     /**
      * Whether the change writes the whole string again. The pages of concurrent appends would mix. So only the actor
      * that has written the string appends in place, and any other actor writes the whole string and takes over that
-     * role. A retry also writes the whole string, because its first attempt would otherwise win over all later appends.
-     * A string above the size limit of a value is always appended to in place, since writing it again would cost too
-     * much.
+     * role. A retry also writes the whole string. Its first attempt may have written a whole string at another replica,
+     * which would win over the older string and all later appends to it. A string above the size limit of a value is
+     * always appended to in place, since writing it again would cost too much.
      */
     private boolean isWholeWrite(Patches patches, Actor own) {
         PagedString paged = state.paged();
@@ -108,7 +110,10 @@ final class StringPlanner {
                                 || ((mayBeRetry || !paged.isValueOf(own)) && paged.length() <= maxValueBytes)));
     }
 
-    /** The string after the patches. This method closes the cursors that it opens, because rows are staged next. */
+    /**
+     * The string after the patches. Reading pages opens cursors of the engine in {@code state}. They must be closed
+     * before any row is staged, so this method closes {@code state}.
+     */
     private Bytes wholeResult(Patches patches) {
         try (state) {
             return patches.type().isWhole() ? patches.all().getFirst().bytes() : patches.appliedTo(state.string());

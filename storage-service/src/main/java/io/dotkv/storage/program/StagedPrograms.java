@@ -48,7 +48,10 @@ public final class StagedPrograms implements Holders.Programs {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int LEASE_TICKS = 5;
 
-    /** For this many ticks, only its coordinator sends a committed program to other replicas. */
+    /**
+     * The coordinator of a committed program has this many ticks to bring it to a second replica. After that,
+     * {@link #unreplicated} lists the program, so that it is sent again.
+     */
     private static final int COORDINATOR_TICKS = 2;
 
     /**
@@ -68,8 +71,9 @@ public final class StagedPrograms implements Holders.Programs {
     private final Map<Key, StagedProgram> byKey = new ConcurrentHashMap<>();
     private final Set<StagedProgram> all = new LinkedHashSet<>();
     /**
-     * The programs that earlier processes have committed. Two of them can have written the same key, because the record
-     * of a program stays on disk for a moment after a second replica has the program.
+     * The programs that earlier processes have committed. Two of them can have written the same key, because a commit
+     * stores a <i>record</i> with the program's writes. That record stays on disk for a moment after a second replica
+     * has the program and its keys are free again.
      */
     private final List<StagedProgram> recovered = new CopyOnWriteArrayList<>();
 
@@ -107,7 +111,10 @@ public final class StagedPrograms implements Holders.Programs {
         }
     }
 
-    /** Any program that may still be undone at a replica, or null. A change of a range of keys has to wait for it. */
+    /**
+     * Any program that may still be undone at a replica, or null. A full answer to a pull has to wait for it, because
+     * such an answer can change any row in a range of keys.
+     */
     public @Nullable StagedProgram undecidedAt(Replica replica) {
         return listed().stream()
                 .filter(program -> program.isUndecided() && program.replicas().containsKey(replica))
@@ -217,7 +224,8 @@ public final class StagedPrograms implements Holders.Programs {
 
     /**
      * Stages the commit of a program, for a task that runs at all shards of the program. Returns false if the program
-     * has ended already, or if it is undone instead because its writes differ from those that the sender has seen.
+     * has ended already, or if it is undone instead because the commit names another first write, or another number of
+     * writes, than the program has here.
      */
     public boolean stageCommit(StagedProgram program, HomeCall.Commit commit) {
         if (!program.isMeantBy(commit) || !beginEnd(program)) {

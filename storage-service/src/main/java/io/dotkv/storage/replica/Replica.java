@@ -128,7 +128,10 @@ public final class Replica {
         this.readers = new ReadView(engine, store, present());
     }
 
-    /** Undoes the programs that an earlier process has left open, before anybody uses the replica. */
+    /**
+     * Undoes the atomic programs that an earlier process has left <i>open</i>: they have written, but were neither
+     * committed nor undone. Call this before anybody uses the replica.
+     */
     void recover(Engine engine) {
         if (rollback.recover()) {
             Engine.Batch batch = new Engine.Batch();
@@ -259,8 +262,9 @@ public final class Replica {
     }
 
     /**
-     * Runs the timers of the fence, forgets old receipts, and answers the calls that have waited too long for a change
-     * of strict keys.
+     * Forgets old receipts, and answers the calls that have waited too long for a change of strict keys. It also runs
+     * the timers of the fence: after a boot that the cluster register has not recorded, the fence is unknown for a
+     * while.
      */
     public void maintainGroups(Clock clock) {
         fence.tick(clock.monotonicNanos());
@@ -272,7 +276,10 @@ public final class Replica {
         return expiry;
     }
 
-    /** Sets how many replicas divide the memory for summaries of rows and for write ids. Any thread. */
+    /**
+     * Sets how many replicas divide the memory for write ids and for summaries of rows. A <i>summary</i> has the dot,
+     * time and expiry of a row's only value, so that a put need not read the row. Any thread.
+     */
     public void shareMemory(int replicas) {
         memory.share(replicas);
     }
@@ -288,7 +295,8 @@ public final class Replica {
 
     /**
      * Limits the memory for the ranges of removed elements. {@code shares} is the number of replicas of the shard,
-     * divided by the number of those that {@linkplain #hasGaps have such ranges}.
+     * divided by the number of those that {@linkplain #hasGaps have such ranges}. A replica with ranges gets that many
+     * shares of the memory, and so uses what the others do not need.
      */
     public void shareGapMemory(int shares) {
         memory.shareGaps(shares);

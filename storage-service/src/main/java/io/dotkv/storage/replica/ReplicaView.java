@@ -17,16 +17,18 @@ import java.util.Optional;
 
 /**
  * A consistent view for readers: a clock and its rows. While a batch is being written, the view has the rows that the
- * batch changes, in their old state. If the batch overwrites a row without reading it, the view has the new state
- * instead. All other rows are read from the engine.
+ * batch changes, in their old state. If the batch overwrites a row without reading it, the view has only the new state.
+ * A reader then takes the row from the engine, and waits for the next view if it finds that new state there. All other
+ * rows are read from the engine.
  *
  * @param vote the quorums in which the replica takes part
  * @param logRecords how many events are in the log
  * @param changes what the batch that is being written does to rows
  * @param retired the durable promises of the replica to accept no further events of actors that are being retired
- * @param unnamed the events whose write ids are not known here and may be known elsewhere
+ * @param unnamed the events that this replica has applied without learning their write ids, which a peer may know
  * @param placement the durable version of the placement. No request that was made under an older version is served
- * @param resume where an interrupted full answer can continue
+ * @param resume where an interrupted full answer can continue: the last key that was applied, and the events that were
+ *     applied to all keys up to it
  */
 public record ReplicaView(
         DotSet clock,
@@ -65,8 +67,9 @@ public record ReplicaView(
 
     /** The clock that peers are told, for the replica with this name. */
     PartitionClock partitionClock(PartitionId partition, String name, long fence) {
-        // An unfinished full answer leaves up to one gap in the clock for each row. The events of these rows are left
-        // out here, because the resume point tells them in a few bytes.
+        // A full answer brings rows in the order of their keys, not of their dots. So an unfinished one leaves up to
+        // one gap in the clock for each row, which makes the clock large. The events of these rows are left out here,
+        // because peers also get the resume point, which covers them in a few bytes.
         DotSet told = voting() || resume.isEmpty()
                 ? clock
                 : clock.minus(resume.get().covered()).union(clock.base());

@@ -13,9 +13,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The two ways to give everything under a key a new expiry: {@link #inPlace} and {@link #byCopy}. Expired leaves and
- * the marks of removals keep their old expiry. Leaves that differ only in dot and expiry are <i>copies</i> of one
- * write, and both ways keep one of them.
+ * The two ways to give everything under a key a new expiry: {@link #inPlace} and {@link #byCopy}. Two kinds of leaves
+ * keep their old expiry: those that have expired, and those that record the removal of an element from a
+ * {@link RemoveWinsSet}. Leaves that differ only in dot and expiry are <i>copies</i> of one write, and both ways keep
+ * one of them.
  *
  * <p>The laws and their reasons: {@code docs/internals/decisions/0044-renewals.md}.
  */
@@ -42,7 +43,8 @@ final class Renewals {
 
     /**
      * Renews the leaves under their old dots, so that a write that replaces a leaf also replaces its renewal. Of
-     * several copies, the one with the highest dot stays, so that concurrent renewals never remove all copies.
+     * several copies, the one with the highest dot stays, so that concurrent renewals never remove all copies. All
+     * copies stay if the draft asks for that, because they may be attempts of a retried write.
      */
     static void inPlace(Draft draft) throws ImpossibleChangeException {
         List<Leaf> renewed = new ArrayList<>();

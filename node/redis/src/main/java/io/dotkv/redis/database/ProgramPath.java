@@ -11,12 +11,16 @@ import io.dotkv.replication.api.StagedWrites;
  */
 record ProgramPath(Scope scope, boolean hasHome) {
     /**
-     * The most groups of keys (keys with the same tag) that a program latches if commands have no home. A program with
-     * more groups runs without isolation.
+     * The most groups of keys (keys with the same hash tag, the part of a key in braces) that a program latches if
+     * commands have no home. A program with more groups runs without isolation.
      */
     static final int MAX_LATCHED_GROUPS = 256;
 
-    /** Whether a program with this number of groups acquires latches. If not, it is not isolated as a whole. */
+    /**
+     * Whether a program with this number of groups acquires latches. If not, it is not isolated as a whole. A program
+     * is <i>separable</i> if its commands may run independently, as those of {@code MSET} may. Such a program is
+     * latched only if its keys are in one group. With a single key it is one command, which needs no latch.
+     */
     boolean isLatched(int groups) {
         return scope.isSeparable() ? groups <= 1 && scope.keys().size() != 1 : groups <= maxGroups();
     }
@@ -30,8 +34,9 @@ record ProgramPath(Scope scope, boolean hasHome) {
     }
 
     /**
-     * Whether a program first acquires the common latch. A script or transaction does so if it may deadlock over keys
-     * that it does not name.
+     * Whether a program first acquires the common latch. A script or transaction that writes does so if it may deadlock
+     * over keys that it does not name. That is assumed if it names no keys at all, or if the same script has lately
+     * risked a deadlock. A program that is neither a script nor a transaction has the mode {@code EACH_STEP}.
      */
     boolean takesCommonLatch(DeadlockHistory deadlocks, long nowNanos) {
         return scope.commit() != CommitMode.EACH_STEP

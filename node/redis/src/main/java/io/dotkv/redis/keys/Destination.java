@@ -45,8 +45,8 @@ final class Destination {
     }
 
     /**
-     * Writes the elements in parts, and stops at a part that fails. The stage gives true, so that the method can serve
-     * as the reader of {@link Described#read}.
+     * Writes the elements in parts, and stops at a part that fails. The stage gives true, which asks
+     * {@link Described#read} for the next page if this method is its reader.
      */
     CompletionStage<Boolean> write(List<Element> elements) {
         Iterator<Element> left = elements.iterator();

@@ -12,7 +12,10 @@ import io.dotkv.redis.blocking.WakeUps;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Tells other nodes that a key which their clients wait for has got elements. A wake-up may be lost. Any thread. */
+/**
+ * Tells other nodes that a key which their clients wait for has got elements. Wake-ups travel on the <i>bus</i>, which
+ * carries published messages between nodes. A wake-up may be lost. Any thread.
+ */
 public record KeyWakeups(Bus bus, Scheduler scheduler) implements WakeUps {
 
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
@@ -20,7 +23,8 @@ public record KeyWakeups(Bus bus, Scheduler scheduler) implements WakeUps {
 
     /**
      * Calls {@code woken} when the key has got elements, and {@code moved} when another node has reported since when
-     * its clients wait for the key. If the bus has no room for another subscription, neither is ever called.
+     * its clients wait for the key, which can change whose client has waited longest. If the bus has no room for
+     * another subscription, neither is ever called.
      */
     @Override
     public Watch watch(int database, Key key, Runnable woken, Runnable moved) {
@@ -34,7 +38,10 @@ public record KeyWakeups(Bus bus, Scheduler scheduler) implements WakeUps {
         return bus.settled();
     }
 
-    /** This is cheap: it costs one lookup for each node that has ever listened. */
+    /**
+     * This follows each addition of elements, so it must be cheap. If nobody watches the key, it costs one lookup for
+     * each node that is connected to this node's bus.
+     */
     @Override
     public void wake(int database, Key key) {
         bus.signal(topicOf(database, key));

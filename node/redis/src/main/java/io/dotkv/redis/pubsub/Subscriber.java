@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * nodes know of the change. So the client gets every message for which {@code PUBLISH} has counted it as a receiver,
  * and gets it between the confirmations of {@code SUBSCRIBE} and {@code UNSUBSCRIBE}.
  *
+ * <p>The <i>flavor</i> of a subscription says whether it is to a channel, a pattern or a shard channel.
+ *
  * <p>On the session's scheduler.
  */
 final class Subscriber {
@@ -96,7 +98,10 @@ final class Subscriber {
         });
     }
 
-    /** Takes a message that is for this connection alone, once for each subscription that matches its channel. */
+    /**
+     * Takes a message that the node sends to this connection alone, such as Sentinel's {@code +switch-master}. The
+     * client gets it once for each of its subscriptions that matches the channel.
+     */
     void offer(Bytes channel, Bytes payload) {
         long sizeBytes = (long) channel.length() + payload.length();
         if (of(Flavor.CHANNEL).containsKey(channel)) {
@@ -109,7 +114,10 @@ final class Subscriber {
         }
     }
 
-    /** Keeps messages back until the running command has been answered. */
+    /**
+     * Keeps messages back until the running command has been answered. So a client that publishes to a channel that it
+     * has subscribed to gets the reply to {@code PUBLISH} before the message.
+     */
     void holdUntilReply() {
         if (!awaitsReply) {
             awaitsReply = true;

@@ -157,7 +157,8 @@ final class CollectionRequest {
      */
     <T> Decoded<?, T> run(Verb verb, List<Bytes> arguments, Decoded.Encode<Reply, T> encode) {
         Command command = new Command(verb, key, arguments);
-        // Every write may be a retry, even without an id of the client: the client is told the generated id.
+        // Every write is marked as a possible retry, even if this node has generated its request id. The client is told
+        // that id, and can send the write again with it.
         boolean writes = command.verb().writes();
         RunCommands run = new RunCommands(List.of(command), level, idOf(verb.name()), 0, writes, deadlineNanos)
                 .retry(field("retry") != null);

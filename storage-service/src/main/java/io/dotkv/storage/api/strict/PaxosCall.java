@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * A call of the protocol for strict keys to one replica. {@code docs/internals/decisions/0034-strict-keys.md} has the
- * protocol.
+ * protocol. A call concerns one <i>group</i>: the strict keys that are stored in one row, and share one version.
  *
  * @param placement the version of the layout that the call was made under
  * @param key the row of the group
@@ -22,13 +22,14 @@ public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step st
 
     /**
      * A read that first waits for a proposal above a version of the group, for about half of the time until its
-     * deadline. The replica may also answer at once.
+     * deadline. The replica answers at once if too many calls are waiting already.
      */
     public record Await(long version) implements Step {}
 
     /**
-     * Applies a transaction and proposes the result. If the replica has no ballot of its own, it begins a new one. But
-     * if the replica knows a ballot of another node that the caller does not know, it rejects the call.
+     * Applies a transaction and proposes the result. A replica that is not the present proposer begins a new ballot.
+     * But it rejects the call if it has promised another node a higher ballot than that of the call, so that the caller
+     * first learns of that proposer.
      *
      * @param epoch the version of the agreed state that the caller has
      * @param partitionPlacement the version of the partition's placement in that state
@@ -46,13 +47,15 @@ public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step st
      * Stores a proposal durably, and then confirms it unless the replica has promised a higher ballot.
      *
      * @param row the row with the proposal; empty in a call to the proposer, which already has that row
-     * @param deletedVersion the version of the group if it has no keys, else 0
+     * @param deletedVersion the version of the group if it has no keys, else 0. The row of such a group may be removed
+     *     later. The replica remembers the version, so that a new group begins above it
      */
     public record Accept(Row row, long deletedVersion) implements Step {}
 
     /**
      * Prepares a {@link Remove}: asks for the dots of all events of the replica, including the staged ones, so that the
-     * removal can cover them. A former replica answers once it has deleted its data.
+     * removal can cover them. A node from which the partition has moved away refuses the call until it has deleted its
+     * replica, and then answers with no dots.
      */
     public record Drain() implements Step {}
 

@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Begins the calls in which coordinators send commands, and the calls to the home. Requests on latches, and reads of
- * small keys in memory, are answered on the caller's thread, unless they could overtake a write or a waiting task. All
- * other requests go to the shard. Any thread; never blocks.
+ * small keys in memory, are answered on the caller's thread. But a read must not overtake a write of its key, and a
+ * request for a latch must not overtake those that wait for latches. Such requests, and all others, go to the shard as
+ * a task. Any thread; never blocks.
  */
 public final class CommandCalls {
 
@@ -97,7 +98,10 @@ public final class CommandCalls {
         };
     }
 
-    /** If any request writes, the whole call goes to the shard, so that earlier reads need no call of their own. */
+    /**
+     * Whether any request writes. If so, the whole call goes to the shard. If the reads before the write ran at once,
+     * the answer would end after them, and the coordinator would have to send the rest in a second call.
+     */
     private static boolean writes(Requests.Execute request) {
         for (int at = 0; at < request.requests().size(); at++) {
             if (request.requests().get(at).writes()) {
@@ -156,8 +160,10 @@ public final class CommandCalls {
 
     /**
      * Reads a small key from memory without a lock; null if the command has to go to the shard. The command must go
-     * there if a write of its key waits at the shard, because other replicas may have acknowledged that write. A holder
-     * announces its write to the shard before it releases the key, so this method checks the holders before the shard.
+     * there if a write of its key waits at the shard, because other replicas may have acknowledged that write, and a
+     * client may know of it. A holder of the key first makes {@code mayHaveWriteOf} true for its write, and then
+     * releases the key. So this method checks in the opposite order, first the holders and then the shard, and cannot
+     * miss both.
      */
     private @Nullable Reply readAtOnce(
             StorageState.Found found, Requests.Execute request, Command command, CommandId id) {

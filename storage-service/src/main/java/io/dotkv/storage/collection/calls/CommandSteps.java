@@ -74,9 +74,10 @@ final class CommandSteps {
     }
 
     /**
-     * The wall time at which the commands take place. The sender's instant counts only if it is near the own wall time,
-     * so that a sender with a wrong clock makes no value expire early. The instant may be ahead by the grace period for
-     * which expired values are kept. It may be behind by that period plus the time for which the key has been latched.
+     * The wall time at which the commands take place. The sender can name that time, the <i>instant</i>, so that all
+     * commands of a program see the same time. The instant counts only if it is near the own wall time, so that a
+     * sender with a wrong clock makes no value expire early. The instant may be ahead by the grace period for which
+     * expired values are kept. It may be behind by that period plus the time for which the key has been latched.
      */
     static long instantOf(Requests.Execute request, long wallMillis, long latchedMillis) {
         long wanted = request.instantMillis();
@@ -91,8 +92,9 @@ final class CommandSteps {
     }
 
     /**
-     * Confirms a write only if this process has made it. For a write of an earlier process the clock proves nothing,
-     * because the clock also covers the lost events of a retired actor.
+     * Confirms that a write which was answered before it was durable is not lost. The reply is the number of shards, by
+     * which the coordinator splits later pipelines, or nil if the write may be lost. A write of an earlier process
+     * always gets nil: once its actor is retired, the clock covers all dots of that actor, even those lost in a crash.
      */
     private Execution confirm(Dot dot, Replica replica, Actor own) {
         if (!dot.actor().equals(own) || !replica.has(dot)) {
@@ -124,7 +126,9 @@ final class CommandSteps {
         boolean defers = request.mode().isDeferred() && (!runner.isStaged(key) || latches.isWritten(key));
         try {
             Execution execution = execute(command, id, found, own, heldNanos);
-            // A read from memory must not miss a write that another node or client can know of before it is durable.
+            // In these cases another node or a client can learn of the write before it is durable here. A read that
+            // bypasses the shard sees only durable rows, and would miss the write. Announcing the key sends its reads
+            // through the shard until the write is durable.
             if (execution.delta() != null
                     && (request.holder() != 0
                             || request.mode().storesWriteIds()
@@ -133,8 +137,9 @@ final class CommandSteps {
                             || holds.claims().has(key))) {
                 shard.announce(key);
             }
-            // From now on, writes of other regions wait for this latch. That must not happen after a refused command,
-            // which has read nothing, and may need such a write before it can run.
+            // Once a latch is marked as used, writes of other regions wait for it, so that the program does not
+            // overwrite what it has not read. The latch must not be marked after a refused command, which has read
+            // nothing, and may need such a write before it can run.
             if (request.holder() != 0) {
                 latches.used(key);
             }
@@ -160,7 +165,7 @@ final class CommandSteps {
         Shard shard = found.shard();
         CommandRunner runner = replica.commands();
         // The hash of the arguments reveals an id that is reused for another command. Only a client that chooses its
-        // ids can do that, so other commands need no hash.
+        // ids can do that, and all its writes are marked as possible retries. So other commands need no hash.
         boolean mayBeRetry = request.mode().mayBeRetry();
         long digest = mayBeRetry ? ArgumentDigest.of(command) : ArgumentDigest.NONE;
         Execution earlier = mayBeRetry ? earlierAttempt(id, command, digest, replica) : null;
@@ -231,7 +236,7 @@ final class CommandSteps {
         return undoBytes == 0 ? execution : execution.undoable(undoBytes);
     }
 
-    /** Runs a command under the limit of its database, if that has one. */
+    /** Runs a command. If its database has a memory limit, and so is a cache that evicts keys, that limit applies. */
     private Execution runInCache(CommandRunner runner, Command command, CommandRunner.Attempt attempt) {
         try {
             Execution execution = runner.run(command, attempt);
