@@ -63,7 +63,10 @@ public sealed interface Reply {
     enum Cause {
         /** The command or script is wrong, or does not fit the value of its key. */
         COMMAND,
-        /** The command is beyond its {@link Allowance}, and has changed nothing. */
+        /**
+         * The command would return, change or search more than its {@link Allowance}, the limit for one command that
+         * runs in one piece. It has changed nothing.
+         */
         TOO_LONG,
         /** A fault has kept the command from changing anything, and it can be sent again. */
         NOT_APPLIED,

@@ -47,7 +47,10 @@ public final class StagedWrites {
     private @Nullable NodeId givenUpAt;
     private boolean isOrdered = true;
 
-    /** After a command has failed, the caller must not commit atomic writes. */
+    /**
+     * After a fault has made a command fail, the caller must not commit atomic writes, because only a part of the
+     * program would take effect.
+     */
     public StagedWrites(CommitMode mode) {
         this.mode = mode;
     }

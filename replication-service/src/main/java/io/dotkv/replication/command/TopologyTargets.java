@@ -99,8 +99,8 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
     }
 
     /**
-     * The shard at which a command runs. Null if too few replicas are reachable, or if the preferred replica may lag,
-     * so that the key has to be copied to it first.
+     * The shard at which a command runs. Null if too few replicas are reachable. Also null if the preferred replica may
+     * lack acknowledged writes, so that the key has to be copied to it first.
      */
     @Nullable
     Shard shardOf(KeyRequest command) {

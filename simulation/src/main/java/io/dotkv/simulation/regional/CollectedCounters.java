@@ -103,7 +103,10 @@ public final class CollectedCounters implements RegionalProgram {
                 0, List.of(counter.adding(index)), answer -> counter.increments.set(index, answer.ending()));
     }
 
-    /** Two collectors would get the same increments, so only the first client collects, and the others increment. */
+    /**
+     * Only the first client collects, and the others increment. Two collectors could get the same increments, because
+     * each can read a counter before the other's delete has reached its replica.
+     */
     @Override
     public Function<RandomSource, Pipeline> newResident() {
         boolean collects = !hasCollector;

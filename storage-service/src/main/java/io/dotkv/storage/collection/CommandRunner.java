@@ -54,8 +54,8 @@ public final class CommandRunner {
     public static final int SMALL_LEAVES = 2 * EditPlanner.INLINE_LEAVES;
 
     /**
-     * If the index of a collection must be rebuilt, a command counts up to this many element rows itself. If more
-     * remain, the command is refused.
+     * The <i>index</i> of a large collection has the number and the order of its element rows. If an index must be
+     * rebuilt, a command counts up to this many element rows itself. If more remain, the command is refused.
      */
     private static final int COUNTED_AT_ONCE = 4_096;
 
@@ -118,8 +118,12 @@ public final class CommandRunner {
     }
 
     /**
-     * Makes the next command part of a program that can be undone. The cancels that earlier changes need are staged
-     * first, so that they are not undone with the program.
+     * Makes the next command part of a program that can be undone.
+     *
+     * <p>Cancels may be outstanding from earlier changes. The delete of a large collection reads no element, so it
+     * writes no cancels for the shares that it removes. If a later version of such a share then arrives, its sum still
+     * includes the deleted additions, and a cancel has to subtract them. These cancels are staged first, so that they
+     * are not undone with the program.
      */
     public void beginUndoable(RollbackLog.Writer program, Actor own) {
         sweep.cancelClearedShares(own);
@@ -276,8 +280,14 @@ public final class CommandRunner {
     }
 
     /**
-     * Refuses a command if another attempt of it was applied here. Even a first attempt is checked if another node has
-     * sent it, because the delta of a retry at another replica may have arrived here first.
+     * Refuses a command if another attempt of it was applied here. Two kinds of calls are checked:
+     *
+     * <ul>
+     *   <li>A call that may be a retry ({@code mayBeRetry}).
+     *   <li>A first attempt that another node has sent. {@code keepsReplies} is true for such a call, because its
+     *       sender can lose the answer and retry. If the sender has retried at another replica, the delta of that retry
+     *       may have arrived here before the first attempt.
+     * </ul>
      */
     private void requireUnknown(String requestId, Key key, Attempt attempt) {
         WriteId name = attempt.mode.mayBeRetry() || attempt.mode.keepsReplies() ? WriteId.of(requestId, key) : null;
@@ -406,8 +416,9 @@ public final class CommandRunner {
         }
 
         /**
-         * A data folder of format 5 stores a write of elements under another write id. The first attempt of a retry may
-         * be stored there, so that id is checked too.
+         * A node that was upgraded from format 5 of the data folder still has write ids of that format. There, the id
+         * of a write of elements also hashes the paths of the written leaves. The first attempt of a retry may be
+         * stored under such an id, so that id is checked too.
          */
         private void requireNoAttemptOfFormat5(Delta delta) {
             if (attempt.mode.mayBeRetry()) {
@@ -416,10 +427,13 @@ public final class CommandRunner {
         }
 
         private OwnAttempt ownAttempt() {
-            // A new entry of a list or stream competes with no other write, so it needs no high rank. With a high rank,
-            // the entry of a retry would stay even after the entry of the first attempt has been popped.
+            // A retry gets a high rank (ASKED) if a quorum knows no earlier attempt. It then stays when an attempt of
+            // lower rank is removed. A new entry of a list or stream replaces no other write, so it needs no high rank.
+            // With one, the entry of a retry would stay even after the entry of the first attempt has been popped.
             boolean isPush = edit.kind() == Kind.LIST || edit.kind() == Kind.STREAM;
-            // A string that is derived from the replica's present value, as by SETBIT, can differ between attempts.
+            // Replicas usually keep the expired leaves of one attempt while those of another attempt live. That is
+            // turned off for a string that is derived from the replica's present value, as by SETBIT, because such a
+            // string can differ between attempts.
             boolean mayDiffer = edit.patches() != null || (edit.string() != null && !edit.clears());
             return new OwnAttempt(
                     attempt.mode.has(Requests.Execute.Option.HAS_ASKED) && !isPush

@@ -28,7 +28,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** An ordinary key as a command sees it. Its row is read on first use. Close this object before anything is staged. */
+/**
+ * An ordinary key as a command sees it. Its row is read on first use. Close this object before anything is staged,
+ * because it may have open iterators over the staged changes.
+ *
+ * <p>A string can be stored in <i>pages</i>, which are pieces of a fixed size. A leaf in the row of the key, the
+ * <i>header</i>, describes such a string. The pages are either inside the header, or in element rows.
+ */
 public final class StoredKey implements KeyState, AutoCloseable {
 
     private final Supplier<Row> source;
@@ -117,7 +123,8 @@ public final class StoredKey implements KeyState, AutoCloseable {
         }
         return collections.computeIfAbsent(kind, _ -> {
             List<Leaf> inline = new ArrayList<>(live().size());
-            // The header of a string says whether its pages have element rows, even if the head is gone.
+            // If the header says that the pages are in element rows, those rows are read even without a head. The head
+            // can expire before the header does, and the pages then stay until background work writes a new head.
             boolean isHeaded = kind == Kind.STRING && PageLeaves.needRows(live());
             for (Leaf leaf : live()) {
                 isHeaded |= LargeCollections.headOf(leaf) == kind;
@@ -257,8 +264,9 @@ public final class StoredKey implements KeyState, AutoCloseable {
     }
 
     /**
-     * The row of the key suffices for the version: each change writes, removes or renews a leaf of that row, because a
-     * change of an element row also writes the head.
+     * Bytes that differ after each change of the key, as {@code WATCH} needs them. The row of the key suffices to
+     * compute them: each change writes, removes or renews a leaf of that row, because a change of an element row also
+     * writes the head.
      */
     @Override
     public Bytes version() {

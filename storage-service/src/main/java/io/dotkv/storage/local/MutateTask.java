@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The shard task for a mutation. */
+/** The shard task for a mutation, which is a client's put, delete, or update of data types. */
 final class MutateTask implements Task {
     private static final Logger LOG = LoggerFactory.getLogger(MutateTask.class);
 
@@ -49,10 +49,20 @@ final class MutateTask implements Task {
     private @Nullable StampedWrite stamped;
 
     /**
-     * Whether the write is sent to other replicas only once it is durable here. There are three cases. A repeated
-     * attempt carries its whole row. An addition, and a put or delete that carries other leaves, can carry a share with
-     * earlier additions: a crash would lose their write ids, so that their retries would count twice. And a row from a
-     * backup must not reach another replica before this replica is sure to refuse a second attempt.
+     * Whether the write is sent to other replicas only once it is durable here. Other writes are sent as soon as they
+     * are staged, so they can survive at another replica although a crash loses them here. That would do harm in two
+     * ways:
+     *
+     * <ul>
+     *   <li>The delta may have a share, whose sum includes earlier additions that are not durable yet. A crash would
+     *       lose the write ids of those additions, while their amounts survive in the share at the other replica. Their
+     *       retries would then not be recognized, and would count twice. Three kinds of writes can have such a share:
+     *       an addition; a retry of a known write, which is sent with its whole row; and a put or delete whose delta
+     *       brings other leaves of the key along.
+     *   <li>The write restores a row from a backup, and gives its leaves new dots. After a crash this replica would not
+     *       know the write, and would run a retry with other dots. A restore has no facts by which a surplus attempt
+     *       could be undone, so the leaves of both attempts would stay.
+     * </ul>
      */
     private boolean durableFirst;
 

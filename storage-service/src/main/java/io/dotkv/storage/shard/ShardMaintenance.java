@@ -99,7 +99,14 @@ final class ShardMaintenance {
         }
     }
 
-    /** Stages the whole clock of each replica. Returns the replicas that have something to write. */
+    /**
+     * Makes the next batch store the clock of each replica, when the shard stops. Returns the replicas that have
+     * something to write.
+     *
+     * <p>Most batches store only the log records of their events. A start rebuilds a clock from its last stored copy
+     * and the log records since, so a fresh copy saves it from reading the log. That copy is the <i>checkpoint</i> of
+     * the clock, and has nothing to do with the checkpoint of a lane.
+     */
     List<Replica> checkpoint() {
         List<Replica> owned = replicas;
         owned.forEach(replica -> replica.maintenance().checkpoint());
@@ -134,7 +141,10 @@ final class ShardMaintenance {
         };
     }
 
-    /** Makes a job visit all replicas, even those with nothing due. The job must stage nothing. */
+    /**
+     * Makes a job visit all replicas, even those with nothing due. The job must stage nothing, because {@link #step}
+     * looks for changes to write only among the replicas that are due.
+     */
     private Job atAll(Job job) {
         return _ -> job.step(dueAmong);
     }

@@ -116,7 +116,8 @@ public final class StreamVerbs {
 
     /**
      * Adds an entry. The writer's record is written last, so that a replica with all events before that record is sure
-     * to have received the entry.
+     * to have received the entry. If the entry is absent at such a replica, it was deleted, and is not still on its
+     * way.
      */
     private static Reply append(SlotStream stream, Writer writer, List<Bytes> fields, StreamTrim trim) {
         long due = trim.due(stream, writer.latest(), 0);
@@ -213,9 +214,10 @@ public final class StreamVerbs {
                 added < 0 ? old.addedOffset() : added - stream.written()));
         for (Group group : stream.list(Group.class, StreamRecords.GROUPS)) {
             if (group.cursor().isAbove(id)) {
-                // New entries can now get ids below the last id that this group has delivered. The group is reset to
-                // start after that id. Otherwise it would deliver them as entries that have arrived late from another
-                // replica.
+                // New entries can now get ids below the group's cursor, the highest id that it has delivered. A group
+                // also delivers unseen entries below its cursor, because they may have arrived late from another
+                // replica. The new entries must not be taken for such, so the group is reset to deliver only entries
+                // above its cursor.
                 stream.put(Group.after(group.name(), group.cursor(), group.entriesRead()));
             }
         }

@@ -44,7 +44,11 @@ final class LatchedRun {
     private final ProgramRun run;
     private final Keys keyspace;
 
-    /** The steps that the program has asked for and that have not ended, in order. Only the first is running. */
+    /**
+     * The steps that the program has asked for and that have not ended, in order. Only the first is running. A step
+     * here is any request to the state machine, such as to take latches, run commands or commit. It is not the same as
+     * a step of a long command.
+     */
     private final ArrayDeque<Asked> steps = new ArrayDeque<>(2);
 
     private Scheduler.Cancellable alarm = () -> {};

@@ -46,9 +46,12 @@ record LongCommands(
     }
 
     /**
-     * Runs again the commands that the replica has refused as too long, and those that it has skipped because they
-     * follow such a command on the same key. The other results are kept. Without a home, later commands on other keys
-     * may already have run.
+     * Runs again the commands that the replica has refused as too long, and those that were skipped because they follow
+     * such a command on the same key. The other results are kept.
+     *
+     * <p>If the cluster has a home, the commands were sent in order, and none has run after the refused one. Without a
+     * home, they may have been sent to several shards side by side. Later commands on other keys may then have run
+     * already, and so take effect before the long command.
      */
     private CompletionStage<List<Executed>> runRefused(List<Command> commands, List<Executed> first) {
         List<Executed> all = new ArrayList<>(first.size());
@@ -67,8 +70,8 @@ record LongCommands(
     }
 
     /**
-     * Runs a long command. Its steps tell the listeners of their own changes, so the effect in the result only says
-     * whether the key may have changed.
+     * Runs a long command. Each step announces its own change, as for keyspace notifications. So the effect in the
+     * result only says whether the key may have changed.
      */
     private CompletionStage<Executed> runInSteps(Command command) {
         return inSteps.apply(command).thenApply(reply -> {

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The services of a node that are needed to forward programs and to run forwarded ones.
  *
- * @param timers runs the periodic checks of the streams to homes
- * @param bus null for a node on which nothing can be published
+ * @param timers runs the periodic checks of {@code streams}, the connections over which programs go to a home
+ * @param bus carries published messages between nodes; null for a node on which nothing can be published
  */
 public record ForwardingPorts(
         NodeId self,

@@ -6,7 +6,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Changes of the keys of one group. All are applied, in order, if all conditions hold. Otherwise none is. */
+/**
+ * Changes of the keys of one group. All are applied, in order, if all conditions hold. Otherwise none is.
+ *
+ * <p>A {@link Group} is a set of strict keys that are stored in one row and agreed on together. Its <i>version</i> is a
+ * number that grows with each transaction. The group also keeps the receipts of its recent transactions, each with the
+ * version that the group had after that transaction.
+ */
 public record Transaction(List<Condition> conditions, List<Change> changes) {
     public static final Transaction READ = new Transaction(List.of(), List.of());
 
@@ -55,7 +61,10 @@ public record Transaction(List<Condition> conditions, List<Change> changes) {
     /** Sets the time to live of a key that has a value. */
     public record Expire(Bytes key, long ttlMillis) implements Change {}
 
-    /** A step in archiving receipts. It is alone in its transaction, can be repeated, and gets no receipt itself. */
+    /**
+     * A step in moving receipts out of their group, to keep the group's row small: first {@link Archive}, then
+     * {@link Forget}. The step is alone in its transaction, can be repeated, and gets no receipt itself.
+     */
     public sealed interface ReceiptMove extends Change {
         @Override
         default Bytes key() {
@@ -63,12 +72,20 @@ public record Transaction(List<Condition> conditions, List<Change> changes) {
         }
     }
 
-    /** Fills a new {@linkplain ReceiptPages page}, a separate row for receipts, with those of chosen writes. */
+    /**
+     * Copies receipts of a group into a new {@linkplain ReceiptPages page}, which is a separate row for receipts. The
+     * writes of these receipts must have been chosen.
+     */
     public record Archive(List<Receipt> receipts) implements ReceiptMove {}
 
     /**
-     * Drops the receipts between two versions whose ids {@linkplain TransactionId#isSingle have no sequence number}. An
-     * {@link Archive} of these receipts must have been chosen before.
+     * Drops from a group the receipts of its versions above {@code afterVersion}, up to and including
+     * {@code upToVersion}. An {@link Archive} of these receipts must have been chosen before, so that a retry still
+     * finds them.
+     *
+     * <p>Only receipts with a {@linkplain TransactionId#isSingle single} request id, such as a UUID, are dropped. A
+     * client can also number its requests, as in {@code worker#7}. Those receipts stay in the group, because each write
+     * of that client has to compare its number with the last one.
      */
     public record Forget(long afterVersion, long upToVersion) implements ReceiptMove {
         public boolean covers(Receipt receipt) {

@@ -92,8 +92,11 @@ public final class WriteIdTable {
     }
 
     /**
-     * From now on, a record omits the key of its write if that key is long and the write began at another node than
-     * {@code ownNode}. With 0, all records have their keys.
+     * From now on, a record omits the key of its write if that key is long, and the write has one attempt, which began
+     * at another node than {@code ownNode}. With 0, all records have their keys.
+     *
+     * <p>This saves space. The key is needed only to find the row of a surplus attempt, and the node that ran the first
+     * attempt can always do that.
      */
     public void keepLongKeysOf(int ownNode) {
         omittingNode = ownNode;
@@ -214,7 +217,9 @@ public final class WriteIdTable {
     /**
      * Advances the ages of the generations, which the next batch stores. Called now and then, with nothing staged.
      *
-     * @return true when a generation begins, but at most once in {@value #GENERATION_MINUTES} minutes of this process
+     * @return whether the caller should give up on missing write ids. A read repair brings events without their write
+     *     ids, and the replica asks its peers for those ids until it gives up. True when a generation begins, but at
+     *     most once in {@value #GENERATION_MINUTES} minutes of this process
      */
     public boolean age(long nowNanos) {
         int present = generations.present();
