@@ -195,7 +195,10 @@ final class Layers {
                 Objects.requireNonNull(replication).admin());
     }
 
-    /** See {@link Node#isReadyWith}. Only for a process with all layers. */
+    /**
+     * Whether the storage has its boot, all its replicas vote, and this node sees the members with these names alive.
+     * Only for a process with all layers.
+     */
     CompletionStage<Boolean> isReadyWith(Set<String> members) {
         return Objects.requireNonNull(storage)
                 .call(new Requests.Describe())
@@ -374,7 +377,10 @@ final class Layers {
         offer(programService, this::self);
     }
 
-    /** A node without the Redis port needs the bus too, to tell the clients of other nodes of keys that expire here. */
+    /**
+     * Builds the bus, which carries the messages of {@code PUBLISH} and keyspace notifications between the nodes. A
+     * node without the Redis port needs the bus too, to tell the clients of other nodes of keys that expire here.
+     */
     private void buildBus(Cluster members, LocalReplication local) {
         Bus own = new Bus(
                 new BusPorts(settings.name(), ports.clock(), ports.watches(), channels::replication),

@@ -15,13 +15,18 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out a {@link CommitCommands} of writes that are not atomic. All shards that have staged changes confirm side
- * by side that the changes are durable. If a replica has failed meanwhile, its commands are retried under their ids,
- * like commands whose answer was lost.
+ * Carries out a {@link CommitCommands} of writes that are not atomic. All shards that have staged changes are asked at
+ * the same time to confirm that the changes are durable. If a replica has failed meanwhile, its commands are retried
+ * under their ids, like commands whose answer was lost. A command is not retried if it has no request id, or must not
+ * run again at another replica, as a pop must not. The outcome of the commit is then unknown.
  */
 record StagedCommit(CommitCommands commit, SequenceRunner runner) {
 
-    /** @param shards where each of the writes is staged */
+    /**
+     * The result is the lowest number of replicas that have confirmed any one of the writes.
+     *
+     * @param shards for each write, a value that identifies the shard at which the write is staged
+     */
     CompletionStage<Result<Integer>> start(List<StagedWrites.Write> writes, List<?> shards) {
         CommandSplit split = new CommandSplit(shards);
         return runner.runShares(split, number -> confirming(split.share(number, writes)))

@@ -120,7 +120,7 @@ public final class RegionLinks implements LinkReceiver {
     /**
      * Sends the delta of a write whose topology has regions. This method never blocks, and never refuses.
      *
-     * @param targets the far replicas that are to get the delta, a bit for each
+     * @param targets the far replicas that are to get the delta. Bit i stands for {@code write.replicas().get(i)}
      */
     public void send(FarWrite write, long targets) {
         Objects.requireNonNull(parts).sender.send(write, targets);
@@ -142,8 +142,9 @@ public final class RegionLinks implements LinkReceiver {
 
     /**
      * An upper bound for the lag with which writes of other regions reach the replicas that serve this node's local
-     * requests; empty if no bound is known. A region without replicas counts only while its heartbeats arrive, because
-     * no data is lost with such a region.
+     * requests; empty if no bound is known. If this node's region has no replicas, the lag to the first region with
+     * replicas is taken. The lag from a region without replicas counts only while that region's heartbeats arrive,
+     * because no data is lost with such a region.
      */
     public OptionalLong incomingLagNanos() {
         Parts current = parts;

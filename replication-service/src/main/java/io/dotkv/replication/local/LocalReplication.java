@@ -142,8 +142,9 @@ public final class LocalReplication implements Replication, AutoCloseable {
     }
 
     /**
-     * Checks periodically for changes that bring no new view: a storage tells its format version when its stream opens,
-     * and a storage can fall silent.
+     * Checks periodically for two changes that bring no new view of the cluster. First, the lowest format version among
+     * the members can change, because a storage tells its version only when the gRPC stream to it opens. Second, the
+     * storage of the home can stop answering, so that this node may have to become the home.
      */
     private void look() {
         if (requests.admission().isClosed()) {
@@ -270,7 +271,11 @@ public final class LocalReplication implements Replication, AutoCloseable {
         return new ContentRead(read, requests, this::row).page(token);
     }
 
-    /** Reads a row with its expired leaves, because a large collection stores its expiry as a leaf that expires. */
+    /**
+     * Reads a row, and counts the read as a use of the key, which delays the key's eviction. The result includes
+     * expired leaves. The control row of a large collection stores the collection's expiry as a leaf that expires at
+     * that time. Without that leaf, the caller could not tell that the elements have expired.
+     */
     private CompletionStage<Result<JoinedRow>> row(Operation.Read read) {
         evictor.used(read.key());
         return unusedRow(read);

@@ -152,10 +152,13 @@ public final class TokenCodec {
      */
     public record Decoded(Mutation<DotSet> mutation, Optional<HybridTime> readTime, Optional<DotSet> shown) {
         /**
-         * The mutation to send to a replica that has seen the dots {@code known} of the key. If the key also had a data
-         * type, such as a counter, when it was read, the context covers leaves of that type as well as plain values.
-         * The replica cannot tell which of the two an unknown dot is. So the context is limited to the known dots and
-         * those of the values that the client was shown.
+         * The mutation to send to a replica that has seen the dots {@code known} of the key.
+         *
+         * <p>If the key also had a data type, such as a counter, when it was read, the context covers leaves of that
+         * type as well as plain values. A put or delete must replace only the plain values. The replica spares the
+         * leaves of the data type that it has, but cannot tell what a dot that it has never seen belongs to. If that
+         * dot is a counter's share, the write would remove the share at other replicas. So the context is limited to
+         * the known dots and those of the values that the client was shown.
          */
         public Mutation<DotSet> within(DotSet known) {
             if (shown.isEmpty() || !(mutation instanceof Mutation.Replace<DotSet> replace)) {

@@ -12,19 +12,22 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
     long placement();
 
     /**
-     * Commits the {@linkplain Requests.Execute.Durability#UNDOABLE undoable} writes of a holder, all in one batch.
+     * Commits the {@linkplain Requests.Execute.Durability#UNDOABLE undoable} writes of an atomic program, all in one
+     * batch.
      *
      * @param writes how many writes the coordinator has seen. If the storage has a different number, it undoes the
      *     program
-     * @param holdsBack whether the storage keeps the program's writes out of pulls and feeds until it gets
-     *     {@link Replicated}
+     * @param holdsBack whether the storage holds the writes back until it gets {@link Replicated}. Meanwhile reads,
+     *     writes and pulls of the changed rows wait, and feeds do not show the writes. A pull carries one partition at
+     *     a time, and could give another replica only a part of the program. True if the level needs a second replica,
+     *     and the coordinator can send it all writes in one call
      */
     record Commit(long placement, long holder, ProgramId program, int writes, boolean holdsBack, long deadlineNanos)
             implements HomeCall<Verdict> {}
 
     /** The answer to a {@link Commit}. */
     sealed interface Verdict {
-        /** @param fence see {@link Confirmation#fence} */
+        /** @param fence the fence with which the home confirms the writes, as in {@link Confirmation#fence} */
         record Committed(long fence) implements Verdict {}
 
         /** The writes were undone, and never take effect. */
@@ -34,7 +37,10 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
     /** Tells the home that another replica has all writes of a committed program. The answer is always true. */
     record Replicated(long placement, ProgramId program, long deadlineNanos) implements HomeCall<Boolean> {}
 
-    /** Asks for the writes of some committed programs that wait for a second replica. */
+    /**
+     * Asks for the writes of committed programs that are still held back, because their coordinators have not brought
+     * them to a second replica in time. The caller then sends them itself. One answer may list only some programs.
+     */
     record ListUnreplicated(long placement, long deadlineNanos) implements HomeCall<List<PackedWrites>> {}
 
     /**
@@ -45,7 +51,8 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
 
     /**
      * Tells the home how many commands the member with this number has lately received from its clients. The answer is
-     * the highest count among the other members.
+     * the highest count among the other members. A member that receives far more commands than any other asks to become
+     * the home.
      */
     record ReportLoad(long placement, long member, long commands, long deadlineNanos) implements HomeCall<Long> {}
 }

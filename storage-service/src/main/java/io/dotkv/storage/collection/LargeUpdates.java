@@ -97,8 +97,9 @@ public final class LargeUpdates {
     }
 
     /**
-     * Applies a step to the rows that it concerns. An element that is in the row of the key stays there. A step that
-     * replaces or removes such an element also goes to the element's own row, if there is one.
+     * Applies a step, which is one change of one place, to the rows that it concerns. An element that is in the row of
+     * the key stays there. A step that replaces or removes such an element also goes to the element's own row, if there
+     * is one.
      */
     private static void route(KeyWrite write, Row before, Step step, Kind kind, long expiresMillis) {
         Bytes name = step.element();
@@ -115,7 +116,8 @@ public final class LargeUpdates {
         if (place != ElementPlace.ROW) {
             write.inline().apply(step, expiresMillis);
         }
-        // hasRow is always called, because as a side effect it makes the write renew the head.
+        // hasRow is called even if its result is not needed, because it marks the collection as changed. The write then
+        // replaces the head, which records the clock of this replica and the expiry of the collection.
         boolean hasRow = write.hasRow(kind, name);
         if (place == ElementPlace.ROW || (place == ElementPlace.BOTH && hasRow)) {
             write.element(kind, name).apply(step, expiresMillis);
@@ -134,7 +136,11 @@ public final class LargeUpdates {
         }
     }
 
-    /** The present control rows and element rows that a mutation may have changed, for the answer to its retry. */
+    /**
+     * The present control rows and element rows that a mutation may have changed. A replica that recognizes a retry
+     * does not run the mutation again. It answers with the row of the key and these rows, which hold the effect of the
+     * earlier attempt, so that the coordinator can send them to the other replicas.
+     */
     public List<Delta> rowsOf(Key key, Mutation<?> mutation) {
         if (mutation.payload().isPresent() || !ElementRows.mayOwn(key)) {
             return List.of();

@@ -29,10 +29,13 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
- * Removes the leaves of a replica that have expired. The removal needs no event and leaves no tombstone: every replica
- * removes these leaves by itself, and its clock still covers their dots. Only a row that concurrent commands have
- * changed may need an event. Strict keys expire by a proposal, so the sweep only queues their rows. A <i>mark</i> here
- * is an entry of the {@link ExpiryIndex}, which says when a row is due.
+ * Removes the leaves of a replica that have expired. The removal usually needs no event, and leaves no tombstone: every
+ * replica removes these leaves by itself, and its clock still covers their dots. An event is needed if the key keeps a
+ * history of versions. It is also needed if a replica that lacks some leaves of the row would remove other leaves than
+ * this one, as when one command has set the expiry of a key while another has added to the key.
+ *
+ * <p>Strict keys expire by a proposal, so the sweep only queues their rows. A <i>mark</i> here is an entry of the
+ * {@link ExpiryIndex}, which says when a row is due.
  *
  * <p>One thread, the shard's; {@link #takeDueGroups} from any.
  */
@@ -110,7 +113,10 @@ public final class ExpirySweep {
     /**
      * Stages the removals that are due, for up to {@code limit} rows. Returns how many rows it has looked at.
      *
-     * @param passed the wall times that enough replicas have reached. Leaves that have expired by then may be removed
+     * @param passed two wall times. A majority of the replicas in each region has reached {@code everywhereMillis}, so
+     *     this replica knows each renewal that a quorum had stored by then, and may remove what had expired. {@code
+     *     insideMillis} leaves out the regions that cannot be reached. It can be later, but holds only for leaves that
+     *     those regions cannot know, and so cannot have renewed
      */
     public int sweep(Actor own, long nowMillis, Passed passed, int limit, Consumer<Key> onDamage) {
         long passedMillis = passed.insideMillis();
@@ -127,7 +133,8 @@ public final class ExpirySweep {
             // The engine has noted the damage, and is rebuilt at the next start.
             return 0;
         }
-        // A mark can be made for a time that is long past, but it cannot have been due before it was made.
+        // This bound keeps lagMillis() from overstating the lag. A new mark can have a time that is long past, for
+        // example to have its row looked at at once. But it has been waiting only since it was made.
         long earliestMillis = wasEmpty ? passedMillis : sweptMillis;
         wasEmpty = marks.isEmpty() && index.isEmpty();
         if (!index.isChanged() && marks.size() < limit) {
@@ -178,9 +185,13 @@ public final class ExpirySweep {
     }
 
     /**
-     * Writes a row again as an event, without the cancels that it no longer needs, so that the other replicas learn
-     * which leaves it has lost. For a key that keeps a history of versions, each removal has been an event already, so
-     * its row is written only if its cancels change.
+     * Writes a row again as an event, so that the other replicas learn which leaves it has lost. A row gets a mark with
+     * the time {@link ExpiryIndex#RESTATE} for this in two cases. This replica may have missed a renewal and removed
+     * the leaf at its old expiry, while other replicas keep the leaf. Or the row has cancels that are no longer needed,
+     * which are dropped, or that would expire before their shares, which are written anew.
+     *
+     * <p>For a key that keeps a history of versions, each removal has been an event already, so its row is written only
+     * if its cancels change.
      */
     private long restate(Actor own, Key key, long nowMillis) throws DamagedRowException {
         Row row = rows.row(key);
@@ -202,8 +213,10 @@ public final class ExpirySweep {
         spent += (int) (row.weightBytes() / ROW_BYTES);
         long dueMillis = ExpiryIndex.dueMillis(key, row);
         if (dueMillis == 0 || dueMillis > passedMillis) {
-            // A leaf stays beyond its expiry while another attempt of the same write lives. In a data folder of format
-            // 4, the row's only mark can be at that expiry, so such a row needs a new mark.
+            // The row is not due, and normally has another mark for the time when it is. But a leaf can stay beyond its
+            // own expiry, for example while another attempt of the same write lives. In a data folder of format 4, the
+            // row's only mark can be at that expiry. So a row gets a new mark if it has several leaves, or if readers
+            // see its leaves differently from how they are stored.
             return row.leaves().size() > 1 || !row.shown().equals(row) ? dueMillis : 0;
         }
         if (KeySpace.isGroup(key)) {
@@ -218,14 +231,18 @@ public final class ExpirySweep {
         return stillDueMillis != 0 && stillDueMillis <= passedMillis ? later(stillDueMillis, passedMillis) : 0;
     }
 
-    /** Removes the leaves that are due, and returns the resulting row. Leaves that wait for a peer stay in the row. */
+    /**
+     * Removes the leaves that are due, and returns the resulting row. Due leaves stay in the row while a peer has yet
+     * to see the write of the key's expiry, or a reset.
+     */
     private Row removeDue(Key key, Row row, CollectionSweep.Turn turn) throws DamagedRowException {
         long endMillis = turn.passedMillis() - ExpiryIndex.GRACE_MILLIS;
         DueLeaves due = new DueLeaves(row);
         List<Leaf> remaining = due.remainingAt(endMillis, this::isOver);
         boolean needsEvent = due.needsEvent(remaining, endMillis);
         Leaf setter = KeyExpiry.setterIn(row.leaves());
-        // A peer that has not seen the write of the expiry would keep using the key, which would then never expire.
+        // The setter is the leaf whose write has set the expiry of the key. If it went before a peer had seen it, that
+        // peer would keep using the key, which would then never expire. So the row stays as it is for now.
         if (setter != null
                 && (needsEvent || Marks.isExpiry(setter))
                 && !remaining.contains(setter)
@@ -251,7 +268,13 @@ public final class ExpirySweep {
         return new Row(remaining, row.context());
     }
 
-    /** Whether the share that a reset has removed is final, which means that its actor can add to it no more. */
+    /**
+     * Whether the share that a reset has removed is final, which means that its actor can add to it no more. That holds
+     * if the actor is retired, or its node has seen the reset. Until then the reset's cancel must stay, because a
+     * further addition would continue the share, and bring back the sum that was removed.
+     *
+     * @param reset the cancel that the reset has written
+     */
     private boolean isOver(Leaf reset) {
         Dot share = Cancels.shareOf(reset);
         return rows.clock().wholeBoots().contains(share)

@@ -85,9 +85,12 @@ public final class Claims {
     }
 
     /**
-     * Adapts a command to the present claims. A command that takes a claim is made to skip the claimed elements. A
-     * command that ends a claim which this replica does not have still removes elements of a list, whose names are
-     * unique. But it removes no member of a sorted set, because a client may have added that member again.
+     * Adapts a command to the present claims. A command that takes a claim is made to skip the claimed elements.
+     *
+     * <p>A command that ends a claim names the elements to remove. This replica may not have that claim, for example
+     * because it has expired. The command then still removes elements of a list, because each push gives its element a
+     * unique id, by which the command names it. But the command removes no member of a sorted set, because a client may
+     * have added that member again.
      *
      * @throws NotServedException if there is no room for another claim
      */
@@ -130,8 +133,9 @@ public final class Claims {
         long claimed = all.claims().stream()
                 .mapToLong(claim -> claim.removal().names().size())
                 .sum();
-        // A list has at least the elements that were just pushed. The difference can be less if a pop in another region
-        // has already removed a claimed element.
+        // The command is LLEN or ZCARD, which have no arguments besides the key, or a push, whose arguments are the
+        // pushed elements. The list has at least those elements. The subtraction can give less if a pop in another
+        // region has already removed a claimed element.
         return Reply.of(Math.max(command.arguments().size(), size - claimed));
     }
 

@@ -24,9 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The current assignment of a storage, and its replicas. This class processes new assignments. The first assignment of
- * a process records on the disk that this process uses it. An assignment for another node or cluster is refused. The
- * storage has no actor until the cluster has agreed on a boot.
+ * The current assignment of a storage, and its replicas. This class processes new assignments. An assignment for
+ * another node or cluster is refused. The storage has no actor until the cluster has agreed on a boot.
+ *
+ * <p>With its first assignment, a process stores a random number on the disk, its <i>life</i>. An assignment names the
+ * life of the process that had the node's previous boot. If the disk does not know that life, the node has run on
+ * another disk since, and the replicas here may lack acknowledged writes.
  *
  * <p>Any thread may call {@link #state()}. Assignments are processed one after the other.
  */
@@ -87,8 +90,9 @@ final class AssignedReplicas {
     }
 
     /**
-     * Increments the stored age of the storage, by which a start detects engine files that were put back from an older
-     * copy. Called each minute. Returns the age; 0 without an assignment, or once the storage is closed.
+     * Increments the age of the storage, a counter that is stored both in the engine and in the identity file beside
+     * it. If a start finds a lower age in the engine, the engine's files were put back from an older copy. Called each
+     * minute. Returns the age; 0 without an assignment, or once the storage is closed.
      */
     synchronized long age() {
         if (state.get() == null || closed) {
@@ -198,8 +202,8 @@ final class AssignedReplicas {
 
     private Outcome<AssignmentAck> takeBoot(StorageState before, Assignment assignment) {
         Identity identity = identities.load().orElseThrow();
-        // The boot is compared with lastBoot, and not with the boot that is on disk now. The disk may already have this
-        // very boot, from a write that was reported as failed.
+        // lastBoot is the boot that the disk had when this process got its first assignment. The boot that is on disk
+        // now is of no use here: it may already be the new one, from a write that was reported as failed.
         if (assignment.boot() <= lastBoot) {
             return Outcome.refused(before.refuse(
                     Refusal.Reason.WRONG_IDENTITY,

@@ -26,6 +26,8 @@ final class DoubtedDeliveries {
 
     DoubtedDeliveries(SlotGroup group) {
         this.group = group;
+        // The retirement of an actor closes its gaps in the clock. Before that happens, the number of deliveries in
+        // doubt is stored in the record of the group. So both the record and the clock are asked.
         long doubted = Math.max(group.state().doubted(), group.stream().eventsSinceGap(group.state()));
         // A group without consumers has no pending entries to lose.
         this.count = doubted == 0 || group.consumers().isEmpty() ? 0 : doubted;
@@ -54,8 +56,13 @@ final class DoubtedDeliveries {
     }
 
     /**
-     * Marks the latest entries that one actor has added as not delivered, unless they are pending. Deleted entries do
-     * not count towards the deliveries in doubt, because the group has skipped them without making them pending.
+     * Marks the latest {@code count} entries that one actor has added as not delivered, unless they are pending. An
+     * entry that this replica lacks does not count towards that number: it may have been deleted, and the group skips a
+     * deleted entry without making it pending. If such an entry may instead still arrive, and has one of the {@code
+     * count} highest numbers, it is marked too.
+     *
+     * @param ofWriter the ranges of the actor's entries that count as delivered. An actor numbers its entries from 1 on
+     * @param passed the entries of all actors that count as delivered. An entry is marked by removing it from here
      */
     private void takeBack(List<Run> ofWriter, PassedOrigins passed) {
         int looked = 0;

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 final class SlotStream {
 
     /**
-     * The most records that one verb trims, delivers or claims. Even with the longest key, that many records fit into
-     * one write.
+     * The most records that one verb trims, delivers, or moves to another consumer as {@code XCLAIM} does. Even with
+     * the longest key, that many records fit into one write.
      */
     static final int STEP = 8_000;
 

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code .xgroup-destroy} and {@code .xgroup-delconsumer} work in steps. The first argument is the count that the
- *       previous step has replied. The reply is the new count, and 1 if another step has to follow.
+ *       previous step has replied. The reply is the new count, and 1 if another step has to follow. The last count is
+ *       the reply of Redis: 1 if the group was destroyed, or the number of pending entries that the consumer had.
  *   <li>{@code .xreadgroup GROUP CONSUMER ID COUNT [NOACK]} replies with the entries, and with 1 for a new consumer.
  *   <li>{@code .xready GROUP ID} only reads. It fails where {@code .xreadgroup} would fail, and replies 1 if that verb
  *       may have something to return or to change.

@@ -64,7 +64,10 @@ public final class StringVerbs {
                 : KeyVerbs.eventsOfExpire(executed);
     }
 
-    /** Without options, {@code SET} does not read the key, so the key need not be loaded. */
+    /**
+     * A {@code SET} without options, or with only {@code EX} or {@code PX}, must not look at the old value here. Its
+     * behavior is {@code OVERWRITES}, which lets the caller run it without loading the key.
+     */
     private static Reply set(List<Bytes> words, Slot slot) {
         StringOptions options = StringOptions.parse(words.listIterator(1), true);
         long expiresMillis = options.expiresMillis(slot.nowMillis(), "set");

@@ -19,14 +19,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers popped elements to their client. The reply is sent first, and claimed elements are removed after it has left
- * the node. If the node dies in between, the claim ends and the elements are still there. Elements that were already
- * removed are pushed back if the reply does not reach the client. Runs on the session's scheduler.
+ * Delivers the elements of a blocking pop to their client. Runs on the session's scheduler.
+ *
+ * <p>Where possible, the pop has only claimed its elements. The reply is then sent first, and the elements are removed
+ * after it has left the node. If the node dies in between, the claim ends and the elements are still there. Some pops,
+ * such as those in the strict database, take no claim and have removed their elements already. Removed elements are
+ * pushed back if the reply does not reach the client.
  */
 final class Delivery {
     private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
 
-    /** Other commands on the key wait for the end of a claim, so a slow client must not prolong the claim. */
+    /**
+     * The longest wait for the reply to leave the node, after which the elements are removed anyway. Other commands on
+     * the key wait for the end of a claim, so a slow client must not prolong the claim.
+     */
     private static final long SENDING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
@@ -78,14 +84,19 @@ final class Delivery {
     private CompletionStage<?> atMostSendingTime(CompletionStage<Boolean> sent) {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         Scheduler.Cancellable timer = session.scheduler().schedule(() -> ended.complete(false), SENDING_NANOS);
-        // As a separate task, this runs after all other callbacks of the stage "sent".
+        // As a separate task, this runs after all other callbacks of "sent". So the stage "arrived" in send() has seen
+        // the end of the sending before the delivery goes on.
         var _ = sent.thenRunAsync(() -> ended.complete(true), session.scheduler()::execute);
         return ended.thenRun(timer::cancel);
     }
 
     /**
-     * Writes a {@link PopRecord}, so that the elements can be pushed back, and then removes them. They are removed even
-     * if the record cannot be written, because clients must be able to empty the queues of a full storage.
+     * Removes the elements of a pop that the client has yet to confirm by a further command. First a {@link PopRecord}
+     * is stored, from which any node can push the elements back if this node dies. The elements are removed even if the
+     * record cannot be written, because clients must be able to empty the queues of a full storage.
+     *
+     * <p>{@code counts} says how often each element was pushed back before. An element that has reached the limit of
+     * {@link ReturnCounts} is not pushed back again, or it would return for ever if its clients never confirm.
      */
     private CompletionStage<Void> removeUnconfirmed(
             UnconfirmedPops pops,

@@ -21,9 +21,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * One {@code COPY} or {@code MOVE} between two databases. It runs as two nested programs, one in each database. The
  * outer program is always in an available database, where it latches its key. If both databases are available, the
- * outer program is in the one with the lower number, so two moves never wait for each other in a cycle. An inner
- * program in the strict database runs again after a conflict. Its earlier run may have written the target already, but
- * the latch of the outer program keeps other clients from seeing that copy.
+ * outer program is in the one with the lower number, so two moves never wait for each other in a cycle.
+ *
+ * <p>An inner program in the strict database runs again after a conflict. If that database has the source, the earlier
+ * run may have written the target already. The next run replaces that copy, or deletes it if the source is gone.
+ * Meanwhile the outer program's latch on the target keeps other clients from seeing the copy.
  *
  * <p>The copy is durable before the source is deleted, so a fault can leave both keys, but cannot lose both.
  */

@@ -23,7 +23,7 @@ public final class Sessions {
         this(databases, new CommandTable(), CommandObserver.NONE, (_, _, _) -> null, _ -> false);
     }
 
-    /** @param isFull by the number of a database, whether this node knows that it takes no more data */
+    /** @param isFull tells for the number of a database whether this node knows that the database is full */
     public Sessions(
             Databases databases, CommandTable commands, CommandObserver observer, BusyCheck busy, IntPredicate isFull) {
         this.busy = busy;

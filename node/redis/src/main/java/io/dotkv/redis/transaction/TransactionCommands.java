@@ -29,7 +29,10 @@ public final class TransactionCommands {
     }
 
     public static void addTo(CommandTable table) {
-        // MULTI and WATCH never get BUSY. Otherwise a pipelined transaction would run in part, or without its WATCH.
+        // While a script runs for too long, the node refuses commands with the error BUSY, unless they have the flag
+        // WHILE_BUSY. MULTI and WATCH have it, because a client may send a whole transaction without awaiting replies.
+        // If the script ended just after MULTI was refused, the later commands would run outside a transaction. After a
+        // refused WATCH, the transaction would run without its check.
         table.add(CommandSpec.local(
                 "multi",
                 1,

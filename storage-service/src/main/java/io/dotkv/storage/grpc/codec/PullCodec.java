@@ -207,7 +207,10 @@ public final class PullCodec {
         return message.build();
     }
 
-    /** The message of a delta, with a flag on each leaf that is sent without its payload. */
+    /**
+     * The message of a delta, with a flag on each leaf whose dot is in {@code bare}. Such a leaf is sent without its
+     * path, time and payload, because the clock of the replica that pulls has its dot already.
+     */
     private static io.dotkv.proto.storage.v1.Delta marked(
             io.dotkv.proto.storage.v1.Delta encoded, Delta delta, DotSet bare) {
         var message = encoded.toBuilder();

@@ -91,8 +91,9 @@ public final class LoggedKey {
     }
 
     /**
-     * Runs a verb at the present time instead of the frozen one. So that the key does not vanish, an expiry that has
-     * passed is removed for the command, and put back afterwards unless the command sets a new one.
+     * Runs a verb at the present time instead of the frozen one. This is for verbs that use the time, such as {@code
+     * SETEX}, whose time to live counts from now. So that the key does not vanish, an expiry that has passed is removed
+     * for the command, and put back afterwards unless the command sets a new one.
      */
     Reply runNow(String verb, List<Bytes> arguments) {
         long nowMillis = System.currentTimeMillis();
