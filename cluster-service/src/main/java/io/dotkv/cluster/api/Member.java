@@ -36,7 +36,10 @@ public record Member(
         long sinceMillis,
         List<NodeId> accusers,
         int format) {
-    /** The most accusers that a record keeps. Further accusers would not change how a suspicion is treated. */
+    /**
+     * The most accusers that a record keeps. Each accuser after the first shortens the time until the suspect is
+     * declared dead. With this many, that time has reached its minimum.
+     */
     public static final int MAX_ACCUSERS = 4;
 
     /** The largest valid incarnation. No node reaches it in practice, and adding one cannot overflow. */
@@ -174,7 +177,11 @@ public record Member(
         return accusers.size() >= MAX_ACCUSERS;
     }
 
-    /** This record as a suspicion without accusers. A node that has only heard of a death records this instead. */
+    /**
+     * This record as a suspicion without accusers. A node that believes a member to be live records this when it only
+     * hears from others that the member is dead. The member then has time to refute the report, which may stem from the
+     * other side of a split of the network that has healed.
+     */
     public Member asSuspicion() {
         return inState(incarnation, Health.SUSPECT, noticedBy, reason, List.of());
     }

@@ -36,9 +36,10 @@ public final class SavedView {
     }
 
     /**
-     * The members that keep this node from starting, because they are too old for this build. If no member that has
-     * answered runs an earlier release, the list is empty: the operator is then assumed to have stopped all nodes to
-     * upgrade them together.
+     * The members that keep this node from starting, because their release is too old for this build. The starting node
+     * has asked all members of the saved view for their version. A member that has not answered counts with its saved
+     * version. But if no member that has answered runs an earlier release, the list is empty: the operator is then
+     * assumed to have stopped all nodes to upgrade them together.
      *
      * @param running for each member that has answered, the version of the messages that it understands
      */

@@ -100,7 +100,10 @@ public record Failure(Reason reason, String message, Detail detail) {
      */
     public record Progress(int required, List<NodeId> acknowledgedBy, Optional<Dot> dot) implements Detail {}
 
-    /** The values of a key whose condition has failed; empty if they could not be read, or do not fit. */
+    /**
+     * The values of a key whose condition has failed; empty if they could not be read, or if they are too large to be
+     * included in the answer to a batch of writes.
+     */
     public record Current(Optional<PlainValues> values) implements Detail {}
 
     /** A strict key, or the keys with its hash tag, has no room for the receipt of another request id. */

@@ -10,7 +10,10 @@ import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Requests;
 import java.util.List;
 
-/** An effect of a {@link CommandCoordination}. Commands are named by their index in its operation. */
+/**
+ * An action that a {@link CommandCoordination} asks for. That state machine gets a sequence of commands run at their
+ * replicas, but makes no calls itself. An index is the position of a command in that sequence.
+ */
 sealed interface CommandEffect {
 
     /** Have a replica run {@code count} consecutive requests, beginning at the index {@code from}. */
@@ -24,13 +27,16 @@ sealed interface CommandEffect {
      */
     record CatchUp(NodeId node, Key key, String requestId) implements CommandEffect, RunningCoordination.Call {}
 
-    /** Read the expiry of the key's large collections at a quorum, and send that expiry to the replica. */
+    /**
+     * Read the expiry of the key's large collections at a quorum, and send that expiry to the replica. The replica has
+     * refused to delete a collection as expired, because it may have missed a write that has extended the expiry.
+     */
     record CatchUpExpiry(NodeId node, Key key) implements CommandEffect, RunningCoordination.Call {}
 
     /** Resume after a time, under the newest layout. */
     record Pause(long nanos) implements CommandEffect, RunningCoordination.Call {}
 
-    /** Send a change that is durable at its origin to the other replicas. */
+    /** Send a change to the other replicas. It is durable at {@code origin}, the replica that has run the command. */
     record Spread(int index, NodeId origin, Execution execution) implements CommandEffect, RunningCoordination.Call {}
 
     /** Send all changes of one call to the other replicas, in one call for each replica. */

@@ -22,7 +22,8 @@ import java.util.stream.Collectors;
 /**
  * Runs the commands of a pipeline at several shards side by side, so that other clients still see them take effect in
  * order. The pipeline first latches their keys. Then each shard runs its part of the commands and releases their keys.
- * Whoever has seen a later command therefore waits for the latch of an earlier one.
+ * For example, {@code SET b} may run before the earlier {@code SET a}. But a client that sees the new {@code b} and
+ * then reads {@code a} waits for the latch on {@code a}, so it sees the new {@code a} too.
  *
  * <p>The pipeline never waits for a latch while it holds another, so it takes part in no deadlock. It runs only the
  * commands that come before the first key whose latch was not free.
@@ -38,7 +39,10 @@ final class SplitPipeline {
     private final Clock clock;
     private final long holder;
 
-    /** @param shards the shard of each of the pipeline's first commands, as far as they may run side by side */
+    /**
+     * @param shards the shard of each command that takes part. These are the pipeline's first commands, and later
+     *     commands are not begun
+     */
     SplitPipeline(RunCommands operation, List<TopologyTargets.Shard> shards, SequenceRunner runner, Clock clock) {
         this.operation = operation;
         this.shards = shards;

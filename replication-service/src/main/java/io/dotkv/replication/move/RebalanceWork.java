@@ -307,8 +307,9 @@ public final class RebalanceWork {
     }
 
     /**
-     * The members whose answers a move waits for: the live ones, and for a while the members that want to leave. A
-     * member that leaves has yet to hand its partitions over.
+     * The members whose answers a move waits for: the live ones, and those that are leaving the cluster, because they
+     * have yet to hand their partitions over. A leaving member that is down is awaited for {@link #AWAY_MILLIS}, since
+     * it may only be restarting.
      */
     private static BitSet awaited(ClusterView current, ClusterState state, BitSet away) {
         BitSet awaited = (BitSet) current.living().clone();

@@ -15,7 +15,9 @@ final class SearchSteps extends Steps {
 
     private final ListSearch search;
 
-    /** The names of the elements that the next step removes; empty if the next step reads. */
+    /**
+     * The names (unique ids, not values) of the list elements that the next step removes; empty if the next step reads.
+     */
     private final List<Bytes> hits = new ArrayList<>();
 
     private Bytes cursor = Bytes.EMPTY;

@@ -42,9 +42,11 @@ record GroupLag(Reply read, Reply lag) {
     }
 
     /**
-     * Whether at most one actor has added entries, and the stored count of its entries includes all that the group has
-     * delivered or skipped. That count is too low if the group has outlived a deletion of the key, or has reached this
-     * replica before the entries.
+     * Whether at most one actor has added entries, and the stream knows of all entries that the group has delivered or
+     * skipped. Each actor numbers its entries from 1, and the stream stores how many that actor has added. The group
+     * stores the numbers that it has <i>passed</i>, that is, delivered or skipped. None of them may exceed the count.
+     * The count is too low if the group has outlived a deletion of the key, or has reached this replica before the
+     * entries.
      */
     private static boolean followsOneWriter(SlotStream stream, Group group) {
         return stream.writers().size() <= 1
@@ -61,7 +63,12 @@ record GroupLag(Reply read, Reply lag) {
         return new GroupLag(replyOf(group.entriesRead()), lagByCounter(stream, group));
     }
 
-    /** The count of read entries after one more delivery. */
+    /**
+     * The count of read entries after one more delivery, or {@link #UNKNOWN}.
+     *
+     * @param read the count before the delivery
+     * @param cursor the highest id that the group had delivered before. An entry that has arrived late is not above it
+     */
     static long readAfter(SlotStream stream, long read, StreamId cursor, StreamId delivered) {
         if (!delivered.isAbove(cursor)) {
             return read == UNKNOWN ? UNKNOWN : Math.min(read + 1, stream.entriesAdded());

@@ -11,18 +11,25 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the trimming options of {@code XADD} and {@code XTRIM}, and runs one step of the trim. Used by one thread. */
+/**
+ * Parses the trimming options of {@code XADD} and {@code XTRIM}, and runs one step of the trim. A trim of many entries
+ * is a long command, and takes several steps. Used by one thread.
+ */
 final class StreamTrim {
 
-    /** An approximate trim removes whole blocks of this many entries, so that most commands remove nothing. */
+    /**
+     * An approximate trim, one with {@code ~}, removes whole blocks of this many entries, so that most commands remove
+     * nothing. Blocks are not stored. Each actor numbers the entries that it adds, and the numbers 1 to 100 count as
+     * one block, 101 to 200 as the next.
+     */
     static final int BLOCK = 100;
 
     /** With a small {@code MAXLEN}, a block has {@code MAXLEN / 2} entries, but at least this many. */
     private static final int SMALLEST_BLOCK = 10;
 
     /**
-     * A partial block is removed too if it has this many bytes, the size at which Redis ends a block. Its size is
-     * estimated from the lowest entry.
+     * If only a part of a block is to be trimmed, an approximate trim keeps that part, unless it has at least this many
+     * bytes. That is the size at which Redis ends a block. The part's size is estimated from the stream's lowest entry.
      */
     private static final int BLOCK_BYTES = 4096;
 
@@ -110,8 +117,9 @@ final class StreamTrim {
     record Step(long removed, boolean hasMore, boolean hasSpared) {}
 
     /**
-     * Removes the lowest entries that are not {@linkplain SparedEntries spared}: at most {@code due} entries, and no
-     * more than fit into one step.
+     * Removes the lowest entries: at most {@code due} entries, and no more than fit into one step. A trim with
+     * {@code MINID} skips the {@linkplain SparedEntries entries that a consumer group still needs}, such as one that
+     * has arrived after the group had delivered a higher id.
      */
     Step removeLowest(SlotStream stream, long due) {
         if (due == 0) {

@@ -163,7 +163,11 @@ record ClientCommand(RedisPort port) {
                 .thenApply(unblocked -> Reply.of(unblocked.size()));
     }
 
-    /** Applies an action to the matching connections. If the caller is an admin, the call is audited. */
+    /**
+     * Applies an action to the matching connections. An admin can affect the connections of other users, so its call is
+     * audited. That is why the role {@code ADMIN} is requested although the caller is known to have it: the audit log
+     * records the requests for that role.
+     */
     private <T> CompletionStage<List<T>> interfere(
             ClientConnection caller, Predicate<ClientConnection> filter, Function<ClientConnection, T> action) {
         List<Access> needed = caller.login().isAdmin() ? List.of(Access.Role.ADMIN.anywhere()) : List.of();

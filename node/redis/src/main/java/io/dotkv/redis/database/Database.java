@@ -8,7 +8,10 @@ import io.dotkv.replication.api.RunCommands;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** One numbered Redis database. Call it on the caller's scheduler. Failures are error replies, so no stage fails. */
+/**
+ * One numbered Redis database. Call it on the caller's scheduler. Failures are error replies, so the returned futures
+ * never complete exceptionally.
+ */
 public interface Database {
     int number();
 

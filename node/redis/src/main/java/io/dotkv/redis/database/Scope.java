@@ -15,9 +15,10 @@ import java.util.TreeMap;
  *     of {@code MSET} may. Otherwise an available database acquires the latches of all groups, and the strict database
  *     refuses the program
  * @param writes false if the program changes nothing
- * @param instantMillis the wall time of the transaction of which the program is a step; 0 if it is not part of a
- *     transaction
- * @param commit how the program commits if the cluster has no home
+ * @param instantMillis the wall time at which the commands take place, if the program is a part of something larger,
+ *     such as a transaction without isolation. All parts get the same time, so that no key expires between them. 0 if
+ *     no time is given
+ * @param commit how the program commits if the cluster has no home. With a home, the commit is atomic instead
  * @param script the text or SHA-1 of a script, or the name of a function; empty for any other program
  */
 public record Scope(

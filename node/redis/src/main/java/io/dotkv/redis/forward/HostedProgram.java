@@ -14,8 +14,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program that the home runs for a client of another node. This class sends the program's messages and outcome back
- * to that node. If the stream is congested, messages whose sender cannot wait are dropped. Any thread.
+ * A program that the home runs for a client of another node. This class sends the program's outcome and messages back
+ * on the stream from that node. That node publishes the messages on its <i>bus</i>, which delivers them to the
+ * subscribers in the cluster.
+ *
+ * <p>A {@code PUBLISH} can make the program wait until the bus has room. Keyspace notifications, lines of
+ * {@code MONITOR} and reports of ended commands cannot, so they are dropped if the stream is congested. Any thread.
  */
 final class HostedProgram implements RemoteClient {
 

@@ -52,7 +52,10 @@ final class ScriptRunner {
         return isOn;
     }
 
-    /** Adds a script that was forwarded to the home to the running scripts, and returns the action that removes it. */
+    /**
+     * Lists a script as running that this node has forwarded to the home, so that a {@code SCRIPT KILL} at this node
+     * finds it. Returns the action that removes it from the list.
+     */
     Runnable list(RunningScript run) {
         running.add(run);
         return () -> running.remove(run);

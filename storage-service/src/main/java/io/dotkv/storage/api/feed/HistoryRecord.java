@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One write in the history of changes. The record is the only leaf of a row of its own, which is replicated, moved and
- * expired like any other row. The row's key contains the record's dot, which directly precedes the dot of the write. So
- * a replica that has all events of an actor up to a write also has the record of that write.
+ * One write in the history of changes, from which a change feed delivers each single write. The record is the only leaf
+ * of a row of its own, which is replicated, moved and expired like any other row. The row's key contains the record's
+ * dot, which directly precedes the dot of the write. So a replica that has all events of an actor up to a write also
+ * has the record of that write.
  *
- * @param past the events that the writing replica had
+ * @param past the clock of the writing replica before the write. A feed uses it to deliver the record after the records
+ *     of the writes that came before
  */
 public record HistoryRecord(KeyChange change, DotSet past) {
     private static final Bytes PREFIX = Key.RESERVED.concat(Bytes.utf8("h"));
@@ -43,7 +45,10 @@ public record HistoryRecord(KeyChange change, DotSet past) {
         return new Key(prefix(partition).concat(Bytes.wrap(dot.array())));
     }
 
-    /** Whether a key is that of a record or of a {@link HistoryWatermark}. */
+    /**
+     * Whether a key is that of a record or of a {@link HistoryWatermark}, the row that says which records of a
+     * partition were dropped for lack of space. The key of that row is the prefix alone, without a dot.
+     */
     public static boolean isOfHistory(Key key) {
         int dotBytes = key.bytes().length() - PREFIX.length() - 2;
         return (dotBytes == 0 || dotBytes == DOT_BYTES) && key.bytes().startsWith(PREFIX);

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one kind of request and its answer are sent on the stream.
+ * How one kind of request and its answer are encoded on the gRPC stream that carries the calls to a storage.
  *
  * @param isRepeatable whether a request that the peer may have got can be sent again on another stream
  * @param packing null if this kind of request has no {@link Packing packed encoding}

@@ -64,7 +64,8 @@ final class StrictTarget implements ImportTarget {
                 throw new NotImported(NotImported.Why.REFUSED, error);
             }
         }
-        // With the key's expiry set, endMillis is the earlier of that expiry and that of a hash's last field.
+        // The put's TTL comes from value.endMillis(), the time at which the key is gone: when it expires, or when the
+        // last field of its hash does. So the value must first be told the key's expiry.
         key.expiresAt()
                 .ifPresent(time -> value.run(
                         new Command(Verbs.PEXPIREAT, ANY, List.of(Argument.of(time.toEpochMilli()))),
@@ -85,7 +86,9 @@ final class StrictTarget implements ImportTarget {
 
     /**
      * Fails unless the nodes support streams and expiring fields in strict keys. A strict put takes any bytes, and a
-     * node without that support would show such a value as a string. Such a node refuses the read that is made here.
+     * node without that support would show such a value as a string. So this method asks to read a stream, which such a
+     * node refuses. The result does not matter. {@code WRONG_KIND} is no failure either: the node has understood the
+     * read, and found data of another kind.
      */
     private void requireUpgrade(SourceKey key, String name) {
         try {

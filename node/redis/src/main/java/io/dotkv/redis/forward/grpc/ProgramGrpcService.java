@@ -18,7 +18,11 @@ import io.grpc.stub.StreamObserver;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the streams of other nodes to the {@link ProgramHost}, if this node has one. Any thread. */
+/**
+ * Accepts the gRPC streams on which other nodes forward programs to this node, and gives them to the
+ * {@link ProgramHost}, which runs the programs. A node without a Redis port has no host, and refuses the streams. Any
+ * thread.
+ */
 public final class ProgramGrpcService extends ProgramServiceGrpc.ProgramServiceImplBase {
 
     private final Supplier<Scheduler> schedulers;
