@@ -61,7 +61,10 @@ public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement
                 .orElse(Feature.UNKNOWN_FORMAT);
     }
 
-    /** The members that are the homes of their own regions, in order of name. */
+    /**
+     * The homes of all regions, in order of name. A region without replicas uses a node of another region as its home,
+     * and adds nothing to the list.
+     */
     public List<NodeId> homes() {
         if (agreement.isEmpty()) {
             return List.of();

@@ -185,7 +185,9 @@ public final class MemberTable {
      * Merges a record into the table. Empty if the record adds nothing, or if there is no room for one more member.
      *
      * @param witnessed whether this node has itself observed what the record says. If not, the reported death of a
-     *     member that is believed to be live may count only as a suspicion, see {@link Health}
+     *     member that is believed to be live may count only as a suspicion, which the member has time to refute.
+     *     Otherwise the two halves of a divided network would, when they meet again, spread the deaths that each has
+     *     declared of the other
      */
     Optional<Change> merge(Member heard, boolean witnessed, Now now) {
         Optional<Member> before = get(heard.node());

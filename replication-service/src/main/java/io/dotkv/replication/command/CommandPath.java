@@ -19,21 +19,26 @@ sealed interface CommandPath {
     record Direct() implements CommandPath {}
 
     /**
-     * One call after the other, by a {@link CommandCoordination}.
+     * One call after the other, by a {@link CommandCoordination}. It may stop early, as after a failure or large
+     * replies, and then answers only the first requests.
      *
-     * @param required how many of the first requests are attempted even after a failure
+     * @param required how many of the first requests are attempted in any case
      */
     record Sequence(int required) implements CommandPath {}
 
     /**
-     * Several shards side by side, by a {@link SplitPipeline}.
+     * The commands of a pipeline run at several shards side by side, by a {@link SplitPipeline}. It latches their keys
+     * first, so that other clients still see the commands take effect in order.
      *
      * @param shards the shard of each command that takes part. These are the first commands, and later commands are not
      *     begun
      */
     record Split(List<TopologyTargets.Shard> shards) implements CommandPath {}
 
-    /** Latch requests that may wait. They go to one replica after the other, in an order that all nodes share. */
+    /**
+     * Latch requests that may wait. They go to one replica after the other, in an order that all nodes share, so that
+     * two programs do not each get a latch that the other waits for.
+     */
     record LatchesInOrder() implements CommandPath {}
 
     /** Latch requests that never wait. They go to all their replicas at the same time. */
@@ -54,8 +59,10 @@ sealed interface CommandPath {
     }
 
     /**
-     * @param maySkipAdmission whether the operation belongs to a program that has passed admission control, and has no
-     *     {@link StrayLatches}
+     * @param maySkipAdmission whether the {@link Direct} path, which skips admission control, is allowed. The operation
+     *     must belong to a program, which was admitted when it acquired its latches. The program must have no
+     *     {@linkplain StrayLatches latches at other replicas} than the preferred ones, because that path would not
+     *     release them
      */
     static CommandPath of(RunCommands operation, TopologyTargets targets, boolean maySkipAdmission) {
         List<? extends KeyRequest> requests = operation.requests();
@@ -78,7 +85,12 @@ sealed interface CommandPath {
                 : new Sequence(1);
     }
 
-    /** Whether the requests stage atomic writes, or renew or release latches, and can run at once in this process. */
+    /**
+     * Whether one call to the storage in this process can run the requests, without waiting for another replica. This
+     * node must be the home. The requests must renew or release latches, or belong to an atomic program, whose writes
+     * reach the other replicas only at its commit. Such a program must have no writes at another node, enough replicas
+     * of its keys must be reachable, and the own replicas must not be suspected of lacking acknowledged writes.
+     */
     private static boolean isDirect(RunCommands operation, TopologyTargets targets) {
         List<ReplicaClient> order = targets.topology().homeOrder(operation.level());
         if (order.isEmpty()

@@ -56,9 +56,9 @@ final class CommandRoute {
     }
 
     /**
-     * Whether this replica was sent the expiry that a quorum has for the next command's key. Until then, the replica
-     * refuses a write that would delete a large collection as expired, because the replica may have missed a later
-     * expiry.
+     * Whether this replica has been sent the expiry of the next command's key, as read from a quorum. That is needed
+     * when a write would delete a large collection that has expired at the replica. The replica may have missed a write
+     * that has extended the expiry, so it refuses the command until it has the expiry of the quorum.
      */
     boolean knowsExpiry(NodeId node) {
         return node.equals(knowsExpiry);

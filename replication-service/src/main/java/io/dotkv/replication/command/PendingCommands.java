@@ -38,7 +38,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Drives one {@link CommandCoordination}: passes events to it, and carries out the effects that it returns. */
+/**
+ * Makes the calls and sets the timers for one {@link CommandCoordination}, which only decides how a sequence of
+ * commands goes on. This class tells it what has happened, such as an answer or a timeout (an <i>event</i>), and
+ * carries out the <i>effects</i> that it returns, such as the next call.
+ */
 final class PendingCommands extends RunningCoordination<CommandEffect> {
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -97,7 +101,8 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                 new TopologyTargets(Objects.requireNonNull(port.topology().get()), operation.level(), lag);
         PendingCommands pending = new PendingCommands(sequence, targets, bytes, port, strays);
         pending.decide(() -> pending.coordination.proceed(targets, nowNanos));
-        // A read from memory is answered by now, and needs no alarm.
+        // A read from memory is answered by now. Other operations need a timer, which calls ring() to check the
+        // deadline and whether the awaited replica still answers heartbeats.
         if (!pending.result.isDone()) {
             pending.decide(List::of, pending.nextLookNanos(nowNanos));
         }
@@ -237,8 +242,10 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     }
 
     /**
-     * Reserves memory for replies beyond {@link CommandCoordination#CALL_BYTES}, which the
-     * {@linkplain CommandSequence#required required} commands can exceed. Returns false if the node has no room.
+     * Reserves memory for the replies so far, as far as they exceed {@link CommandCoordination#CALL_BYTES}. Returns
+     * false if the node has no room. A sequence normally stops at that size. But it must go on with its
+     * {@linkplain CommandSequence#required required} commands, because later commands of the same pipeline may already
+     * have run at other shards.
      */
     private synchronized boolean holdReplies() {
         long moreBytes = Math.max(0, coordination.replyBytes() - countedBytes);

@@ -21,7 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Reads and changes groups of strict keys. Each call is linearizable, and needs a majority of the group's replicas.
+ * Reads and changes groups of strict keys. A <i>group</i> is the strict keys with the same tag in braces, such as
+ * <code>{bank}ann</code> and <code>{bank}ben</code>. It is stored in one row, and the parameter {@code row} is the key
+ * of that row. Each call is linearizable, and needs a majority of the group's replicas.
  *
  * <p>Any thread. Calls never block, and end by their deadline, in monotonic nanoseconds of this process.
  */

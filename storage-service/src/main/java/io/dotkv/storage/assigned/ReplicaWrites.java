@@ -94,7 +94,8 @@ public final class ReplicaWrites {
 
     /**
      * Submits a change. If it brings new events of another region for a key that a transaction uses, it waits and is
-     * submitted again, for up to {@link #HOLD_BACK_NANOS}.
+     * submitted again, for up to {@link #HOLD_BACK_NANOS}. Otherwise a transaction that reads a counter and then resets
+     * it could remove increments that it has not read.
      */
     private <T> CompletionStage<Outcome<T>> submitBetweenTransactions(
             StorageState.Lookup lookup,
@@ -161,7 +162,8 @@ public final class ReplicaWrites {
             return Outcome.refused(refusal);
         }
         found.shard().allowPauses(found.replica());
-        // A write of a retired actor is refused, because the clock covers its dot even if it was never applied.
+        // The result is negative for a write of a retired actor that the replica no longer takes. That write must not
+        // be confirmed: the clock covers all dots of a retired actor, even those that were never applied.
         if (found.replica().replicatedWrites().applyWhole(delta, request.requestId()) < 0) {
             return Outcome.refused(found.state().retired());
         }
@@ -237,8 +239,9 @@ public final class ReplicaWrites {
         }
 
         /**
-         * What a message has to wait for. A message of a full answer covers a range of keys, and so may also change
-         * rows in that range that it does not list.
+         * What a message has to wait for; null if nothing. A row must not change while an atomic program that has
+         * written it may still be undone. A message of a full answer covers a range of keys ({@code whole}), and may
+         * also change rows in that range that it does not list. So it waits for any such program at the replica.
          */
         private @Nullable Blocker blockerOf(StorageState.Lookup lookup, PullMessage message) {
             if (!(lookup instanceof StorageState.Found found) || !(message instanceof PullMessage.Rows rows)) {
@@ -355,7 +358,10 @@ public final class ReplicaWrites {
         return submit(lookup, queue, sizeBytes, false, change);
     }
 
-    /** @param isCopied whether a replica that does not vote would pull the change again, and so needs no sync */
+    /**
+     * @param isCopied whether the change consists of rows from a pull. A replica that does not vote skips the sync to
+     *     disk for such rows, because it pulls them again if a crash loses them
+     */
     private <T> CompletionStage<Outcome<T>> submit(
             StorageState.Lookup lookup,
             BiConsumer<Shard, ShardCall<T>> queue,

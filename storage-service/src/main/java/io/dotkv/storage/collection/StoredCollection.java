@@ -28,9 +28,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One collection of a key: its inline leaves, which are in the row of the key, and its element rows if it has any.
- * After concurrent writes an element can be in both. It then has the leaves of both, and counts once. An inline value
- * that a newer value in the element's row has superseded stays hidden when that newer value ends.
+ * One collection of a key: its <i>inline</i> leaves, which are in the row of the key, and its element rows if it has
+ * any. After concurrent writes an element can be in both. It then has the leaves of both, and counts once. An inline
+ * value that a newer value in the element's row has superseded stays hidden when that newer value is removed or
+ * expires.
+ *
+ * <p>The <i>index</i> is the {@link ElementIndex}, in which the replica keeps the number and the order of the element
+ * rows. It does not count inline elements.
  */
 final class StoredCollection {
 
@@ -45,7 +49,7 @@ final class StoredCollection {
     private final List<Leaf> inline;
     private final @Nullable LargeCollection large;
 
-    /** The digests of the inline elements that also have a row. */
+    /** The hashes of the names (digests) of the inline elements that also have a row. */
     private final Set<Bytes> inBoth = new HashSet<>();
 
     /** The sort keys under which the index lists the rows of the elements in {@link #inBoth}. */
@@ -105,9 +109,10 @@ final class StoredCollection {
     }
 
     /**
-     * Whether the element's row has a newer value or a removal mark that supersedes an inline value. The answer depends
-     * on whether a command wrote the value. The leaf as readers see it may no longer tell that, so the stored leaf is
-     * tested.
+     * Whether the element's row has a newer value or a removal mark that supersedes an inline value. Only a value that
+     * a Redis command has written can be superseded in this way, and the {@linkplain Leaf#role role} of its leaf tells
+     * that. The {@code live} leaf is a copy for readers, which may have lost its role when it was given the expiry of
+     * the key. So the stored leaf with the same dot is tested.
      */
     private boolean hasLost(Leaf live, Row ofElement) {
         return !ofElement.leaves().isEmpty()
@@ -161,7 +166,8 @@ final class StoredCollection {
         long left = skipped;
         ElementIndex index = skipped - inline.size() < FAR ? null : ranked();
         if (index != null) {
-            // The index does not count inline elements. The jump is shortened, since all of them may be skipped.
+            // The index finds a position without a walk, but counts only element rows. All inline elements may be among
+            // the skipped ones, so the jump is shorter by their number. The loop below skips the rest.
             long jumped = skipped - inline.size();
             Bytes bound =
                     index.orderAt(isReverse ? index.rankOf(range.to()) - jumped : index.rankOf(range.from()) + jumped);

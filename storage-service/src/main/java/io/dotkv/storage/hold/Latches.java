@@ -120,7 +120,8 @@ public final class Latches {
 
     /**
      * What a write from another region has to wait for; null unless the key is latched and its holder has
-     * {@linkplain #used used} it. Such a write is woken before all commands.
+     * {@linkplain #used run a command} on it. The write waits so that the holder does not overwrite a change that it
+     * has not read. Before its first command, the holder has read nothing. Such a write is woken before all commands.
      */
     @Nullable
     Blocker ifUsed(Key key) {
@@ -134,8 +135,11 @@ public final class Latches {
     }
 
     /**
-     * Renews the holder's latch of a key, and stores a note on it, by which programs detect deadlocks. If another
-     * holder has the key, returns that holder's note.
+     * Renews the holder's latch of a key, and stores a note on it. If another holder has the key, returns that holder's
+     * note instead; otherwise the result is empty.
+     *
+     * <p>This class does not interpret notes. Waiting programs use them to detect a deadlock: each passes numbers from
+     * the latches that it waits for on to its own latches, so a number that returns to its sender shows a cycle.
      */
     public synchronized Bytes renew(Key key, long holder, Bytes note, long nowNanos) {
         Latch latch = held.get(key);

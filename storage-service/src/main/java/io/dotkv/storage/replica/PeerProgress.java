@@ -53,7 +53,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
     private Set<Integer> others = Set.of();
     private boolean knowsOthers;
 
-    /** The lowest format among the members of the cluster. */
+    /** The lowest version of the messages between nodes that a member of the cluster has announced. */
     private volatile int lowestFormat = Feature.UNKNOWN_FORMAT;
 
     private Optional<HeldPartition.Regional> regional = Optional.empty();
@@ -186,8 +186,9 @@ public final class PeerProgress implements CollectionPorts.Peers {
     }
 
     /**
-     * Records the wall time that a peer had before it reported its clock. The time of a peer that does not vote is
-     * ignored, because that peer may have lost renewals.
+     * Records the wall time that a peer had before it reported its clock. From these times, {@link #passedMillis} tells
+     * which expired values may be removed. The time of a peer that does not vote is ignored, because that peer may have
+     * lost a renewal that has extended an expiry.
      */
     public synchronized void reportedTime(int node, long wallMillis) {
         Peer peer = peers.get(node);
@@ -313,7 +314,10 @@ public final class PeerProgress implements CollectionPorts.Peers {
         }
     }
 
-    /** The events of a clock that all peers have with their write ids; none until each peer has reported. */
+    /**
+     * The events of a clock that all peers have, together with their write ids; none until each peer has reported. A
+     * peer that has an event without its write id is sent that event again, so the event must stay in the log.
+     */
     synchronized DotSet confirmed(DotSet clock) {
         return shared(clock, PartitionClock::complete);
     }

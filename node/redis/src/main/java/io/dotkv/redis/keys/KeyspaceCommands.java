@@ -86,8 +86,9 @@ final class KeyspaceCommands {
     }
 
     /**
-     * Commits a program's changes, so that a listing sees them. A program in the strict database is refused, because it
-     * covers only one key, or the keys with one hash tag.
+     * Prepares a program to list keys: commits its changes so far, so that the listing sees them. A program in the
+     * database of the strict keys, the only kind that is {@linkplain Keyspace#isTentative tentative}, is refused. It
+     * may use only one key, or the keys with one hash tag such as <code>{bank}</code>, and a listing concerns all keys.
      */
     private static CompletionStage<Void> beforeListing(Keyspace keyspace) {
         Errors.orThrow(keyspace.isTentative() ? Errors.CROSSSLOT : Reply.OK);
@@ -148,7 +149,10 @@ final class KeyspaceCommands {
         return keys.isEmpty() ? null : keys.get(random.nextInt(keys.size()));
     }
 
-    /** Inside a program, a flush deletes through the program's keyspace, which may hold the latches of some keys. */
+    /**
+     * Defines {@code FLUSHDB} or {@code FLUSHALL}. Inside a program, the keys of the program's database are deleted as
+     * a part of that program. A separate delete would wait for the latches that the program itself holds.
+     */
     private static CommandSpec flushing(String name, Function<Session, List<Integer>> databases) {
         Handler.Local alone = (session, request) -> flush(session, request, databases.apply(session), null);
         Handler.OnKeys nested = (session, request, keyspace) ->

@@ -25,7 +25,10 @@ public sealed interface ProgramStep {
      */
     record Run(List<Command> commands, @Nullable String origin) implements ProgramStep {}
 
-    /** Makes all changes so far durable, and then notifies listeners and sends the messages published so far. */
+    /**
+     * Makes all changes so far durable. Then it tells of them those who wait for changes, such as clients in a blocking
+     * pop, and sends the messages that the program has published so far.
+     */
     record CommitSoFar() implements ProgramStep {}
 
     /** Makes sure that no later change survives a fault without the changes so far. */
@@ -34,7 +37,8 @@ public sealed interface ProgramStep {
     /**
      * The last step. It commits, and releases the latches even if it fails.
      *
-     * @param reply the program's reply. A {@linkplain Reply#isFault fault} undoes an atomic program
+     * @param reply the program's reply. If it is an error that a {@linkplain Reply#isFault fault of the cluster} has
+     *     caused, an atomic program is undone instead of committed
      */
     record Finish(Reply reply) implements ProgramStep {}
 }

@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  * latches and the pops that have claims go on. When these programs and pops have ended, the storage is drained, and
  * runs no command at all.
  *
- * <p>A drain concerns the commands that were sent under its layout or an earlier one. The drain ends with its lease.
- * But once the storage has a newer layout, it keeps refusing these commands, because their senders have missed the
- * move.
+ * <p>A drain and each command name the version of the layout under which they were sent, here called {@code placement}.
+ * A drain concerns the commands of its version or an earlier one. It has a lease, and ends unless {@link #drain} is
+ * called again in time. But once the storage has a newer layout, it keeps refusing these commands, because their
+ * senders have missed the move.
  *
  * <p>Any thread.
  */

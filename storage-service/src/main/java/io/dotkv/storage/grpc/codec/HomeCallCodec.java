@@ -39,7 +39,10 @@ public final class HomeCallCodec {
 
     private HomeCallCodec() {}
 
-    /** Sends a call on the stream that its key selects, and converts the answer. */
+    /**
+     * Sends a request to the storage, and converts the response with {@code answer}. A client may have several streams
+     * to one storage, and the partition of the key decides which of them is used.
+     */
     public interface Transport {
         <T> CompletionStage<Outcome<T>> send(Key key, ExecuteRequest request, Answer<T> answer);
     }

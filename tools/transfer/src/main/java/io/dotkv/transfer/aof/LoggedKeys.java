@@ -65,7 +65,10 @@ final class LoggedKeys {
         return in(database).computeIfAbsent(name, _ -> new LoggedKey());
     }
 
-    /** @param command a command that {@link LoggedCommand#split} has returned */
+    /**
+     * @param command a command of the log, after {@link LoggedCommand#split} has turned {@code DEL}, {@code MSET} and
+     *     their variants into one {@code DEL} or {@code SET} for each key
+     */
     void run(LoggedCommand command) {
         List<Bytes> targets = command.targets();
         List<Bytes> sources = command.sources();
