@@ -43,10 +43,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads one partition from the snapshot of a replica that has every acknowledged write.
  *
- * <p>The reader asks all reachable replicas for their clocks, and needs a majority of voters under the same placement.
- * The union of their clocks contains each write that was acknowledged at {@code QUORUM}. The reader then waits until
- * one replica has the union, and pulls all rows from that replica. The clock of the snapshot is checked again, because
- * the replica can lose data in between.
+ * <p>The reader asks all reachable replicas for their clocks, and needs a majority of voters. A voter that knows a
+ * newer layout than the reader does not count. The union of the voters' clocks contains each write that was
+ * acknowledged at {@code QUORUM}. The reader then waits until one replica has the union, and pulls all rows from that
+ * replica. The clock of the snapshot is checked again, because the replica can lose data in between.
  *
  * <p>With regions the reader needs a majority in each region. If it does not get these majorities, it reads only its
  * own region, and the snapshot says so.
@@ -225,7 +225,12 @@ public final class SnapshotReader {
         return taker.apply(saved);
     }
 
-    /** A backup has all rows except the history of changes, the progress of restores, and archived receipts. */
+    /**
+     * A backup has the rows of ordinary keys with their element rows, and the rows of strict groups except the progress
+     * of restores and archived receipts. It omits all other internal rows, such as the history of changes and the
+     * records of unconfirmed pops. {@link SavedRows#isGroup} is true for every internal row that belongs to no large
+     * collection, and {@link KeySpace#isGroup} only for strict groups.
+     */
     private static boolean isBackedUp(Key key) {
         return !SavedRows.isGroup(key)
                 || (KeySpace.isGroup(key)

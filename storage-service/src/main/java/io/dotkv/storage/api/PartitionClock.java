@@ -12,7 +12,8 @@ import java.util.Optional;
  * The clock of one replica, which a peer compares with its own.
  *
  * @param clock every event that the replica has applied durably. A replica that does not vote omits the events beyond
- *     its base that {@code resume} covers
+ *     its base that {@code resume} covers. An unfinished full answer leaves up to one gap in the clock for each row,
+ *     which would make the clock large
  * @param replica names the replica until its process ends: the random id of one disk copy of one partition, a slash,
  *     and the random id of the start of the process
  * @param voting whether the replica takes part in quorums
@@ -82,9 +83,11 @@ public record PartitionClock(
 
     /**
      * A replica's promise to accept no further dots from the earlier boots of a node, so that the actors of those boots
-     * can be retired. It belongs to one attempt at that retirement, which fixes the last dot of each actor.
+     * can be retired. A retirement can be aborted and tried again. Each try fixes the last dot of each of these actors,
+     * so a promise holds for one try only.
      *
      * @param first the actor of the node's first boot that is not retired
+     * @param attempt the random number that identifies the try
      */
     public record Promise(Actor first, long attempt) {
         public static Promise of(Retirement retirement) {

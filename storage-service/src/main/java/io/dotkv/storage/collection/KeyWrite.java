@@ -42,6 +42,10 @@ import org.jspecify.annotations.Nullable;
  * One write of a key, which may change the rows of its large collections. All rows are read while the write is put
  * together, so that {@link #stage} cannot fail halfway. Control rows are staged first, then element rows, then the row
  * of the key, so that the clock which a head records has all earlier events of the write.
+ *
+ * <p>An element is <i>inline</i> if it is stored in the row of the key. The <i>deadline</i> is a leaf in the control
+ * row that says when all element rows expire. A long string is stored like a large collection: its elements are pieces
+ * of the string, its <i>pages</i>, and a <i>header</i> leaf in the row of the key describes it.
  */
 final class KeyWrite {
 
@@ -87,7 +91,7 @@ final class KeyWrite {
     private Function<Key, @Nullable Row> known = _ -> null;
     private boolean replacesAll;
 
-    /** The leaves that the key had before it last expired or was empty, which the write also removes. */
+    /** The expired leaves and outdated expiry marks that {@link #deleteEnded} has found. The write removes them too. */
     private DotSet ended = DotSet.EMPTY;
 
     KeyWrite(CollectionPorts ports, Writer writer, Key key, Row row) {
@@ -106,7 +110,8 @@ final class KeyWrite {
     }
 
     /**
-     * Avoids reads of element rows. No row is read if the collection has no rows, not even one with only a context.
+     * Avoids reads of element rows. No row is read if the collection is new: it has no head and no element rows, and no
+     * row of the replica has a residual, so there is no row with only a context either.
      *
      * @param alreadyRead gives a row that was read after the last staged change, or null
      */
@@ -158,7 +163,8 @@ final class KeyWrite {
      * Deletes the expired leaves that commands have written, so that no later expiry of the key revives them. Call this
      * method after all other changes.
      *
-     * @param isAbsent whether the key had no value. An expiry mark is then outdated even if its time is still to come
+     * @param isAbsent whether the key had no value. An expiry mark then belongs to an earlier value of the key, and is
+     *     deleted even if its time is still to come
      * @throws NotServedException if the writer may lack a later expiry of a leaf that the write would not replace
      *     anyway
      */
@@ -191,8 +197,8 @@ final class KeyWrite {
     }
 
     /**
-     * Deletes the element rows that the writers of the present heads had seen. Element rows that have arrived before
-     * their own head stay.
+     * Deletes the element rows that the writers of the present heads had seen, such as the pages of a string that this
+     * write replaces. Element rows whose head has not reached this replica yet belong to a concurrent write, and stay.
      */
     void clearSeenByHeads(Kind kind) {
         List<Leaf> heads = LargeCollections.heads(main.before, kind);
@@ -351,8 +357,9 @@ final class KeyWrite {
     }
 
     /**
-     * Writes or removes the head, and returns whether a head is left. A replica that lacks events of a head's writer
-     * may lack elements, so it keeps a head even if it has no elements.
+     * Writes or removes the head, and returns whether a head is left. The head is removed only if the collection is
+     * surely empty. That is not sure while the index is still counting the rows, or if the replica lacks events that a
+     * head's writer had, and so may lack elements.
      */
     private boolean editHead(Touched collection) {
         Kind kind = collection.index.keys().kind();
@@ -397,7 +404,8 @@ final class KeyWrite {
 
     /**
      * The delta of one row. It carries a description of the attempt ({@code AttemptFacts}), by which replicas compare
-     * it with a retry. Removals that differ from replica to replica are added after that description is made, so that
+     * it with a retry. The removal of expired leaves and outdated expiry marks, and the cancels and removal marks for
+     * what the write removes, differ from replica to replica. They are added after that description is made, so that
      * they do not make attempts of the same write look different.
      *
      * @param requestId empty if the write has no write id; the attempt is then not described
@@ -417,8 +425,9 @@ final class KeyWrite {
     }
 
     /**
-     * The expiry marks that a write of an element makes outdated: because the element had no live value, or because the
-     * new value has its own expiry or sets one.
+     * The expiry marks in an element row that a write makes outdated. They are outdated if the element had no live
+     * value, or if the write stores a leaf that brings an expiry instead of keeping the present one. A share does not
+     * count as such a leaf.
      */
     private DotSet staleMarks(Part part, Delta write) {
         List<Leaf> marks = part.before.leaves().stream().filter(Marks::isExpiry).toList();
@@ -433,7 +442,8 @@ final class KeyWrite {
 
     /**
      * The newest time among the elements that the write deletes with their collection; zero if it deletes none. The
-     * write does not read their rows, so the time comes from the row of the key, which has the head.
+     * rank of the attempt depends on the newest time that it replaces. The write does not read the rows of these
+     * elements, so the time comes from the row of the key, which has the head.
      */
     private HybridTime clearedTime() {
         boolean clears = replacesAll;

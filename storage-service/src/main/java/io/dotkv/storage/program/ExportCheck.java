@@ -13,9 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Finds out whether data that was read from some partitions may leave the storage, or may contain writes of an
- * unfinished program. Create the check before the read, and ask it afterwards. The check waits only for the programs
- * that the read can have seen, so later programs do not starve it.
+ * Finds out whether data that was read from some partitions may be sent to a feed, a backup or another replica. It may
+ * not while it can contain writes of an atomic program that is not committed, because those writes may still be undone.
+ * Create the check before the read, and ask it afterwards. The check waits only for the programs that the read can have
+ * seen, so later programs do not starve it.
  *
  * <p>Any thread.
  */
@@ -40,7 +41,9 @@ public final class ExportCheck {
      * Those of the partitions in {@code read} whose data must not leave the storage. The data may show writes of a
      * program that was undone, or that is not committed within a second of the creation of this check.
      *
-     * @param isForReplica whether a second replica must also have the committed program by then
+     * @param isForReplica whether the data goes to another replica. A second replica must then also have the committed
+     *     program within that second. Replicas copy by partition, so otherwise only a part of the program could survive
+     *     the loss of this disk
      */
     public CompletionStage<Set<PartitionId>> heldBack(Set<PartitionId> read, boolean isForReplica) {
         List<StagedProgram> seen = programs.listed();

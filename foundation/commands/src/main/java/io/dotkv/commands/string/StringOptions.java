@@ -88,8 +88,10 @@ public record StringOptions(
     }
 
     /**
-     * The behavior of a {@code SET} with these options. With an absolute expiry, the command depends on the old value:
-     * if the time has passed, it deletes the key, and sends a keyspace notification only if the key existed.
+     * Classifies a {@code SET} with these options: it {@code EXCHANGES} if its reply tells of the old value,
+     * {@code OVERWRITES} if nothing depends on the old value, and otherwise {@code CHANGES}. With an absolute expiry,
+     * the command depends on the old value: if the time has passed, it deletes the key, and sends a keyspace
+     * notification only if the key existed.
      */
     Behavior behaviorOfSet() {
         if (returnsOld || condition.equals("ifeq")) {

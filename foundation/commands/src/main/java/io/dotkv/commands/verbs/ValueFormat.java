@@ -14,7 +14,8 @@ import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 
 /**
- * A {@link MemoryValue} as one stored value. A string is stored unchanged, unless it begins with the mark below.
+ * Encodes a Redis value of any type ({@link MemoryValue}) as one byte string, the <i>stored value</i>, which is how a
+ * strict key holds it. A string is stored unchanged, unless it begins with the mark below.
  *
  * <pre>
  * mark          ff 'D' 'K' 'V' 00 01

@@ -31,9 +31,10 @@ import java.util.stream.Collectors;
  * range, it is therefore not subtracted. That is a smaller error than subtracting an addition twice.
  *
  * <p>A <i>reset</i> cancel has one entry, for the whole span of the share that was removed. Of several resets, only the
- * one with the highest last dot counts, and other entries within its range are ignored. A reset cancel is written as
- * already expired, so that the cleanup of expired leaves examines it. It has its effect for as long as it is stored.
- * {@link CancelEncoding} describes the payloads.
+ * one with the highest last dot counts, and other entries within its range are ignored. A reset cancel has its effect
+ * for as long as it is stored, whatever its expiry. It is written as already expired, so that the cleanup of expired
+ * leaves finds it. The cleanup removes it once it reduces no share, and the actor of the removed share can no longer
+ * continue that share. {@link CancelEncoding} describes the payloads.
  */
 public final class Cancels {
     private static final int MOST_ENTRIES_OF_SHARE = 128;
@@ -228,8 +229,9 @@ public final class Cancels {
 
     /**
      * The leaves that readers see, in a form in which no leaf refers to a dot or to another leaf: cancels are
-     * subtracted from the shares, shares have no spans, and each leaf has an expiry of its own. A restore needs this
-     * form, because it gives the leaves new dots. Backups use this form too, so that earlier releases can read them.
+     * subtracted from the shares, shares have no spans, and each leaf has an expiry of its own instead of following the
+     * expiry of its key. A restore needs this form, because it gives the leaves new dots. Backups use this form too, so
+     * that earlier releases can read them.
      */
     public static List<Leaf> applied(List<Leaf> stored) {
         List<Leaf> leaves = ShownLeaves.of(stored);

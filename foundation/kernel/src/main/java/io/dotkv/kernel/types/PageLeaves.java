@@ -21,8 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The leaves of a {@link PagedString}, which is a string stored in pieces of a fixed size, its <i>pages</i>. The pages
  * of a short string are in its header, and those of a long one are {@linkplain ElementRows element rows} of the kind
- * {@link Kind#STRING}. The {@linkplain StringOrigin origin} identifies the write that began the string. The numbers 20,
- * 21 and 2 below are the type codes in a leaf's path.
+ * {@link Kind#STRING}. The <i>header</i> is a leaf in the key's row. The {@linkplain StringOrigin origin} identifies
+ * the write that began the string. Only headers and pages of the same string merge: their origins <i>match</i> if they
+ * are equal, or if both strings began by changing an absent key. The numbers 20, 21 and 2 below are the type codes in a
+ * leaf's path.
  *
  * <pre>
  * in the key's row    20           header: 0, origin, length, how many pages follow, (number, page) for each, padding;
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  *                                  copied pages too, or else 0
  * in an element row   21, name, 2  origin, page. The name is the number of the page, in two bytes
  * </pre>
+ *
+ * <p>A write that moves a string to element rows <i>copies</i> the string's pages there. The header has the dots of
+ * these copies, so that a replica can tell a page that has not arrived yet from an absent page, which reads as zeros.
  *
  * <p>The header of a string without element rows is padded with zeros to the length of the string. So any limit on the
  * bytes of a row also limits the size of the string that a reader builds from the row.
@@ -51,7 +56,11 @@ public final class PageLeaves {
         return isHeader(leaf) || isPage(leaf) || isHead(leaf);
     }
 
-    /** Whether a leaf is a header or a page of a string with {@linkplain PagedString#WIDE_PAGE_BYTES wide pages}. */
+    /**
+     * Whether a leaf is a header or a page of a string with <i>wide</i> pages. These have
+     * {@link PagedString#WIDE_PAGE_BYTES} instead of {@link PagedString#PAGE_BYTES}, so that a string that is written
+     * as one value needs fewer rows.
+     */
     public static boolean isOfWidePages(Leaf leaf) {
         StringOrigin origin = isHeader(leaf) || isPage(leaf) ? originOf(leaf) : null;
         return origin != null && origin.form() == StringOrigin.Form.WIDE_VALUE;

@@ -11,14 +11,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Computes a key's plain value, which a get or {@code GET} returns, from its {@link PlainLeaves}. */
+/**
+ * Computes a key's <i>plain value</i>, which a get or {@code GET} returns, from its {@link PlainLeaves}. These include
+ * the values that puts have written, whose path is empty, and the <i>increments</i>: the shares that commands such as
+ * {@code INCR} and {@code INCRBYFLOAT} have written.
+ */
 public final class PlainValue {
 
     private PlainValue() {}
 
     /**
-     * Whether these leaves of a key have a value that a put has written, or a decimal increment. A key that has only
-     * integer increments is a counter instead of a register.
+     * Whether these leaves of a key have a value that a put has written, or a decimal increment. The plain value then
+     * has the data type <i>register</i>. With only integer increments, it has the data type counter.
      */
     public static boolean isRegister(List<Leaf> leaves) {
         return leaves.stream()
@@ -97,8 +101,9 @@ public final class PlainValue {
 
     /**
      * The dots that a put with a client's context replaces. A share holds all increments of its actor. If a share that
-     * is newer than the context stayed, the increments that the client has read would count a second time. The put
-     * therefore replaces all shares in this row.
+     * is newer than the context stayed, the increments that the client has read would count a second time. If the row
+     * has such a share, the put therefore replaces all increments in it. Values that the client has not seen, and other
+     * data types under the key, stay.
      */
     public static DotSet replacedBy(DotSet context, Row exported) {
         List<Leaf> leaves = exported.leaves();

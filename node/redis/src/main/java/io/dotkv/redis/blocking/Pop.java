@@ -27,7 +27,10 @@ sealed interface Pop permits EndPop, MovePop, StreamRead {
      */
     Command look(Key source);
 
-    /** Whether the blocked clients of all nodes are served in turn. If so, {@link #look} must count exactly. */
+    /**
+     * Whether the blocked clients of all nodes are served in turn. If so, a client leaves one element for each other
+     * node whose clients have waited longer, so {@link #look} must count the elements exactly.
+     */
     default boolean takesTurns() {
         return true;
     }
@@ -60,7 +63,9 @@ sealed interface Pop permits EndPop, MovePop, StreamRead {
         return takeFromFirst(session, keyspace);
     }
 
-    /** The commands that push the elements of a reply back to their key. */
+    /**
+     * The commands that push the elements of a reply back to their key, in case the client does not confirm the pop.
+     */
     List<Command> undo(Reply reply);
 
     default CompletionStage<Reply> takeFromFirst(Session session, Keyspace keyspace) {

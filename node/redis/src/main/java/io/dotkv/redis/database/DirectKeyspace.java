@@ -9,7 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A keyspace whose commands take effect as they are run. */
+/**
+ * A database as one run of a program sees it. Each command is sent and takes effect as the program runs it, instead of
+ * being collected until the program ends.
+ */
 class DirectKeyspace implements Keyspace {
 
     private final Databases databases;
@@ -20,7 +23,11 @@ class DirectKeyspace implements Keyspace {
     private @Nullable Instant time;
     private boolean mayHaveChanged;
 
-    /** Runs commands in order, and may stop after any of them, as {@link Database#run(Requester, List)} does. */
+    /**
+     * Runs commands in order, and may stop after any of them. The stage gives the results of those that have run, at
+     * least one; the others have not begun. {@code origin} names the client's command, such as {@code rename}, if these
+     * commands are its steps, and is otherwise null.
+     */
     @FunctionalInterface
     interface Sender {
         CompletionStage<List<Executed>> send(List<Command> commands, @Nullable String origin);
@@ -33,8 +40,8 @@ class DirectKeyspace implements Keyspace {
     }
 
     /**
-     * Runs a program. If the program may have changed something, an error that says "not applied" becomes an unknown
-     * outcome.
+     * Runs a program. If the program may have changed something that a fault would not undo, an error that says "not
+     * applied" would be untrue, so it becomes an unknown outcome.
      */
     CompletionStage<Reply> carryOut(Requester caller, KeyProgram program) {
         return caller.guard(() -> program.run(this))

@@ -13,6 +13,6 @@ public interface MessageRelay {
     /** Sends a message of {@code PUBLISH}. The stage completes when the program may send the next one. */
     CompletionStage<?> publish(Topic topic, Bytes payload);
 
-    /** Sends a keyspace notification or a line of {@code MONITOR}, if there is room. */
+    /** Sends a keyspace notification or a line of {@code MONITOR}. Drops it if the stream to that node is congested. */
     void offer(Topic topic, Bytes payload);
 }

@@ -7,7 +7,10 @@ import java.util.List;
 /** What has become of a program that was to be forwarded to the home. */
 public sealed interface ProgramOutcome {
 
-    /** @param compiled the SHA-1 of each text of {@code EVAL} that has compiled */
+    /**
+     * @param compiled the SHA-1 of each script of an {@code EVAL} in the program that the home has compiled without an
+     *     error. The client's node caches these scripts for {@code EVALSHA}
+     */
     record Done(Reply reply, Footprint footprint, List<String> compiled) implements ProgramOutcome {}
 
     /** The program has not begun, and never will. */

@@ -26,8 +26,8 @@ final class WatchedKeys {
     private int database;
 
     /**
-     * Whether a {@code WATCH} has failed, or was for another database. {@code EXEC} must then fail, since the keys are
-     * not guarded.
+     * Whether a {@code WATCH} has failed, or was for another database than the keys that were watched already.
+     * {@code EXEC} must then fail, since the keys are not guarded.
      */
     private boolean isBroken;
 

@@ -20,7 +20,7 @@ import java.util.Arrays;
  * 1  key                    row, as {@link io.dotkv.kernel.encoding.Encoding} says
  * 2  node, boot, counter    {@link LogRecord} of an event. A byte 1 behind the counter says that it has a write id,
  *                           and a byte 2 that it has a write id and a description of the attempt, see AttemptFacts
- * 3                         clock at the last checkpoint
+ * 3                         clock as it was last stored. The log records of kind 2 have the later events
  * 4                         the part of the clock that has left the log
  * 5  key                    present if the row has a residual context
  * 6                         present if the replica may lack acknowledged writes
@@ -34,14 +34,17 @@ import java.util.Arrays;
  * 12                        events whose write ids the replica still has to get from its peers
  * 13                        version of the layout under which the replica was made, and the newest that it knows
  * 14                        how far a full answer to a pull was applied
- * 15 time, key              entry of the expiry index: the sweep has to look at this row at this time
+ * 15 time, key              entry of the expiry index: the cleanup of expired leaves looks at this row at this time
  * 16                        unused
  * 17 key of a control row   header of the index of a large collection, with its size
- * 18 the same key, order    digest (hash of the name) of the element with this sort key, in a sorted set or list
- * 19 the same key, digest   present for each element of a large collection that was filled again after a delete
- * 20 the same key, more     counts and lists that index the consumer groups of a stream
- * 21 key                    a row as it was before an open program, see RollbackLog
- * 252 (partition 65,535)    under a slot number, the writes of a committed program that waits for a second replica
+ * 18 the same key, order    digest (hash of the name) of the element with this sort key, in a sorted set, list or
+ *                           stream. Of a hash, only the fields that expire have an entry, sorted by their expiry
+ * 19 the same key, digest   present for each element of a large collection that has had a clear mark, so that a
+ *                           walk can skip the deleted rows. A list has no such entries
+ * 20 the same key, more     counts and lists that index the consumer groups of a stream, see GroupRecords
+ * 21 key                    a row as it was before an atomic program that may still be undone, see RollbackLog
+ * 252 (partition 65,535)    under a reusable number, the writes of a committed program that no second replica is
+ *                           known to have, so that they can be sent again
  * 253 (partition 65,535)    the identity of a storage whose engine is in memory
  * 254 (partition 65,535)    under a node and an id, a hint: a write that is kept for a replica on that node
  * 255 (partition 65,535)    id of the storage
@@ -201,7 +204,7 @@ public final class EngineKeys extends RebuildKeys {
         return place(STREAM_GROUPS, control.bytes().array());
     }
 
-    /** The engine key under which a row is kept as it was before an open program. */
+    /** The engine key under which a row is kept as it was before an atomic program that may still be undone. */
     public byte[] undo(Bytes key) {
         return place(UNDO, key.length()).put(key.array()).array();
     }
@@ -214,7 +217,9 @@ public final class EngineKeys extends RebuildKeys {
         return place(RESUME, 0).array();
     }
 
-    /** The engine key of the entry which says that the sweep has to look at a row at this wall time. */
+    /**
+     * The engine key of the entry which says that the cleanup of expired leaves has to look at a row at this wall time.
+     */
     public byte[] due(long millis, Bytes key) {
         return place(DUE, 8 + key.length()).putLong(millis).put(key.array()).array();
     }

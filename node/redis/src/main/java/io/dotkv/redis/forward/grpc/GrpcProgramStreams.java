@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens streams to the replication layers of near members, over the existing gRPC channels. Any thread. */
+/**
+ * Opens the streams on which this node forwards programs to the home. They go to the replication layers of near members
+ * only, over the existing gRPC channels. Any thread.
+ */
 public final class GrpcProgramStreams implements ProgramStreams {
 
     /** A stream counts as congested ({@code isBehind}) while this many bytes wait to be sent. */
