@@ -40,7 +40,7 @@ import java.util.Arrays;
  * 18 the same key, order    digest (hash of the name) of the element with this sort key, in a sorted set, list or
  *                           stream. Of a hash, only the fields that expire have an entry, sorted by their expiry
  * 19 the same key, digest   present for each element of a large collection that has had a clear mark, so that a
- *                           walk can skip the deleted rows. A list has no such entries
+ *                           walk can skip the deleted rows. Lists and streams have no such entries
  * 20 the same key, more     counts and lists that index the consumer groups of a stream, see GroupRecords
  * 21 key                    a row as it was before an atomic program that may still be undone, see RollbackLog
  * 252 (partition 65,535)    under a reusable number, the writes of a committed program that no second replica is
