@@ -37,7 +37,10 @@ public record LatchRequest(Action action, Target target, Key key, Bytes note) im
     /** Which latch is meant. The coordinator replaces each target by a key, so a replica gets only {@link #KEY}. */
     public enum Target {
         KEY,
-        /** The latch of the key's {@code {tag}}, or of the key if it has no tag. */
+        /**
+         * The latch of the key's hash tag, the first part of its name in braces. So <code>{user1}:a</code> and
+         * <code>{user1}:b</code> have the same one. For a key without a tag, this is the latch of the key.
+         */
         TAG,
         /** The one latch that scripts share to avoid deadlocks. */
         COMMON

@@ -8,9 +8,12 @@ package io.dotkv.kernel;
  * nodes can ignore without harm needs no feature, and neither does anything that {@link #OLDEST_FORMAT} has.
  */
 public enum Feature {
-    /** A large sorted set can have members so long that their sort keys hold only their beginning and a digest. */
+    /**
+     * A sorted set with element rows can have members of more than 32 KiB. The bytes by which such a member is sorted
+     * hold only its beginning and its hash.
+     */
     LONG_MEMBERS(7),
-    /** A long value of {@code SET} is split into pages of 32 KiB instead of 1 KiB. */
+    /** A long value of {@code SET} is stored in pieces, called <i>pages</i>, of 32 KiB instead of 1 KiB. */
     WIDE_PAGES(7);
 
     /** The format of this build. No feature and no data folder has a later one. */

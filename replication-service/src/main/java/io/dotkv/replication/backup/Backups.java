@@ -32,9 +32,10 @@ import java.util.function.Function;
 /** A node's part in backups and restores. It is stateless: restores keep their progress in strict keys. Any thread. */
 public final class Backups {
     /**
-     * A backup records an upper bound on the fencing tokens of its cluster, and a restore continues above that bound.
-     * The cluster can keep running after the backup, and its tokens grow with the version of the cluster register. So
-     * the bound allows for this many further changes of that register.
+     * A backup records an upper bound on the fencing tokens of its cluster, and a restore continues above that bound. A
+     * token is the version of a strict key plus an offset. An <i>epoch</i> is a version of the cluster register, and
+     * strict keys that are created in it begin at the epoch times {@link Group#VERSIONS_OF_EPOCH}. So tokens grow with
+     * the epoch. The cluster can keep running after the backup, so the bound allows for this many further epochs.
      */
     private static final long SPARE_EPOCHS = 100_000;
 
@@ -60,8 +61,9 @@ public final class Backups {
     }
 
     /**
-     * Reads the offset that is added to versions to make fencing tokens. Only a restore changes the offset, so a
-     * region that is cut off can read it from its own replicas.
+     * Reads the offset that is added to the versions of strict keys to make fencing tokens. The offset is itself in a
+     * strict key, whose read needs a majority of all replicas. But only a restore changes the offset, so a region that
+     * is cut off can read it from its own replicas.
      */
     private CompletionStage<Result<Long>> tokenOffset(long deadlineNanos) {
         Topology topology = port.topology().get();

@@ -21,7 +21,8 @@ import java.util.function.Supplier;
  * storage has all events of the drained one, and then proposes the next layout. So the new home misses no command of
  * the old home.
  *
- * <p>Commands wait meanwhile. If a step fails or takes too long, the drain ends with its lease.
+ * <p>Commands wait meanwhile. A drain lasts only for a short time, unless this node renews it. So if a step fails or
+ * takes too long, the drain ends by itself, and the old home takes commands again.
  */
 final class HomeMove {
 
@@ -58,8 +59,9 @@ final class HomeMove {
     }
 
     /**
-     * Whether the cluster register can agree without another region. With regions, its acceptors are in several of
-     * them, and commands would wait for another region during a drain.
+     * Whether the cluster register can agree without another region. Only then may the home move because of load. With
+     * regions, the acceptors are in several of them. A drain lasts until they have agreed on the move, so all commands
+     * would wait for a round trip to another region.
      */
     boolean isLocal() {
         return !topology.hasRegions();
@@ -112,7 +114,10 @@ final class HomeMove {
         return cluster.agreeOn(topology.agreement().clusterId(), change).handle((_, failure) -> failure == null);
     }
 
-    /** Tells the present home the load of this node. The answer is the highest load among the other members. */
+    /**
+     * Tells the present home the <i>load</i> of this node: how many commands it has lately received from its clients.
+     * The answer is the highest load among the other members; empty if the call has failed.
+     */
     CompletionStage<Optional<Long>> report(ReplicaClient present, long load) {
         return ask(
                 present,

@@ -41,7 +41,10 @@ import org.jspecify.annotations.Nullable;
  * memory. Any thread.
  */
 public final class Caches {
-    /** When nobody has asked for victims for this long, the limits no longer delay or refuse writes. */
+    /**
+     * When nobody has asked for victims for this long, the limits no longer delay or refuse writes. Keys are measured
+     * and evicted only through such requests, so the writes would otherwise wait for room that nobody makes.
+     */
     private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final View view;
@@ -57,7 +60,10 @@ public final class Caches {
     /** Whether a client has asked for an idle time. From then on, uses are noted in all databases. */
     private volatile boolean notesAll;
 
-    /** Whether {@code RESTORE} has ever set a key's idle time or frequency. Writes must then reset idle times. */
+    /**
+     * Whether {@code RESTORE} has ever set a key's idle time or frequency. An idle time that was set overrides the time
+     * of the last write in the key's row. So each write must then drop such an idle time from {@link #uses}.
+     */
     private volatile boolean hasSetUses;
 
     private int turn;
@@ -72,8 +78,9 @@ public final class Caches {
     }
 
     /**
-     * Replaces the limits, and makes one step of measuring or picking for one of the databases that have work. May
-     * block on the disk.
+     * Replaces the limits, and makes one step for one of the databases that have work. The work is a walk over the keys
+     * of the database that measures them and, if they exceed the limit, a second walk that picks victims. A step
+     * continues the present walk for some keys. May block on the disk.
      */
     public synchronized Victims choose(Requests.ChooseVictims request, Partitioning partitioning, FarGaps gaps) {
         askedNanos = clock.monotonicNanos();
@@ -111,7 +118,7 @@ public final class Caches {
                 .toList();
     }
 
-    /** The measured sizes of the databases, in the partitions in which this storage chooses. */
+    /** The measured sizes of the databases, in the partitions that the last call of {@link #choose} has named. */
     public SortedMap<PartitionId, List<CacheSize>> sizes() {
         SortedMap<PartitionId, List<CacheSize>> all = new TreeMap<>();
         for (CacheShare share : shares.values()) {
@@ -149,7 +156,7 @@ public final class Caches {
     }
 
     /**
-     * The reply to a command that has found no room.
+     * The reply to a command that could not add data, because the engine is full or its database is at its limit.
      *
      * @param hasRoom whether the engine had room, which means that the database's limit has stopped the command
      * @throws NotServedException if the command is to wait for an eviction, or if the engine is full and no eviction
@@ -169,9 +176,10 @@ public final class Caches {
     }
 
     /**
-     * Notes the use of a key by a command that has run. A {@code GET} that misses takes no slot in the
-     * {@link UseTable}. Neither does a plain write, unless the policy is LFU, because the row has the time of the
-     * write.
+     * Notes the use of a key by a command that has run. The {@link UseTable} has a fixed size, so needless uses stay
+     * out of it. A {@code GET} that misses is not noted. Neither is a write that does not read the old value, such as
+     * an unconditional {@code SET}, because the row has the time of the write. Only an LFU policy notes that write,
+     * since it counts uses.
      */
     public void ran(Command command, CommandId id, Execution execution) {
         Key key = command.key();

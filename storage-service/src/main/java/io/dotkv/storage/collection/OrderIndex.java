@@ -22,7 +22,10 @@ final class OrderIndex {
     private static final int BOUND_BYTES = 64;
     private static final int MAX_ORDER_BYTES = Element.MAX_RANK_BYTES + Element.MAX_SORTED_NAME_BYTES;
 
-    /** A search for a rank refuses its command after this many steps, so that the shard can do other work. */
+    /**
+     * A search for a rank walks over the entries. After this many steps it refuses its command, so that the shard can
+     * do other work. The search has saved ranks in {@link #samples} on its way, so a retry continues from there.
+     */
     private static final int MAX_STEPS = 250_000;
 
     /** An entry counts as one more step for each this many bytes of its key. */
@@ -34,11 +37,17 @@ final class OrderIndex {
     private final Overlay entries;
     private final RankSamples samples = new RankSamples();
 
-    /** The first and last entry, if known and short. A walk begins with them without a read of the engine. */
+    /**
+     * The first and last entry; null if unknown, or if the order has {@link #BOUND_BYTES} or more. A walk begins with
+     * them without a read of the engine.
+     */
     private Overlay.@Nullable Entry first;
     private Overlay.@Nullable Entry last;
 
-    /** The last of a stream's {@link StreamRecords#ENTRIES}. The stream's other records sort after it. */
+    /**
+     * As {@link #last}, for the range {@link StreamRecords#ENTRIES}, which holds what {@code XADD} has added. The index
+     * of a stream also has other records, such as its consumer groups, and these sort after that range.
+     */
     private Overlay.@Nullable Entry lastOfEntries;
 
     OrderIndex(byte[] prefix, Kind kind, IndexHeader header, KnownGaps gaps) {
@@ -119,7 +128,10 @@ final class OrderIndex {
         return range.equals(StreamRecords.ENTRIES) ? lastOfEntries : endsAtHigh(range) ? last : null;
     }
 
-    /** Whether the index has cached samples of ranks, which are costly to find again. */
+    /**
+     * Whether the index has cached <i>samples</i>: the ranks at every few hundred entries, from which a search for a
+     * rank starts. Finding them again takes a walk over the entries.
+     */
     boolean hasRanks() {
         return !samples.isEmpty();
     }

@@ -20,9 +20,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of the {@link ExpiryIndex}, called marks, for the times at which fields of strict hashes expire. No
- * proposal is made when a field expires, so listeners learn of that expiry only through its mark. The key of a mark is
- * the name of the hash behind a prefix that no row has. The sweep drops the mark when it is due.
+ * The entries of the {@link ExpiryIndex}, called marks, for the times at which fields of strict hashes expire. That
+ * index lists the keys of a replica by the time at which something in them expires. The replica reads each mark when it
+ * is due, tells those who listen for changes and expiries, and drops the mark.
+ *
+ * <p>No proposal is made when a field expires, so the listeners learn of that expiry only through its mark. The key of
+ * a mark is the name of the hash behind a prefix that no row has.
  */
 final class StrictFieldMarks {
     private static final Bytes PREFIX = Key.RESERVED.concat(Bytes.utf8("f"));
@@ -49,8 +52,9 @@ final class StrictFieldMarks {
         Optional<Proposal> old = newest(before);
         Optional<Proposal> next = newest(change.after());
         Set<Mark> had = old.map(StrictFieldMarks::marksOf).orElseGet(LinkedHashSet::new);
-        // A data folder of format 5 has no marks. So all marks of a group of strict keys are written whenever its
-        // proposal comes from another actor than before, as it does at the first use after an upgrade.
+        // Strict keys that were stored in a data folder of format 5 have no marks in the index, even if they are in
+        // "had". So all marks of a row are written whenever its proposal comes from another actor than before. That
+        // includes the first proposal after an upgrade, because the restart gives a node a new actor.
         boolean isNewActor = !old.map(each -> each.dot().actor())
                 .equals(next.map(each -> each.dot().actor()));
         List<Mark> added = new ArrayList<>();

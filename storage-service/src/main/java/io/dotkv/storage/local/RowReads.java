@@ -17,7 +17,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads single rows: on the caller's thread if they are in memory, and otherwise by a reader. Any thread. */
+/**
+ * Reads single rows: on the caller's thread if they are in memory, and otherwise on one of the reader threads, which
+ * may wait for the disk. Any thread.
+ */
 final class RowReads {
     private final ReadWorkers readers;
     private final Quarantine quarantine;
@@ -54,7 +57,8 @@ final class RowReads {
      * second replica. Read repair would carry only that part of the program to another replica, so the row is then read
      * again after the program.
      *
-     * @param version the {@link Holders#version} before the read
+     * @param version how many atomic programs the storage had undone before the read. If that number has changed, the
+     *     row may show writes that were undone since, and it is read again at once
      */
     private CompletionStage<Outcome<Row>> exported(
             Outcome<Row> read, long version, StorageState.Found found, Requests.Read request) {

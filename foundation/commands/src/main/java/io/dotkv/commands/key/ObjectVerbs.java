@@ -32,7 +32,8 @@ public final class ObjectVerbs {
 
     /**
      * Replies with the seconds since the key's last use. The handler fails for an existing key, because only a replica
-     * tracks uses. The replica replaces that error with the number.
+     * tracks uses. For an ordinary key, the replica replaces that error with the number. So a client sees the error
+     * only in the strict database.
      */
     public static final Verb IDLE_TIME = Verb.inspector(".idletime", 2, ObjectVerbs::untracked);
 

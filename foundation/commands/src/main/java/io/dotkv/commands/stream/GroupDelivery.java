@@ -149,7 +149,8 @@ final class GroupDelivery {
             Origin origin = entry.origin();
             Long before = previous.put(origin.token(), origin.number());
             if (before != null && before + 1 < origin.number() && !stream.mayArrive(origin)) {
-                // Marks the deleted entries in between as passed, so that the passed numbers stay one range.
+                // The writer's entries in between are absent. They were deleted, because this replica has received all
+                // entries that the writer has counted. Mark them as passed, so that the passed numbers stay one range.
                 passed.add(origin.token(), before, origin.number());
             }
             Origin below = new Origin(origin.token(), origin.number() - 1);

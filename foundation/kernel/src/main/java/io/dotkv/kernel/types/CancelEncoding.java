@@ -13,7 +13,8 @@ import java.util.List;
 
 /**
  * The payloads of {@linkplain Cancels cancels}. A reset cancel subtracts a removed share, and a surplus cancel
- * subtracts additions that a retry has made twice.
+ * subtracts additions that a retry has made twice. An <i>entry</i> is an amount to subtract from what one actor has
+ * added with a range of its dots.
  *
  * <pre>
  * reset cancel    byte 127, byte 0, byte 0, one entry, byte 1
@@ -27,8 +28,9 @@ final class CancelEncoding {
 
     /**
      * @param entries the one entry of a reset cancel, or the entries of a surplus cancel
-     * @param isOfIncrements whether the shares come from a command such as {@code INCR}. The payload then ends with the
-     *     same two bytes as those shares, so that the cancel also counts as part of the key's string
+     * @param isOfIncrements whether the shares come from a command such as {@code INCR}. Such shares count as part of
+     *     the key's string, and are recognized by their end: a byte of 128 or more, and then 0. The payload then ends
+     *     in that way too, so that the cancel also counts as part of the string
      */
     static Bytes encode(List<Cancels.Entry> entries, boolean isOfIncrements) {
         ByteWriter writer = new ByteWriter(8 + 16 * entries.size());

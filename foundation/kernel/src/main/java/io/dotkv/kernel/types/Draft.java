@@ -94,8 +94,9 @@ public final class Draft {
     }
 
     /**
-     * Makes a renewal keep all leaves that have the same path, time and payload. Otherwise {@link Renewals#inPlace}
-     * keeps only the one with the highest dot.
+     * Makes a renewal keep all <i>copies</i>: leaves that have the same path, time and payload. Otherwise
+     * {@link Renewals#inPlace} keeps only the one with the highest dot. Copies can be attempts of one retried write,
+     * and a replica that sees one attempt removed would remove the others too.
      */
     void keepCopies() {
         keepsCopies = true;
@@ -138,9 +139,12 @@ public final class Draft {
     }
 
     /**
-     * The {@link ExpiryRole} of a new leaf at a path. For a change of an existing string, the role records the age of
-     * that string, and for an expiry mark the age of the key. A changed value sets the key's expiry if the previous
-     * value did.
+     * The {@link ExpiryRole} of a new leaf at a path: whether the leaf has an expiry of its own, follows the key's
+     * expiry, or sets it. A changed value, as after {@code APPEND}, sets the key's expiry if the previous value did.
+     *
+     * <p>The role also records an age: for a change of an existing string the age of that string, and for an expiry
+     * mark the age of the key. The age tells when that string or key was created. Readers need that time, because an
+     * expiry must not end a key that was created anew after it.
      */
     private ExpiryRole roleAt(Bytes path) {
         boolean isMark = path.equals(Marks.EXPIRY);
@@ -164,7 +168,8 @@ public final class Draft {
     /**
      * Replaces the actor's share of a counter.
      *
-     * @param share the sum of the added amount and of the shares that have not expired
+     * @param share the payload of the new share: the sum of {@code added} and of this actor's shares that have not
+     *     expired
      */
     void writeShare(Bytes path, Bytes share, BigDecimal added) {
         ExactContext.Part own = Counter.shareOf(actor, path);
@@ -223,7 +228,7 @@ public final class Draft {
         isWholeRow = true;
     }
 
-    /** Replaces equal leaves by one with a new dot and the new expiry. */
+    /** Replaces leaves that differ only in dot and expiry by one leaf with a new dot and the new expiry. */
     void copy(List<Leaf> equal) {
         remove(ExactContext.seen(among(equal)));
         Leaf leaf = equal.getFirst();

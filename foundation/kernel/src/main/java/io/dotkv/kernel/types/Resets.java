@@ -25,8 +25,8 @@ import java.util.List;
  *       its place. An older value may be on its way, and must not show.
  * </ul>
  *
- * A write keeps the existing records, unless it makes them needless. The cleanup of expired leaves frees the remaining
- * records.
+ * A write keeps the existing records, unless it makes them needless. A record is written as already expired, but has
+ * its effect for as long as it is stored. So the cleanup of expired leaves frees the remaining records.
  *
  * <p>The laws and their reasons: {@code docs/internals/decisions/0204-resets.md}.
  */
@@ -78,7 +78,11 @@ public final class Resets {
         };
     }
 
-    /** Whether a leaf is a string, field or score that a command has written. Of such values only the newest counts. */
+    /**
+     * Whether a leaf is a string, field or score that a command has written. Of such values only the newest counts. A
+     * leaf whose role {@code isOwn()} has an expiry of its own, which means that no command has written it. A
+     * HyperLogLog does not compete, because concurrent ones are merged.
+     */
     private static boolean competes(Leaf leaf) {
         if (leaf.role().isOwn() || leaf.path().isEmpty()) {
             return !leaf.role().isOwn() && !HyperLogLog.hasHeader(leaf.payload());
@@ -141,7 +145,10 @@ public final class Resets {
                 && PlainLeaves.rankOf(other).compareTo(PlainLeaves.rankOf(value)) >= 0;
     }
 
-    /** Whether this write makes a record needless, or leaves only marks and cancels beside an expiry mark. */
+    /**
+     * Whether this write removes a leaf because it has become needless. That can be a record, or an expiry mark. An
+     * expiry mark is needless if only marks and cancels remain, so that no value is left to expire.
+     */
     private boolean isObsolete(Leaf leaf) {
         return switch (LeafKind.of(leaf)) {
             case EXPIRY_MARK ->

@@ -24,8 +24,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@code XREAD} or {@code XREADGROUP}. Each try reads all streams of the command. The first try replaces {@code $}
- * by the stream's last id, so that later tries find the entries that were added since.
+ * One {@code XREAD} or {@code XREADGROUP}. A command that blocks reads several times, until it finds entries. Each such
+ * try reads all streams of the command. The first try replaces {@code $} by the stream's last id, so that later tries
+ * find the entries that were added since.
  */
 final class StreamRead implements Pop {
 
@@ -82,7 +83,10 @@ final class StreamRead implements Pop {
         return new Scope(sources.stream().map(Key::bytes).toList(), true, isOfGroup());
     }
 
-    /** Nothing is pushed back. Entries for a client that has gone stay pending in their consumer group. */
+    /**
+     * There is nothing to undo if the client has gone before its reply, because a read removes no entries from a
+     * stream. Entries that a consumer group has delivered stay pending in that group.
+     */
     @Override
     public List<Command> undo(Reply reply) {
         return List.of();
@@ -142,8 +146,10 @@ final class StreamRead implements Pop {
                     return keyspace.run(new Command(
                                     Verbs.XREADGROUP, keyAt(at), member.acknowledges() ? words.subList(0, 4) : words))
                             .thenApply(reply -> {
-                                // After "not applied", reply with the entries read so far. Other errors may replace
-                                // them, since they stay pending. With NOACK they do not, so no error replaces them.
+                                // This stream may fail after others have delivered entries. If a fault has kept it from
+                                // changing anything, reply with those entries. Any other error becomes the reply: the
+                                // entries stay pending, so the client can still get them. With NOACK they are not
+                                // pending and would be lost, so they are the reply after any error.
                                 boolean endsEarly = member.acknowledges()
                                         ? Reply.hasCause(reply, Reply.Cause.NOT_APPLIED)
                                         : reply instanceof Reply.Failed;

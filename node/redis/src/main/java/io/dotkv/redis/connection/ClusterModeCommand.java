@@ -17,8 +17,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code CLUSTER} and {@code MOVED} of a node in cluster mode. The replies name the nodes that the
- * {@link LocalSentinel} knows. Any thread.
+ * {@code CLUSTER} and {@code MOVED} of a node in cluster mode, in which the node presents itself to clients as a member
+ * of a Redis Cluster. A client is shown one <i>primary</i> with all slots, and the other nodes as its replicas. The
+ * {@link LocalSentinel} tells which nodes of this region serve Redis clients at present, the <i>candidates</i>. Any
+ * thread.
  */
 public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) implements Redirection {
 

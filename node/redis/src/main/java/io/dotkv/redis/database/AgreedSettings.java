@@ -12,7 +12,10 @@ public interface AgreedSettings {
 
     KeyspaceSettings current();
 
-    /** Whether this node's {@code --redis-strict-database} is about to give the strict database another number. */
+    /**
+     * Whether this node's option {@code --redis-strict-database} names another database than the agreed settings do,
+     * and the cluster has yet to decide on that option. The strict database may then get another number.
+     */
     default boolean isMoving() {
         return false;
     }

@@ -157,7 +157,8 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
             }
             session.submit(request);
             if (login.isStranger()) {
-                // Run the request now: if it is AUTH, the next one is decoded with the larger limits of a user.
+                // A stranger, a client that has not logged in, may send only small requests. Run this request now: if
+                // it is AUTH, the next one is decoded with the larger limits of a user.
                 dispatch();
             } else if (!flow.hasRoomFor(session.backlogBytes() + queuedBytes())) {
                 refuse(Cut.NO_ROOM, NO_ROOM);
@@ -236,8 +237,12 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
     }
 
     /**
-     * Whether the unsent replies take so much memory that the connection must be closed. Usually commands wait for a
-     * slow client, and large reads are refused, but pushed messages can neither wait nor be refused.
+     * Whether the unsent replies take so much memory that the connection must be closed. A client that has not logged
+     * in may leave only a few bytes unread. For other clients, commands usually wait until earlier replies are read,
+     * and a read whose reply is too large gets an error instead. But pushed messages can neither wait nor be refused,
+     * and a write has already run when its reply comes. These close the connection if it holds many unsent bytes, and
+     * the replies of all connections are far above their common budget. A pushed message also closes it above
+     * {@link ReplyBuffer#MAX_BYTES}.
      */
     private boolean holdsTooMuch(boolean isPush, boolean isRead) {
         if (login.isStranger()) {

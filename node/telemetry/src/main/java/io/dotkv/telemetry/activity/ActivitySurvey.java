@@ -33,9 +33,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Asks the processes of all members for their activity, and merges the answers. All callers share the result of one
- * survey for a while, so more callers cause no more calls. That time grows with the number of members, so a larger
- * cluster causes no more calls per second either. Never blocks. Any thread.
+ * Asks the processes of all members for their <i>activity</i>: the requests that they have coordinated, and the data
+ * that they store. It merges the answers, and estimates from them which writes each member lacks, and how far it has
+ * copied the partitions that move to it.
+ *
+ * <p>All callers share the result of one survey for a while, so more callers cause no more calls. That time grows with
+ * the number of members, so a larger cluster causes no more calls per second either. Never blocks. Any thread.
  */
 public final class ActivitySurvey {
     private static final long PEER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);

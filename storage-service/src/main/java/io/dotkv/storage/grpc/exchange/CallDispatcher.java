@@ -47,7 +47,10 @@ final class CallDispatcher {
         this.limits = limits;
     }
 
-    /** @param now the time of arrival, less any unusual delay in transit. The timeout counts from then */
+    /**
+     * @param now the time at which the call would have arrived, had it been as fast as the fastest messages of this
+     *     stream. The timeout counts from then, so a delay in transit does not extend it
+     */
     void begin(PackedRecord call, long now) {
         ExchangeReply answer = new ExchangeReply(stream, call.id(), call.sizeBytes(), Span.NONE);
         try {
@@ -64,7 +67,10 @@ final class CallDispatcher {
         }
     }
 
-    /** @param now the time of arrival, less any unusual delay in transit. The timeout counts from then */
+    /**
+     * @param now the time of arrival less {@code lateNanos}. The timeout counts from then
+     * @param lateNanos how much longer the call was in transit than the fastest messages of this stream
+     */
     void begin(Call call, long now, long lateNanos) {
         Span span = call.getTraceparent().isEmpty()
                 ? Span.NONE

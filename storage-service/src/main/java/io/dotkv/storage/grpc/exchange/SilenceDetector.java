@@ -20,8 +20,9 @@ public final class SilenceDetector {
     static final long DOUBT_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
 
     /**
-     * After this much silence, commands go to another replica. The peer has then been cut off, or paused for more than
-     * a second, so that it refuses the commands that reach it late.
+     * After this much silence, commands go to another replica. A peer refuses a command that was in transit for more
+     * than a second, and this time is longer. So a peer that was cut off or paused does not run an old command after
+     * later commands have run elsewhere.
      */
     static final long SILENT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_300);
 
@@ -30,7 +31,11 @@ public final class SilenceDetector {
 
     private static final long GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-    /** The longest gap between two looks after {@link #tryRest}. It is too short to make a live peer doubtful. */
+    /**
+     * Replaces {@link #GAP_NANOS} after {@link #tryRest}: a longer gap between two looks counts as a pause of this
+     * process. This gap and the time between two probes add up to no more than {@link #DOUBT_NANOS}, so a rest does not
+     * make a live peer doubtful.
+     */
     private static final long RESTING_GAP_NANOS = DOUBT_NANOS - PROBE_NANOS;
 
     private boolean mayRest;
