@@ -18,7 +18,9 @@ import java.util.TreeMap;
 /**
  * The {@linkplain Feature formats} of the other members: the version of the messages that each understands. They are
  * saved on disk so that a starting node knows them even for members that are down. The formats are one <i>document</i>,
- * a unit that {@link ClusterStore} saves, and are saved before the document that lists the members.
+ * a unit that {@link ClusterStore} saves. They are saved before the document that lists the members, so that a crash
+ * between the two saves does not leave a new member without its format. A member whose format is unknown counts as too
+ * old for this release.
  *
  * @param ofOthers the format of a member without an entry
  */
@@ -26,8 +28,8 @@ record SavedFormats(List<SavedFormats.Announced> entries, int ofOthers) {
     static final SavedFormats NONE = new SavedFormats(List.of());
 
     /**
-     * Replaces a damaged document. Each member gets the oldest supported format, because a member that counts as too
-     * old would keep this node from serving.
+     * Replaces a damaged document. Each member gets the oldest supported format. With an unknown format, the members
+     * would count as too old, and this node does not serve while a member is too old.
      */
     private static final SavedFormats DAMAGED = new SavedFormats(List.of(), Feature.OLDEST_FORMAT);
 

@@ -29,7 +29,7 @@ public final class JoinAdmission {
 
     /**
      * Whether this node has at some time known that all members run releases that this build can work with. It stays
-     * true even if a member of the previous release later admits a node of a still older release.
+     * true even if a node that is too old joins later, through a member whose own release still supports that node.
      */
     private boolean wasUpgraded;
 
@@ -127,8 +127,8 @@ public final class JoinAdmission {
      *
      * @param answer who answered at the incumbent's address, if anybody did
      * @param probes whether this node has joined, and so detects dead members by probing them. After all nodes have
-     *     restarted at new addresses, no node has joined. A silent incumbent then counts as dead after as much time as
-     *     a suspect gets
+     *     restarted at new addresses, no node has joined. Nobody probes then, so a silent incumbent counts as dead
+     *     after {@code longestDoubtNanos} without an answer
      */
     public void judgeClaim(Member newcomer, Member incumbent, Optional<Member> answer, boolean probes, Now now) {
         if (answer.filter(there -> isSame(there, newcomer)).isPresent()) {

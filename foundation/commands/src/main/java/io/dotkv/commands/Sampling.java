@@ -12,7 +12,8 @@ import java.util.SplittableRandom;
 
 /**
  * Random elements of a collection. The cost depends on the number of elements asked for, not on the size of the
- * collection.
+ * collection. A collection can be scanned in the order of its elements' hashes, and a large one is sampled by
+ * <i>seeks</i>: short scans that begin at a random hash.
  */
 public final class Sampling {
 

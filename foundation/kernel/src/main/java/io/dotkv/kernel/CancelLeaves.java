@@ -5,12 +5,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Finds the <i>cancels</i> among leaves, which take additions away from the shares at their path. */
+/**
+ * Finds the <i>cancels</i> among leaves, which take additions away from the shares with the same path. The <i>path</i>
+ * of a leaf is the bytes that name its place in the key.
+ */
 public final class CancelLeaves {
     /**
-     * The first payload byte of a cancel, and of a share that stores its span. In a cancel, the second byte is 0. A
-     * share that stores only its amount cannot be mistaken for either, because no amount of several bytes begins with
-     * 127.
+     * The first payload byte of a cancel, and of a share of several additions. In a cancel, the second byte is 0. In
+     * such a share, the counter of the dot that begins its span follows, which is never 0. A share of one addition
+     * stores only its amount. It cannot be mistaken for the others, because an amount that begins with 127 has no
+     * further byte.
      */
     public static final byte ESCAPE = 0x7f;
 

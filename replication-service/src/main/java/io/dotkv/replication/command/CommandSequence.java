@@ -9,8 +9,10 @@ import java.util.List;
 /**
  * Commands that run one after the other.
  *
- * @param required how many of the first commands are attempted even after a failure, or with large or slow replies.
- *     These must not be skipped, because later commands of the same pipeline may have run at other shards
+ * @param required how many of the first commands are attempted in any case. After these, the sequence may stop early,
+ *     as when a command has failed, the replies are large, or time is short. A pipeline that is split among shards
+ *     needs this: a later write may already have run at another shard, so the commands before it cannot be left for
+ *     later
  * @param confirmed if the requests only wait until staged changes are durable, the change that each one waits for;
  *     otherwise empty
  */

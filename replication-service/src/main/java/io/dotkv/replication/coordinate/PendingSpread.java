@@ -22,9 +22,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a delta to the replicas, by carrying out the calls that a {@link DeltaSpread} decides on. One instance is one
- * <i>round</i> under one topology, and begins the next round if the delta must be sent again. The spread is part of an
- * admitted request, which watches the deadline.
+ * Sends a delta to the replicas, which is called a <i>spread</i>. A {@link DeltaSpread} decides on the calls, and this
+ * class makes them. One instance is one <i>round</i> under one {@link Topology}, which is a snapshot of the layout with
+ * the clients of all storages. If the delta must be sent again, the instance begins the next round under the newest
+ * topology. The spread belongs to a request that has passed admission, and that request watches the deadline.
  */
 public final class PendingSpread extends RunningCoordination<SpreadEffect> {
 
@@ -37,10 +38,16 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
     /** Is told the result, and the spread that ran the last round. */
     private final BiConsumer<Result<Copies>, PendingSpread> onEnd;
 
-    /** The deadline of the calls to replicas. It can be later than the deadline of the client. */
+    /**
+     * The deadline of the calls to replicas. Replicas get a minimum time to apply the delta, however little time the
+     * client has allowed. So this can be later than the client's deadline.
+     */
     private final long untilNanos;
 
-    /** Completes when the round has ended; null if all replicas are in this region. */
+    /**
+     * Completes when the round has ended; null if all replicas are in this region, or the writes are
+     * {@linkplain #ofPacked packed}.
+     */
     private final @Nullable CompletableFuture<Boolean> ended;
 
     private volatile @Nullable Result<Copies> failure;
@@ -83,7 +90,11 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         this(request, targetsOf(request, topology), owner, onEnd);
     }
 
-    /** Creates a spread that sends several writes in one call. It needs a home, and gives up when there is none. */
+    /**
+     * Creates a spread of <i>packed</i> writes, which go to each storage in one call. The writes can be in different
+     * partitions, so they go to the storages that hold all partitions: the home, and the others in
+     * {@link Topology#homeOrder}. If a later round finds no home, the spread ends with an unknown outcome.
+     */
     static PendingSpread ofPacked(
             SpreadRequest request,
             Topology topology,
@@ -109,8 +120,9 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
     }
 
     /**
-     * Begins to send one write to its remaining replicas, after the given round has sent it, packed with other writes,
-     * to the nodes in the {@link Topology#homeOrder}.
+     * Begins to send one write to the replicas that a {@linkplain #ofPacked packed} spread has left out.
+     *
+     * @param packed the round that has already sent this write, together with other writes
      */
     void startAfter(PendingSpread packed) {
         DeltaSpread.Progress progress = packed.progress();

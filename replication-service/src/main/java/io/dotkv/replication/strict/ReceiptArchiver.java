@@ -17,17 +17,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the rows of busy groups of strict keys small. It copies chosen receipts to a separate row, a
- * {@linkplain ReceiptPages page}, and lets the group forget them when the page is chosen. The coordinator of every
- * 128th version of a group archives the receipts of the last 128 versions, so nodes need not agree on who archives.
- * After a failure, the receipts stay where they are.
+ * Keeps the rows of busy groups of strict keys small. A <i>group</i> is the strict keys with the same tag in braces.
+ * They share one row, which also holds their receipts, and one version, which grows with each write. This class copies
+ * chosen receipts to a separate row, a {@linkplain ReceiptPages page}, and lets the group forget them when the page is
+ * chosen. The coordinator of every 128th version of a group archives the receipts of the last 128 versions, so nodes
+ * need not agree on who archives. After a failure, the receipts stay where they are.
  *
  * <p>Any thread.
  */
 final class ReceiptArchiver {
     private static final int PAGE_VERSIONS = 128;
 
-    /** At each multiple of this version, the page also takes the receipts that earlier pages have missed. */
+    /**
+     * When the group's version is a multiple of this number, the page also takes all older receipts that are still in
+     * the group, such as those whose archiving has failed.
+     */
     private static final int CATCH_UP_VERSIONS = 8 * PAGE_VERSIONS;
 
     /** Archiving costs two strict writes, which fewer receipts than this are not worth. */

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The requests of the storage layer. Each request that reads or writes keys carries a {@code placement}, which is the
  * version of the layout that the request was made under, and a deadline in monotonic nanoseconds of this process.
+ *
+ * <p>A replica that has lost data votes again in two stages: first only in the local quorums of its own region, and
+ * later in all quorums. The flag {@code isLocal} of a request says that the first stage is enough.
  */
 public final class Requests {
     private Requests() {}
@@ -63,6 +66,7 @@ public final class Requests {
      *
      * @param requestId names the mutation: the same id within 20 minutes gives the same dots again
      * @param isLocal whether a replica may run the change if it votes only in its own region
+     * @param ranking what the replica derives the time and the rank of this attempt from
      * @param mayLackExpiry whether the replica may have missed a later expiry of the key. It then refuses with
      *     {@link Refusal.Cause#MAY_LACK_EXPIRY} instead of deleting a large collection that seems to have expired
      */
@@ -112,7 +116,8 @@ public final class Requests {
     /**
      * Applies a delta of another replica.
      *
-     * @param requestId the id of the mutation that made the delta, or {@link WriteId#WITHOUT_NAME}; empty for a repair
+     * @param requestId the id of the mutation that made the delta, or {@link WriteId#WITHOUT_NAME} if nobody retries
+     *     that mutation; empty for a repair
      */
     public record Apply(long placement, Delta delta, String requestId, long deadlineNanos)
             implements StorageCall.Timed<Confirmation> {}
@@ -125,8 +130,9 @@ public final class Requests {
             implements StorageCall.Timed<Confirmation> {}
 
     /**
-     * Reads a page of at most {@code limit} rows whose keys begin with {@code prefix}, in byte order of the key. The
-     * scan skips reserved keys, unless the prefix is reserved.
+     * Reads a page of at most {@code limit} rows whose keys begin with {@code prefix}, in byte order of the key. Keys
+     * that begin with {@link Key#RESERVED} belong to internal rows, or to Redis databases other than 0. The scan skips
+     * them, unless the prefix begins with those bytes too.
      *
      * @param placement 0 to inspect this storage alone; the answer then counts for no quorum
      * @param after the page has only keys after this one; empty to begin with the first key
@@ -254,7 +260,8 @@ public final class Requests {
      * Keeps a write for a replica on another node, which cannot be reached. The answer is how many writes are kept.
      *
      * @param registration the version of the agreed state since which the storage's node is a fallback, as far as the
-     *     caller knows
+     *     caller knows. A node registers as a fallback in the cluster register, and can end that registration. The
+     *     storage refuses a hint under a registration that was {@linkplain NextHints#closed closed}
      * @param node the number of the node that the write is for
      * @param requestId the id of the mutation that made the delta
      */
@@ -276,9 +283,10 @@ public final class Requests {
     }
 
     /**
-     * Prepares the retirement of actors. If the storage keeps no hints at all, it refuses from now on every hint with
-     * an event of these actors. The answer is how many hints are kept, plus the number of partitions that the storage
-     * has yet to hand over.
+     * Prepares the retirement of actors at a fallback. Replicas accept no further dots of a retired actor, so a write
+     * that only a fallback has would be lost. The answer is how many hints are kept, plus the number of partitions that
+     * the storage has yet to hand over, and the retirement waits until it is 0. If the storage keeps no hints at all,
+     * it refuses from now on every hint with an event of these actors.
      *
      * @param first the first actor of a node that is not retired. The call concerns all earlier boots of that node
      */
@@ -351,7 +359,10 @@ public final class Requests {
 
         /** Which retries the replica has to expect. Each constant includes the cases of the constants before it. */
         public enum Retries {
-            /** Nobody retries: the client cannot, and the coordinator fails together with the replica. */
+            /**
+             * Nobody retries. The client has not chosen the id, so it cannot send the id again. The replica is on the
+             * coordinator's own node, so the two fail together.
+             */
             NONE,
             /** Another replica may get a retry, so the changes are stored with their ids. */
             ELSEWHERE,
@@ -377,7 +388,10 @@ public final class Requests {
             ACCEPTS_LAG,
             /** The commands need only see the writes of the replica's own region. */
             LOCAL,
-            /** A quorum knows no earlier attempt of the command; see {@link Ranking#hasAsked}. */
+            /**
+             * The call retries a single command, and a quorum has answered that it knows no earlier attempt. This
+             * affects the {@linkplain Ranking#hasAsked rank} of the new attempt.
+             */
             HAS_ASKED,
             /** The replica may have missed a later expiry of a large collection, as for a {@link Mutate}. */
             MAY_LACK_EXPIRY
@@ -441,9 +455,9 @@ public final class Requests {
     public record Paxos(PaxosCall call) implements StorageCall<PaxosReply> {}
 
     /**
-     * Asks for the row keys of some groups of strict keys that need work: something in the group expires, or its row
-     * can be removed. Each answer removes its groups from the storage's queues. A group that still needs work is listed
-     * again later.
+     * Asks for the row keys of some groups that need work. A <i>group</i> is the strict keys that share one row. It
+     * needs work when something in it expires, or its row can be removed. Each answer removes its groups from the
+     * storage's queues. A group that still needs work is listed again later.
      */
     public record DueGroups() implements StorageCall<List<Key>> {}
 
@@ -462,7 +476,8 @@ public final class Requests {
      * Replaces the memory limits of all databases, and asks for the next keys to evict.
      *
      * @param partitions the partitions in which this storage chooses keys
-     * @param fullness the highest {@link Fullness} among the storages that hold these partitions
+     * @param fullness the percentage of memory or disk that is used at the fullest of the storages that hold these
+     *     partitions
      * @param sharing the number of partitions, including those in {@code partitions}, whose keys count together against
      *     a limit. If these are 16 of 64 partitions, they may hold a quarter of the database's limit between them. 0
      *     means that only {@code partitions} count

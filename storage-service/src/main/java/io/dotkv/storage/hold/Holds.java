@@ -6,8 +6,8 @@ import java.util.function.Predicate;
 /**
  * The holders of the keys of one replica. Only {@link Holders} decides whether an access has to wait for them.
  *
- * @param isUndoable whether an atomic program has changed the key of a row, and may still be undone. Called on the
- *     thread of the shard
+ * @param isUndoable whether an atomic program that may still be undone has written this row, or another row of the same
+ *     key, such as an element row. Called on the thread of the shard
  */
 public record Holds(Latches latches, Claims claims, Predicate<Key> isUndoable) {
     public Holds(Predicate<Key> isUndoable) {
@@ -19,7 +19,10 @@ public record Holds(Latches latches, Claims claims, Predicate<Key> isUndoable) {
         return !latches.isAnyHeld() && claims.isEmpty();
     }
 
-    /** Ends the latches and claims whose lease has passed, and wakes all tasks that wait for either. */
+    /**
+     * Ends the latches and claims whose lease has passed, and wakes all tasks that wait for a latch or claim. Even a
+     * task whose key is still held is woken, so that it can notice that its own deadline has passed.
+     */
     public void endDue(long nowNanos) {
         latches.endDue(nowNanos);
         claims.endDue(nowNanos);

@@ -101,7 +101,11 @@ final class DurableParts {
         return hasRare;
     }
 
-    /** Adds all changes to the batch, and returns whether it {@linkplain Replica#mustSync must be synced}. */
+    /**
+     * Adds all changes to the batch, and returns whether it {@linkplain Replica#mustSync must be synced} to disk
+     * whatever the settings are. That is so if other nodes will rely on one of the changes, such as a raised floor or
+     * the state of a group of strict keys.
+     */
     boolean addTo(Engine.Batch batch) {
         boolean mustSync = log.raisesFloor() || staging.hasGroups();
         staging.strip(log.clock());

@@ -66,8 +66,9 @@ public final class ListSearchVerbs {
     }
 
     /**
-     * The rank, or sort key, for a new element between two neighbours. Thousands of insertions at one position use up
-     * the ranks there. The elements on the shorter side of the list then get new ranks further out.
+     * The rank, or sort key, for a new element between two neighbours. Each insertion halves the gap between two ranks,
+     * so ranks grow longer, and thousands of insertions at one position reach the limit of
+     * {@link Element#MAX_RANK_BYTES}. The elements on the shorter side of the list then get new ranks further out.
      */
     private static Bytes rankAt(SlotElements list, long index, @Nullable Element before, @Nullable Element after) {
         if (before == null || after == null) {

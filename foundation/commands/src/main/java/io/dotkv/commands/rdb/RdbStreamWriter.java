@@ -16,8 +16,9 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Writes the records of a stream as {@link RdbStreamReader} reads them. RDB stores the entries in blocks, called
- * <i>nodes</i>, and this class holds the entries of only one node in memory.
+ * Writes a stream in RDB, the dump format of Redis, as {@link RdbStreamReader} reads it. The input is the stream's
+ * <i>records</i>: its entries, consumer groups, consumers, pending entries and metadata. RDB stores the entries in
+ * blocks, called <i>nodes</i>, and this class holds the entries of only one node in memory.
  */
 final class RdbStreamWriter {
 
@@ -67,8 +68,8 @@ final class RdbStreamWriter {
 
         /**
          * The count of read entries, from which the restored group derives its lag; -1 if {@link #cursor} has moved
-         * back. The stored count is not exact if the group has met entries out of order, or if two replicas have
-         * changed the group concurrently. The count is then computed here.
+         * back. A group is <i>contended</i> if it has met entries out of order, or if two replicas have changed it
+         * concurrently. Its stored count is then not exact, so the count is computed here.
          */
         long entriesRead(long entriesAdded) {
             if (!cursor.equals(group.cursor())) {

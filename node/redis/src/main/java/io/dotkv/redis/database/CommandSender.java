@@ -22,8 +22,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends commands of an available database to the client API, and turns failures into error replies. The names of keys
- * are turned here into {@linkplain DatabaseKeys stored keys}, so no verb may have a key in its arguments or its reply.
+ * Sends commands of an available database to the client API, and turns failures into error replies. Outside database 0,
+ * a key is {@linkplain DatabaseKeys stored} with a prefix that names its database. This class adds the prefix to the
+ * key of each request, but does not look at arguments or replies. So no verb may have a key in its arguments or its
+ * reply.
  *
  * @param holder the number that identifies the program's latches; 0 outside of programs
  */
@@ -31,7 +33,10 @@ record CommandSender(Databases databases, int database, Requester caller, long h
 
     /**
      * Runs the requests in order, and gives their results. It may stop early, but runs at least the first request.
-     * {@link RunCommands} describes {@code instantMillis} and {@code staged}.
+     *
+     * @param instantMillis the wall time at which the commands take place; 0 for the present time of each replica
+     * @param staged collects the changes for a later {@link #commit}; null if each result waits until its change has
+     *     reached the level
      */
     CompletionStage<List<Executed>> send(
             List<? extends KeyRequest> requests, long instantMillis, @Nullable StagedWrites staged) {
@@ -83,7 +88,10 @@ record CommandSender(Databases databases, int database, Requester caller, long h
                 databases.deadlineNanos());
     }
 
-    /** Whether several requests were denied as a whole for lack of a role, although some of them may be allowed. */
+    /**
+     * Whether several requests were denied as a whole for lack of a role, although some of them may be allowed. The
+     * first half is then sent alone, and so on, until the requests are allowed or only one is left.
+     */
     private static boolean maySplit(List<? extends KeyRequest> requests, Result<?> result) {
         return requests.size() > 1
                 && result instanceof Result.NotApplied<?>(Failure failure)

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ForwardedScripts {
 
-    /** For scripts that are built into every node and cannot be killed. Nothing has to be done for them. */
+    /**
+     * Hooks that do nothing, for nodes without Lua, as in the simulation. The scripts of such nodes are written in
+     * Java. Every node has them, so no text has to be sent, and they cannot be killed.
+     */
     ForwardedScripts BUILT_IN = new ForwardedScripts() {};
 
     /** The texts of the scripts that the requests name by SHA-1. Null if this node would refuse one of the requests. */
@@ -38,7 +41,11 @@ public interface ForwardedScripts {
     /** At the client's node: caches the scripts of {@code EVAL} that the home has compiled, for {@code EVALSHA}. */
     default void returned(Session session, List<Request> scripts, List<String> compiled) {}
 
-    /** At the home: finds the scripts of a forwarded program. Returns null if they can run, and else why not. */
+    /**
+     * At the home: finds the scripts of a forwarded program. Returns null if they can run, and else why not.
+     *
+     * @param texts the result of {@link #textsOf} at the client's node; empty unless the home has asked for the texts
+     */
     default ProgramOutcome.@Nullable NotBegun admit(Session session, List<Request> scripts, List<Bytes> texts) {
         return null;
     }

@@ -16,16 +16,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a program in an available database, under its {@link HeldLatches}. The commands of a script only stage
- * their changes. The run waits for disks and other replicas once, at its end, and keeps its latches until then. The
- * {@linkplain PostponedRemovals removals} of a script are carried out after that commit, and need a second commit.
+ * their changes. The run waits for disks and other replicas once, at its end, and keeps its latches until then.
+ *
+ * <p>A script's removals of elements, as by {@code LPOP}, are {@linkplain PostponedRemovals postponed}: the script gets
+ * the reply at once, but the elements are removed after its other changes, with a second commit. So if a script moves
+ * an element to another key, a fault can leave the element in both keys, but cannot lose it.
  *
  * <p>An {@linkplain CommitMode#ATOMIC atomic} run postpones nothing. After a fault, all its further steps fail and it
  * ends without a commit, so its changes are undone. Until it commits, it can therefore give way in a deadlock as if it
  * had not written.
  *
  * <p>The run takes one {@link ProgramStep} at a time, and turns it into an agenda of tasks. It does the tasks in order
- * until a task has an effect, and goes on when its caller reports the result. The step ends when its agenda is empty,
- * or at the first error. After each event the caller sets a timer for {@link #alarmNanos}.
+ * until a task has a {@link ProgramEffect}, which is something that the caller must do, such as to send commands. The
+ * run goes on when the caller reports the result. The step ends when its agenda is empty, or at the first error. After
+ * each call that returns effects, the caller sets a timer for {@link #alarmNanos}. Times in nanoseconds count from the
+ * start of the run.
  *
  * <p>One thread at a time.
  */
@@ -37,7 +42,10 @@ public final class ProgramRun {
     /** The error for a step that is asked for after the run has ended. */
     public static final String ENDED = "ERR the script or transaction has ended";
 
-    /** A program that lists keys gets the time limit of a script. Outside a program, a listing may take much longer. */
+    /**
+     * How long after its start a program that lists keys, as with {@code KEYS}, loses its latches. It equals the time
+     * limit of a script. Outside a program, a listing may take much longer.
+     */
     private static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private enum Task {
@@ -45,7 +53,10 @@ public final class ProgramRun {
         ADD_GROUPS,
         /** Commits if too many changes, notices of changes or published messages wait in memory. */
         MAKE_ROOM,
-        /** Picks the postponed removals that must be carried out before the commands of the step. */
+        /**
+         * Picks the postponed removals that must be carried out now, because a command of the step is on the same key
+         * and depends on them.
+         */
         TAKE_SEEN_REMOVALS,
         ADD_KEYS,
         /** Acquires the latches that the step needs before it sends its commands. */

@@ -27,7 +27,8 @@ import java.util.stream.Stream;
 public final class StreamCommands {
 
     /**
-     * Ends a removal that never finishes because other clients keep adding. So many steps remove 800 million records.
+     * The most steps of one removal, such as {@code XTRIM}. Without a limit, it might never finish while other clients
+     * keep adding. A step removes up to 8,000 entries or other elements of the stream, so the limit allows 800 million.
      */
     private static final int MAX_STEPS = 100_000;
 

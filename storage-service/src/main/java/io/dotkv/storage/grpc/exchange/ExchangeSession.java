@@ -153,8 +153,11 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
 
     /**
      * Ends the calls whose deadline has passed, tells the peer of calls that their callers have given up, and sends a
-     * probe if one is due. A silent peer is sent no calls. So a queued call can still move to another stream, and if
-     * its time runs out, it surely was not executed.
+     * probe, which is a heartbeat, if one is due.
+     *
+     * <p>While the {@link #verdict} is not {@code ALIVE}, calls stay in the queue. Such a call can still move to
+     * another stream, and if its time runs out, it surely was not executed. Sending resumes when the peer counts as
+     * alive again.
      */
     public void sweep(long nowNanos, long idleProbeNanos) {
         boolean wasSilent = !silence.isAlive();
@@ -183,13 +186,14 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
     }
 
     /**
-     * Moves calls from this stream to another one, the oldest first. A call moves if the peer has not got it, or if it
-     * may be executed twice.
+     * Moves calls from this stream to another one, the oldest first. A call moves if the peer has not got it, or if
+     * executing it twice does no harm, as with a read.
      */
     public void moveTo(ExchangeSession other, long nowNanos) {
         SortedMap<Long, PendingCall> moving = new TreeMap<>();
         pending.takeIf(PendingCall::mayMove, call -> {
-            // Each call is copied at once, because the sending task may still mark the old call as sent.
+            // The sending task may mark the call as sent at any moment, even now that it is no longer pending. A marked
+            // call that must not run twice cannot move, and ends as unknown. So each call is copied at once.
             PendingCall moved = call.moved();
             if (moved == null) {
                 call.unknown("the stream to the storage at " + peer + " became silent when it was sent");

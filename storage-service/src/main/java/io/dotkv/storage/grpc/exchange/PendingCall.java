@@ -238,7 +238,10 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         private final MutationListener listener;
         private boolean assigned;
         private boolean ended;
-        /** Only the thread of the scheduler uses this. */
+        /**
+         * Whether {@link #turnsGivenUp} has returned true. Only the scheduler's thread uses this, in its periodic check
+         * of the pending calls.
+         */
         private boolean toldGivenUp;
 
         public OfMutate(Requests.Mutate request, MutationListener listener) {
