@@ -48,7 +48,9 @@ final class DataFolder {
                 throw belongsTo(other.name());
             }
         }
-        // Only a durable engine has an identity file, which remains even if the engine's own files are lost.
+        // A storage keeps its identity in a separate file only if its engine is durable. So that file shows that a
+        // durable engine has made the folder, even if the engine's own files are lost and the loop has found no owner.
+        // The engine is then unknown, and the message names the default one.
         if (!chosen.isDurable() && Files.exists(NodeSettings.identityIn(settings.data()))) {
             throw belongsTo(EngineProvider.DEFAULT);
         }

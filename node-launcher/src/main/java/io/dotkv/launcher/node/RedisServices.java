@@ -167,8 +167,9 @@ final class RedisServices {
     }
 
     /**
-     * A blocking pop is unconfirmed until its client sends a further command. If the client never does, the node pushes
-     * the elements back on its own behalf. It therefore uses a client API that checks no user's roles.
+     * With {@code --redis-redeliver}, a blocking pop is <i>unconfirmed</i> until its client sends a further command. If
+     * the connection ends before that, the node pushes the elements back into their key. The node does this in no
+     * user's name, so it needs a client API that checks no roles.
      */
     private UnconfirmedPops unconfirmedPops(
             Layers layers, Ports ports, DatabaseSettings settings, Databases.Listeners listeners) {

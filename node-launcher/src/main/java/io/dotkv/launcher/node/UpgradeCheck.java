@@ -47,7 +47,11 @@ final class UpgradeCheck {
         }
     }
 
-    /** Asks all members at once for their format. It asks their storages, which report it in every release. */
+    /**
+     * Asks all members at once for their <i>format</i>, the version of the messages that their release understands. The
+     * question goes to their storages, because those report the format in every release. A member that does not answer
+     * is left out of the result.
+     */
     private static Map<NodeId, Integer> runningFormats(ClusterView saved, PeerChannels channels) {
         Map<NodeId, Future<DescribeResponse>> asked = new TreeMap<>();
         for (Member member : saved.members()) {
@@ -65,7 +69,8 @@ final class UpgradeCheck {
             try {
                 formats.put(node, Uninterruptibles.getUninterruptibly(answer).getFormat());
             } catch (ExecutionException e) {
-                // A member that does not answer counts with the format that it has announced last.
+                // If another member answers with an earlier release, SavedView.blocking judges this member by the last
+                // format that this node has saved for it.
             }
         });
         return formats;

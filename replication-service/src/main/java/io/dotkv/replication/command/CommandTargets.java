@@ -8,7 +8,10 @@ import io.dotkv.replication.api.Failure;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What the coordination of commands asks about the replicas. The answers may change from one event to the next. */
+/**
+ * What the coordinator of Redis commands needs to know about the replicas, for commands at one consistency level. The
+ * answers may change while a command is under way, for example when a replica becomes unreachable.
+ */
 interface CommandTargets {
 
     PartitionId partitionOf(Key key);
@@ -30,19 +33,29 @@ interface CommandTargets {
     /** Whether a replica may lack acknowledged writes. */
     boolean mayLag(PartitionId partition, NodeId node);
 
-    /** Whether this replica may store commands without write ids. Nobody may retry a command stored that way. */
+    /**
+     * Whether this replica may store the changes of commands without write ids. That is so if commands have a home, and
+     * the replica is in the coordinator's own process: the two fail together, so no coordinator is left to retry.
+     * Nobody may retry a command stored that way, because no replica would recognize the retry.
+     */
     boolean runsWithoutWriteIds(NodeId node);
 
     /** Whether a replica is the storage of this node. */
     boolean isOwn(NodeId node);
 
-    /** Whether the commands need only see the writes of their own region. */
+    /**
+     * Whether the cluster has regions, and the commands are local requests, which need only see the writes of this
+     * node's region.
+     */
     boolean isLocal();
 
     /** Whether a replica answers heartbeats, and has not recently failed to run an atomic program to its end. */
     boolean takesPrograms(NodeId node);
 
-    /** Whether all partitions have the same replicas, which can take the changes of several keys in one call. */
+    /**
+     * Whether the commands have a home. All partitions then have the same replicas, so one call to such a replica can
+     * carry the changes of any keys.
+     */
     boolean hasHome();
 
     /** Whether the cluster has one node, so that a change is sent nowhere. */

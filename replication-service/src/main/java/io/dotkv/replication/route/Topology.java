@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The formed cluster as requests use it: the layout, the lowest format version among the members, and the clients of
- * all storages. A new topology is made when any of these changes. A request keeps the topology with which it began.
+ * all storages. A new topology is made when any of these changes. A request keeps the topology with which it began. A
+ * <i>format version</i> says which messages a release understands.
  *
  * <p>Any thread. Immutable, except for {@link #isOutdated} and the state of each {@link ReplicaClient}.
  */
@@ -51,8 +52,9 @@ public final class Topology {
     private volatile boolean outdated;
 
     /**
-     * A member that keeps writes for replicas on other members.
+     * A member that keeps hints: writes for unreachable replicas on other members.
      *
+     * @param keeper the storage of that member
      * @param registration the version of the agreed state since which the member is a fallback
      */
     public record Fallback(ReplicaClient keeper, long registration) {}
@@ -94,7 +96,10 @@ public final class Topology {
         return region;
     }
 
-    /** Whether a request at this level concerns only the own region, and is not ordered with those of others. */
+    /**
+     * Whether a request at this level is a local request. Such a request waits only for replicas in the region of this
+     * node, so it may miss the writes of other regions. Always false in a cluster without regions.
+     */
     public boolean isLocal(Consistency level) {
         return hasRegions && level.isLocalWithRegions();
     }
@@ -108,7 +113,11 @@ public final class Topology {
                 : asked.required(replicas) >= Consistency.QUORUM.required(replicas);
     }
 
-    /** The effective level of a read. A monotonic read has to ask a quorum, or a local quorum if the read is local. */
+    /**
+     * The effective level of a read. A <i>monotonic</i> read makes sure that a majority of the replicas has its answer,
+     * so that later reads of a majority show nothing older. It therefore has to ask a quorum, or a local quorum if the
+     * read is local.
+     */
     public Consistency levelOf(Operation.Read read, PartitionId partition) {
         Consistency level = read.level().in(hasRegions);
         if (level == Consistency.EACH_QUORUM || (read.monotonic() && isLocal(level))) {
@@ -140,7 +149,8 @@ public final class Topology {
 
     /**
      * The storages that hold all partitions, with the home first. The list is empty if commands at this level have no
-     * home, because the partitions have different replicas or the level is not local.
+     * home, because the partitions have different replicas, or because the cluster has regions and the level is not
+     * local. With regions, each region has its own order, and this is that of the own region.
      */
     public List<ReplicaClient> homeOrder(Consistency level) {
         return hasRegions && !isLocal(level) ? List.of() : homeOrder;
@@ -211,8 +221,8 @@ public final class Topology {
     /**
      * The replicas of a partition in order of preference. The own replica is first. The reachable replicas follow,
      * first those in the own zone and region. Among equally near replicas, one is preferred if it has fewer unanswered
-     * calls, or if the call can share a message that is about to go to that replica. While the partition moves, the
-     * replicas that answer no reads come last.
+     * calls, or if a network message with other calls is about to go to that replica, since a further call can travel
+     * in it. While the partition moves, the replicas that answer no reads come last.
      */
     public ReplicaClient[] preferred(PartitionId partition) {
         return setOf(partition).preferred();
@@ -229,8 +239,9 @@ public final class Topology {
     }
 
     /**
-     * Whether as many replicas can be reached as an operation needs; for a scan, in every partition. Also true if a
-     * partition has fewer replicas than the level needs.
+     * Whether as many replicas can be reached as an operation needs; for a scan, in every partition. If not, the
+     * request may wait a moment for more. So the answer is also true if a partition has fewer replicas than the level
+     * needs, because waiting would not help.
      */
     public boolean hasEnough(Operation.Coordinated operation) {
         return switch (operation) {
@@ -249,7 +260,10 @@ public final class Topology {
         };
     }
 
-    /** Whether enough replicas are reachable for a level. Also true if the partition has too few replicas for it. */
+    /**
+     * Whether enough replicas are reachable for a level. Also true if the partition has too few replicas for it,
+     * because waiting for more would not help.
+     */
     public boolean hasEnough(PartitionId partition, Consistency level, boolean isWrite) {
         return setOf(partition).hasEnough(level.in(hasRegions), isWrite);
     }
@@ -260,7 +274,8 @@ public final class Topology {
 
     /**
      * Whether a request that finds too few replicas should wait a moment for more. A request that needs other regions
-     * does not wait while a whole region is gone, since a cut seldom ends within that moment.
+     * does not wait while all nodes of another region are unreachable and believed to be down, since a cut seldom ends
+     * within that moment.
      */
     public boolean awaitsReplicas(Consistency level) {
         return !hasRegions
@@ -274,8 +289,10 @@ public final class Topology {
     }
 
     /**
-     * Whether the own region is to have replicas and does not yet answer the reads of every partition, while another
-     * region does. If no region answers all reads, clients have nowhere better to go.
+     * Whether the own region is still receiving its replicas, so that clients should use another region. The node then
+     * reports that it does not serve. A region is <i>filled</i> when it has a replica that answers reads for every
+     * partition. The answer is true if the own region has a count above 0 and is not filled, while another region is.
+     * If no region is filled, the answer is false, because clients have nowhere better to go.
      */
     public boolean isRegionFilling() {
         RegionReplicas counts = agreement.state().regions().replicas();

@@ -34,8 +34,9 @@ public final class TopologyTracker {
     }
 
     /**
-     * The topology of a view; empty while no cluster has formed. With regions it is also empty until this node is a
-     * member, because its requests would count for the wrong region.
+     * The topology of a view; empty while no cluster has formed. With regions it is also empty until this node has
+     * become a member. Before that, the agreed state does not say in which region this node is, so its local requests
+     * could wait for the replicas of the wrong region.
      */
     public Optional<Topology> of(ClusterView view) {
         if (view.agreement().isEmpty()) {
@@ -72,8 +73,10 @@ public final class TopologyTracker {
     }
 
     /**
-     * The lowest format version among the members. A member whose record has not arrived by gossip cannot be called,
-     * and does not count. So a node that joins does not switch features off for a moment.
+     * The lowest format version among the members. That version says which messages a release understands, and so which
+     * {@link Feature}s may be used. A member announces its addresses and its format by gossip. Until they arrive, the
+     * member is not in the view and cannot be called, so it does not count. If it counted with an unknown format, each
+     * node that joins would switch features off for a moment.
      */
     private int lowestFormat(ClusterView view) {
         int lowest = Feature.CURRENT_FORMAT;
@@ -87,8 +90,8 @@ public final class TopologyTracker {
     }
 
     /**
-     * If the layers of a node run in separate processes, its storage can be of an older release than its cluster layer,
-     * which announces the format.
+     * The lower of two formats: the one that the member's cluster layer has announced, and the one that its storage has
+     * reported, if any. They can differ if these layers run in separate processes, of different releases.
      */
     private static int formatOf(Member member, Storage storage) {
         int shown = storage.format();

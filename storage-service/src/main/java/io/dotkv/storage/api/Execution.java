@@ -9,9 +9,12 @@ import org.jspecify.annotations.Nullable;
  * What a command has done at the replica that ran it.
  *
  * @param delta the change, to be sent to the other replicas once it is durable at this one; null if there is none
- * @param requestId is sent with the change
- * @param fence see {@link Confirmation#fence}
- * @param undoBytes about how much memory the replica holds to undo the change
+ * @param requestId is sent to the other replicas with the change, so that they recognize a retry of the command; empty
+ *     if there is no change, or the change is stored without a write id
+ * @param fence the fence with which the replica confirms the change, as in {@link Confirmation#fence};
+ *     {@link Confirmation#UNKNOWN_FENCE} while the change is only staged
+ * @param undoBytes about how much memory the replica holds to undo the change, which it may have to do for a write of
+ *     an atomic program; 0 if the change cannot be undone
  */
 public record Execution(
         Reply reply, Executed.Effect effect, @Nullable Delta delta, String requestId, long fence, long undoBytes) {

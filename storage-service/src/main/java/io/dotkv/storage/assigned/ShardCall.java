@@ -63,7 +63,10 @@ public final class ShardCall<T> implements Task {
         return new ShardCall<>(state, null, 0, body, key -> {});
     }
 
-    /** Skips the sync if the change is repeatable: other replicas still have the change if this replica loses it. */
+    /**
+     * Lets this call answer without a sync of the disk if the change is <i>repeatable</i>: should this replica lose the
+     * change in a power failure, it would pull the change again from another replica.
+     */
     public ShardCall<T> withoutSync(boolean isRepeatable) {
         needsSync = !isRepeatable;
         return this;
@@ -79,7 +82,10 @@ public final class ShardCall<T> implements Task {
         return this;
     }
 
-    /** Makes this call answer only when all earlier tasks of the shard are durable. */
+    /**
+     * Makes this call answer only when all earlier tasks of the shard are durable. Without this, the shard may write a
+     * short task before earlier tasks of other partitions.
+     */
     public ShardCall<T> overtakingNothing() {
         mayOvertake = false;
         return this;
@@ -107,8 +113,9 @@ public final class ShardCall<T> implements Task {
     }
 
     /**
-     * Tells readers of the shard that a write of the key is queued, because other replicas may acknowledge the write
-     * before this replica has it.
+     * Marks the key as having a write in the shard's queue, from the moment this call is queued. A Redis command that
+     * reads the key then goes through that queue, behind the write. The reason: other replicas may acknowledge the
+     * write before this replica has it, and a client that then reads here would miss its own write.
      */
     ShardCall<T> announcing(Key key) {
         announcedKey = key;
@@ -141,7 +148,10 @@ public final class ShardCall<T> implements Task {
         return answer;
     }
 
-    /** Marks this call as one that takes long if it changes many element rows. */
+    /**
+     * Marks this call as long if {@code count}, the number of element rows that it changes, is large. A long task does
+     * not overtake earlier tasks, and does not join a batch that a short task has begun.
+     */
     ShardCall<T> ofElements(int count) {
         isLong = count >= MANY_ELEMENTS;
         return this;
@@ -183,7 +193,10 @@ public final class ShardCall<T> implements Task {
         }
     }
 
-    /** Refuses the call, but returns the replica, because the changes before the damage stay staged. */
+    /**
+     * Refuses the call because its body has met damaged data. What the body has changed before that stays staged. So
+     * this method still returns the replica, which tells the shard to write that replica's changes with the batch.
+     */
     private @Nullable Replica damaged(Exception damage) {
         answer.complete(Outcome.refused(state.damaged(damage)));
         return replica;

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>an <i>unreplicated</i> atomic program, which is committed, but which no second replica is known to have.
  * </ul>
  *
+ * <p>In the table, the rows in capitals are the constants of {@link Access}. An <i>undoable write</i> is a writing
+ * command of an atomic program. The <i>end of a claim</i> is the command that removes or frees the claimed elements.
+ * The last two rows are the background jobs that ask {@link #mayRewrite} and {@link #mayExpire}.
+ *
  * <pre>
  *                     latch     claim     undecided  unreplicated
  * reading command     waits     waits(1)  waits(2)   goes
@@ -32,15 +36,16 @@ import org.jspecify.annotations.Nullable;
  * rewrite by a sweep  goes      goes      waits      goes
  * expiry              waits     goes      waits      goes
  *
- * (1) unless the command commutes with the claims
+ * (1) unless the command may run before the claimed elements are removed, as LLEN may
  * (2) unless the command belongs to that program, and the program still takes writes
- * (3) once the holder has run a command on the key
- * (4) once readers of the engine can see changes of the program
+ * (3) once the holder of the latch has run a command on the key
+ * (4) once a batch with changes of the program is being written; until then the engine has only the old rows
  * </pre>
  *
  * <p>Three cells prevent deadlocks. An undoable write waits for all claims, because otherwise the end of a claim would
  * wait for the program while the program may wait for the claim. The end of a claim passes a latch, whose holder may be
- * waiting for that claim. And an eviction skips a key instead of waiting, because a holder may be waiting for room.
+ * waiting for that claim. And an eviction skips a key instead of waiting, because the key's holder may itself be
+ * waiting for the eviction to make room.
  *
  * <p>Any thread, except where a method names the thread of the shard.
  */

@@ -18,7 +18,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of one script or transaction at a storage, and the tasks that wait for them.
+ * The writes of one atomic script or transaction at a storage, and the tasks that wait for them. A commit can ask the
+ * storage to <i>hold back</i> the writes until the coordinator has brought all of them to a second replica in one call.
+ * Otherwise a pull, which carries one partition at a time, could give another replica only a part of the program.
  *
  * <p>Legal transitions: {@code OPEN → ENDING}; {@code ENDING → UNDONE}, {@code UNREPLICATED} or {@code REPLICATED};
  * {@code UNREPLICATED → REPLICATED}.
@@ -41,9 +43,12 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
         OPEN,
         /** The program is being committed or undone. */
         ENDING,
-        /** The program is committed, and no second replica is known to have it. */
+        /** The program is committed, and its writes are held back, because no second replica is known to have them. */
         UNREPLICATED,
-        /** The program is committed, and its writes may be sent to other replicas one by one. */
+        /**
+         * The program is committed, and its writes are not held back: a second replica has them, or the commit has not
+         * asked for that.
+         */
         REPLICATED,
         UNDONE
     }

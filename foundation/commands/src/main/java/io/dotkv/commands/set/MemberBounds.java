@@ -38,8 +38,9 @@ interface MemberBounds {
             if (first == null || last == null || is(min, '+') || is(max, '-')) {
                 return null;
             }
-            // A minimum above the last name, or a maximum below the first name, selects nothing, even if the scores
-            // differ.
+            // A minimum above the name of the last member, or a maximum below that of the first, selects nothing. This
+            // check matters if the scores differ, because the range below begins at the score of the first member. If
+            // a has the score 1 and b has 2, the minimum [c would otherwise select b.
             if ((!is(min, '-') && afterMark(min).compareTo(last.name()) > 0)
                     || (!is(max, '+') && afterMark(max).compareTo(first.name()) < 0)) {
                 return null;

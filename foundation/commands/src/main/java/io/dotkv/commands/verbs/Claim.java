@@ -24,11 +24,12 @@ import org.jspecify.annotations.Nullable;
  * {@link Removal}, and the replica reserves them in its memory. Without the second step, they become free again.
  *
  * <pre>
- * .claim TOKEN POP COUNT name...    replies as .plan of Removal does, but skips the named elements
+ * .claim TOKEN POP COUNT name...    replies with the Removal that the pop would make, and skips the named elements
  * .endclaim TOKEN POP name...       removes the named elements, and ends the claim
  * </pre>
  *
- * <p>The replica itself appends the names in {@code .claim}: those of the elements that other claims have reserved.
+ * <p>A <i>name</i> identifies an element: it is the member in a sorted set, and a unique id in a list. The replica
+ * itself appends the names in {@code .claim}: those of the elements that other claims have reserved.
  *
  * @param token random, and the same for both steps
  * @param pop the name of a verb that pops from one end of a list or sorted set
@@ -85,8 +86,10 @@ public record Claim(Bytes token, Bytes pop, Removal removal) {
     }
 
     /**
-     * The second step, for a replica that does not have the claim. It removes no member of a sorted set, because a
-     * client may have added the member again. It does remove list elements, because each has a unique id as its name.
+     * The second step, for a replica that does not have the claim, for example because the claim has expired. The
+     * elements were then not reserved. So this step removes no member of a sorted set: a client may have added the
+     * member again, and that addition would be lost. It does remove list elements, because a later push gives its
+     * element a new id, even if the value is the same.
      */
     public static Command withoutClaim(Command ending) {
         Verb pop = Verbs.find(Argument.shown(ending.arguments().get(POP_AT)));

@@ -30,15 +30,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a program in the strict database, on copies of keys that share a tag. All its commands see the same wall
- * time. After a read has failed, or the run has grown too large, all further commands fail and the run cannot commit.
+ * One run of a program in the strict database. The run reads keys, and executes its commands on copies of them in
+ * memory. It then commits all changes in one transaction, on the condition that the keys are unchanged since they were
+ * read. All keys must be of one <i>group</i>, which means that they share a tag, the part of a key in braces. All
+ * commands see the same wall time. After a read has failed, or the run has grown too large, all further commands fail
+ * and the run cannot commit.
  */
 final class StrictRun implements Keyspace {
 
     private static final long MAX_BYTES = 32 << 20;
     /**
-     * How long the commands of a run may compute, since they block an event loop. A pipeline yields the loop after a
-     * hundredth of this time.
+     * How long the commands of a run may compute, since they block an event loop, a thread that also serves other
+     * clients. The commands of a pipeline need not share a run, so {@link #runFirst} stops after a hundredth of this
+     * time.
      */
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -180,7 +184,10 @@ final class StrictRun implements Keyspace {
 
     /**
      * Runs commands in order, on keys of which the run has copies. It stops early once the replies are large, or the
-     * run has computed for a hundredth of {@link #MAX_NANOS}.
+     * run has computed for a hundredth of {@link #MAX_NANOS}. The result has one entry for each command that has run.
+     *
+     * @param name the client's command of which these commands are steps, such as {@code rename}; null if the client
+     *     has sent the commands themselves
      */
     List<Executed> runFirst(List<Command> commands, @Nullable String name) {
         origin = name;
@@ -222,7 +229,10 @@ final class StrictRun implements Keyspace {
         return executed;
     }
 
-    /** Ends the run, and commits it. If the commit is not applied, the verdict has the present values of the keys. */
+    /**
+     * Ends the run, and commits it. If a key has changed since it was read, the commit is not applied. The verdict then
+     * has the present values of the keys, for the next run.
+     */
     CompletionStage<Result<StrictOperation.Verdict>> commit() {
         isOver = true;
         if (failure != null) {

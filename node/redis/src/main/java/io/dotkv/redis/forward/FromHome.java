@@ -14,7 +14,11 @@ public sealed interface FromHome {
     /** A message that a program has published, for the client's node to pass on to the subscribers. */
     record Relayed(long id, Topic topic, Bytes payload, Kind kind) implements FromHome {
 
-        /** The flow control for a message: who waits until the bus of the client's node has room for more. */
+        /**
+         * The flow control for a message. The client's node passes the message to its <i>bus</i>, which carries
+         * messages to the subscribers at all nodes and has limited memory. The kind says who waits until that bus has
+         * room for more.
+         */
         public enum Kind {
             /** The message is from {@code PUBLISH}. The program's reply waits until the bus has room again. */
             PUBLISHED,

@@ -21,8 +21,10 @@ import org.jspecify.annotations.Nullable;
  * checks that the home responds. When the stream breaks, each program that was sent ends as
  * {@link ProgramOutcome.Lost}.
  *
- * <p>A program is sent only shortly after a pong, and the home refuses to begin it later than one second after that
- * pong. As a result, a home that hangs gets few programs, and begins none of them after this node has found it silent.
+ * <p>The home answers a ping with a <i>pong</i>, which has a reading of the home's clock. A program is sent only within
+ * half a second after a pong, and the home refuses to begin it later than one second after that reading. So a home that
+ * hangs gets few programs. And when it wakes up, it does not begin programs that this node has long since reported as
+ * lost.
  *
  * <p>Any thread. Nothing is sent or completed under the lock.
  */
@@ -38,7 +40,10 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
      */
     private static final int DOUBT_TICKS = 10;
 
-    /** After this many ticks without an answer, the stream is given up, even if the home's storage responds. */
+    /**
+     * After this many ticks without an answer to a ping, the stream is given up. It is given up earlier if the home's
+     * storage, which this node calls apart from this stream, is unreachable or misses its heartbeats.
+     */
     private static final int LOST_TICKS = 30;
 
     /** How long after a break no new stream to the home is opened. */
@@ -69,7 +74,11 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
         final Consumer<EndedCall> onCall;
         final CompletableFuture<ProgramOutcome> outcome = new CompletableFuture<>();
 
-        /** Completes when the bus has room again after the program's messages; null if it has published none. */
+        /**
+         * The home sends back the messages that the program publishes, and this node's {@link Bus} carries them to the
+         * subscribers. This future completes when the bus has room for more after those messages, and the program's
+         * outcome waits for it. Null if the program has published nothing.
+         */
         @Nullable
         CompletableFuture<?> room;
 

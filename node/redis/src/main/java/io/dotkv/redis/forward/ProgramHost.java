@@ -102,7 +102,11 @@ public final class ProgramHost {
 
         private volatile boolean isBroken;
 
-        /** Whether this node was serving requests at the last ping. A ping comes shortly before each program. */
+        /**
+         * Whether this node was serving requests at the last ping. If not, it refuses the programs of this stream. The
+         * value is recent enough, because the other node sends a program only within half a second after the answer to
+         * a ping.
+         */
         private volatile boolean wasServing = isServing.getAsBoolean();
 
         IncomingStream(String node, Principal peer, Scheduler scheduler, Sender<FromHome> answers) {

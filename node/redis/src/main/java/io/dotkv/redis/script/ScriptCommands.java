@@ -172,7 +172,10 @@ public final class ScriptCommands {
         return new Reply.Failed("ERR wrong number of arguments for 'script|" + action + "' command");
     }
 
-    /** The beginning of a word, as one line in lower case. */
+    /**
+     * The beginning of a word, in lower case. The word is cut and its line breaks become spaces, because an error reply
+     * may quote it, and such a reply is one line.
+     */
     static String lowered(Bytes word) {
         return new String(word.array(), 0, Math.min(word.length(), SHOWN_BYTES), StandardCharsets.UTF_8)
                 .replace('\r', ' ')

@@ -32,8 +32,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Converts calls of commands and their executions to messages and back. On the wire, a request on a latch and a
- * confirmation have the form of a command, whose verb begins with a dot.
+ * Converts calls of commands and their executions to messages and back. A call can also carry a {@link LatchRequest},
+ * or a {@link ConfirmRequest}, which waits until an earlier change is durable. On the wire, these have the form of a
+ * command whose verb begins with a period, such as {@code .hold} or {@code .confirm}.
  */
 public final class CommandCodec {
 
@@ -152,8 +153,9 @@ public final class CommandCodec {
     }
 
     /**
-     * @param known the requests that were executed; empty for a {@code HomeCall}. A payload that equals an argument of
-     *     its request is left out of the message, because the caller has that argument
+     * @param known the requests that were executed, in the order of the executions; or empty, to leave nothing out. A
+     *     delta often repeats an argument of its request, such as the value of a {@code SET}. The message has only the
+     *     number of such an argument, unless it is short, because the caller has the argument already
      */
     public static ExecuteResponse encode(List<Execution> executions, List<? extends KeyRequest> known) {
         ExecuteResponse.Builder message = ExecuteResponse.newBuilder();
