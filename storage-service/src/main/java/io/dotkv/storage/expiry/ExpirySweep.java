@@ -31,8 +31,13 @@ import java.util.function.Consumer;
 /**
  * Removes the leaves of a replica that have expired. The removal usually needs no event, and leaves no tombstone: every
  * replica removes these leaves by itself, and its clock still covers their dots. An event is needed if the key keeps a
- * history of versions. It is also needed if a replica that lacks some leaves of the row would remove other leaves than
- * this one, as when one command has set the expiry of a key while another has added to the key.
+ * history of versions.
+ *
+ * <p>An event is also needed if replicas could remove different leaves. Each leaf stores an expiry, but a Redis key has
+ * only one, normally the one that was set last. Suppose that {@code EXPIRE} gives a hash an expiry while a concurrent
+ * {@code HSET} adds a field without one. A replica that has both writes removes the field when the key expires. A
+ * replica that lacks the {@code EXPIRE} keeps the field. So the sweep writes an event if a leaf goes before its stored
+ * expiry, or stays with another expiry than the stored one.
  *
  * <p>Strict keys expire by a proposal, so the sweep only queues their rows. A <i>mark</i> here is an entry of the
  * {@link ExpiryIndex}, which says when a row is due.
@@ -113,10 +118,13 @@ public final class ExpirySweep {
     /**
      * Stages the removals that are due, for up to {@code limit} rows. Returns how many rows it has looked at.
      *
-     * @param passed two wall times. A majority of the replicas in each region has reached {@code everywhereMillis}, so
-     *     this replica knows each renewal that a quorum had stored by then, and may remove what had expired. {@code
-     *     insideMillis} leaves out the regions that cannot be reached. It can be later, but holds only for leaves that
-     *     those regions cannot know, and so cannot have renewed
+     * @param passed two wall times up to which expired leaves may be removed. {@code everywhereMillis} holds for all
+     *     leaves. The wall clocks of this replica and of a majority of the replicas in each region have shown that
+     *     time, and this replica has all events that those majorities had then. So it knows each renewal that a quorum
+     *     had stored by then. {@code insideMillis} is found in the same way, but ignores the regions from which this
+     *     one is cut off, so it can be later. It holds only for leaves that were written on this side during the cut.
+     *     The ignored regions cannot have received those leaves, and so cannot have renewed them. A leaf that changes a
+     *     string, as for {@code APPEND}, counts as written when that string was created.
      */
     public int sweep(Actor own, long nowMillis, Passed passed, int limit, Consumer<Key> onDamage) {
         long passedMillis = passed.insideMillis();
@@ -213,10 +221,14 @@ public final class ExpirySweep {
         spent += (int) (row.weightBytes() / ROW_BYTES);
         long dueMillis = ExpiryIndex.dueMillis(key, row);
         if (dueMillis == 0 || dueMillis > passedMillis) {
-            // The row is not due, and normally has another mark for the time when it is. But a leaf can stay beyond its
-            // own expiry, for example while another attempt of the same write lives. In a data folder of format 4, the
-            // row's only mark can be at that expiry. So a row gets a new mark if it has several leaves, or if readers
-            // see its leaves differently from how they are stored.
+            // The row is not due, and normally has another mark for the time when it is. A row that was written in
+            // format 4 of the data folder may have none. That format gave a row only one mark, for the earliest expiry
+            // stored in its leaves. But a leaf can now stay beyond its stored expiry, for example while another attempt
+            // of the same write lives. So a row with several leaves gets a new mark for the time when it is due.
+            //
+            // So does a row that readers see differently from how it is stored, because its stored expiries may not
+            // tell when it is due. Readers do not see removal marks, the values that those hide, expiry marks, or
+            // cancels without a share. They also see the expiry of a Redis key in leaves that store another one.
             return row.leaves().size() > 1 || !row.shown().equals(row) ? dueMillis : 0;
         }
         if (KeySpace.isGroup(key)) {

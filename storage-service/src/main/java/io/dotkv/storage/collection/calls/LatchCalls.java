@@ -14,7 +14,20 @@ final class LatchCalls {
     private LatchCalls() {}
 
     /**
-     * Returns the reply that {@link LatchRequest.Action} describes, or null if the request has to wait for its latch.
+     * Carries out one request, and returns its reply. The reply depends on the action:
+     *
+     * <ul>
+     *   <li>{@code ACQUIRE} replies with the wall time of this replica, in milliseconds. A program uses that time so
+     *       that all its commands see the same time. If another holder has the latch, this method returns null, and the
+     *       request has to wait.
+     *   <li>{@code TRY_ACQUIRE} replies with the number of shards of this storage. The coordinator uses that number to
+     *       split later pipelines by shard. If another holder has the latch, the reply is nil, and nothing waits.
+     *   <li>{@code RENEW} extends the holder's lease, stores the request's note on the latch, and replies with an empty
+     *       string. A <i>note</i> is data that waiting programs pass on to detect a deadlock. If another holder has the
+     *       latch, nothing changes, and the reply is that holder's note, which can be empty. If nobody has the latch,
+     *       nothing changes, and the reply is empty.
+     *   <li>{@code RELEASE} replies OK, even if the holder did not have the latch.
+     * </ul>
      *
      * @throws NotServedException if too many latches are held
      */

@@ -39,9 +39,17 @@ import java.util.Arrays;
  * 17 key of a control row   header of the index of a large collection, with its size
  * 18 the same key, order    digest (hash of the name) of the element with this sort key, in a sorted set, list or
  *                           stream. Of a hash, only the fields that expire have an entry, sorted by their expiry
- * 19 the same key, digest   present for each element of a large collection that has had a clear mark, so that a
- *                           walk can skip the deleted rows. Lists and streams have no such entries
- * 20 the same key, more     counts and lists that index the consumer groups of a stream, see GroupRecords
+ * 19 the same key, digest   present for each element that has an element row and is not deleted, but only once its
+ *                           collection has had a clear mark. A walk over these entries skips the rows of deleted
+ *                           elements. Only sets, hashes and sorted sets have such entries
+ * 20 the same key, tag, ... index of the consumer groups of a stream. The tag is one byte. It says which fields follow
+ *                           and what is stored. A group or consumer is given by its digest. A pending entry is a stream
+ *                           entry that was delivered to a consumer and is not yet acknowledged. See GroupRecords
+ *    tag 1                        number of groups
+ *    tag 2, group                 number of consumers of the group
+ *    tag 3, group                 number of pending entries of the group
+ *    tag 4, group, consumer       number of pending entries of the consumer, and the consumer's name
+ *    tag 5, group, consumer, id   digest of the element that records the pending entry with this stream id
  * 21 key                    a row as it was before an atomic program that may still be undone, see RollbackLog
  * 252 (partition 65,535)    under a reusable number, the writes of a committed program that no second replica is
  *                           known to have, so that they can be sent again
