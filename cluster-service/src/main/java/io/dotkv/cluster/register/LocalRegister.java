@@ -155,6 +155,12 @@ final class LocalRegister {
                 .isPresent();
     }
 
+    /** Whether this node has learned that its region was given up, and is about to stop. */
+    boolean isStopping() {
+        return state().filter(known -> split.isStopping(known, acceptor.record()))
+                .isPresent();
+    }
+
     /** The newest value, if it is newer than that version. */
     Optional<Accepted> newerThan(long version) {
         return chosen.filter(value -> value.state().version() > version);

@@ -81,6 +81,10 @@ final class PendingProposals {
     }
 
     private List<RegisterEffect> handIn(long id, Pending pending, Now now) {
+        if (register.isStopping()) {
+            // The surviving regions would refuse the change, but only after a ballot, which outbids their own ballots.
+            return List.of();
+        }
         List<AcceptorId> proposers = proposers();
         proposers.removeIf(register::isBeingGivenUp);
         AcceptorId proposer = proposers.isEmpty() ? register.self() : proposers.get(pending.tries % proposers.size());

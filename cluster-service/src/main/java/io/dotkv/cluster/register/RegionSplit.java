@@ -69,14 +69,23 @@ final class RegionSplit {
         }
     }
 
+    /** Whether this node will stop, unless it learns in time that its own side has given up a region. */
+    boolean isStopping(ClusterState known, AcceptorRecord record) {
+        ClusterState other = verdict;
+        return other != null
+                && canFollow(other, known)
+                && record.accepted().stream().allMatch(own -> canFollow(other, own.state()));
+    }
+
     /** Why this node stops, if it does so now. */
     Optional<String> stop(ClusterState known, AcceptorRecord record, Now now) {
         ClusterState other = verdict;
         if (other == null || now.nanos() < stopNanos) {
             return Optional.empty();
         }
+        boolean stops = isStopping(known, record);
         verdict = null;
-        return canFollow(other, known) && record.accepted().stream().allMatch(own -> canFollow(other, own.state()))
+        return stops
                 ? other.departure(self.node(), self.instance())
                         .map(gone -> "This node stops: " + ClusterMessages.givenUp(gone, other) + ".")
                 : Optional.empty();

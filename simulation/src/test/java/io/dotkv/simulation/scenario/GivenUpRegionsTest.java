@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -250,6 +251,34 @@ class GivenUpRegionsTest {
         us1.start();
         c.pass(30 * SECOND);
         assertThat(us1.has("late")).containsExactly("v");
+    }
+
+    /** Each proposal would cost the survivors a ballot, which outbids the ballots of their own changes. */
+    @Test
+    void nodesOfAGivenUpRegionProposeNothingWhileTheyAreAboutToStop() {
+        AtomicInteger proposals = new AtomicInteger();
+        FaultHooks counted = MemberFaults.ofTransport(_ -> true, (address, real) -> new TamperedPeer(real) {
+            @Override
+            public CompletionStage<Decided> propose(Proposal proposal) {
+                proposals.addAndGet(address.startsWith("eu") ? 1 : 0);
+                return super.propose(proposal);
+            }
+        });
+        SimulatedCluster c = SimulatedCluster.of(TWO.with(counted));
+        ScriptedNode eu1 = c.node("eu1");
+        c.region("us").kill();
+        giveUp(c, eu1, "us");
+        awaitMoved(c, eu1);
+        awaitRetired(c, eu1);
+        c.region("us").nodes().forEach(node -> node.machine().withhold());
+
+        c.region("us").start();
+        c.pass(SECOND);
+        proposals.set(0);
+        c.passUntil(() ->
+                c.region("us").nodes().stream().noneMatch(node -> node.machine().isUp()));
+
+        assertThat(proposals).hasValue(0);
     }
 
     /** eu4 is no acceptor and misses everything. It hears from the other side before it hears from its own. */
