@@ -42,6 +42,7 @@ final class OrderIndex {
      * them without a read of the engine.
      */
     private Overlay.@Nullable Entry first;
+
     private Overlay.@Nullable Entry last;
 
     /**
