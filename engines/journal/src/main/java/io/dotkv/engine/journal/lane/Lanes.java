@@ -98,7 +98,9 @@ final class Lanes {
         checkpoints.checkSound();
         Sealed due = sealed;
         if (isFull()) {
-            checkpoints.stalling(() -> checkpoint(due));
+            if (due != null) {
+                checkpoints.stalling(() -> checkpoint(due));
+            }
             sealIfFull();
         }
         writing.readLock().lock();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.primitives.Ints;
 import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.system.ThreadScheduler;
 import io.dotkv.kernel.testkit.Soak;
 import io.dotkv.kernel.testkit.Until;
@@ -168,6 +169,20 @@ class JournaledEngineTest extends EngineContract {
 
         assertThat(engine.isStalled()).isFalse();
         assertThat(LaneRig.all(engine)).hasSize(3);
+    }
+
+    @Test
+    void aWriterThatFindsFullTablesAndNoCheckpointToWaitForCountsNoStall() {
+        JournalPorts ports = new JournalPorts(rig.disk, rig.time, new SystemClock(), new SeededRandom(1));
+        try (Engine engine = JournaledEngine.open(rig.stored, ports, 1, 16 << 10)) {
+            put(engine, 1, 10_000);
+            put(engine, 2, 10_000);
+            rig.time.runFor(1);
+
+            put(engine, 3, 1);
+
+            assertThat(statistic(engine, "stall")).isZero();
+        }
     }
 
     @Test
