@@ -107,7 +107,7 @@ final class ReleasedDumpsTest {
             JsonObject entry = JsonParser.parseString(line).getAsJsonObject();
             lastLines.put(entry.get("database") + " " + entry.get("key") + " " + entry.get("rawKey"), line);
         }
-        assertThat(JsonFacts.VALUES.of(Calls.command(node.endpoint(), "dump")))
+        assertThat(JsonFacts.VALUES.of(Calls.command(node.endpoint(), "dump", "-t", "1m")))
                 .containsAll(JsonFacts.VALUES.of(String.join("\n", lastLines.values())));
     }
 }

@@ -82,7 +82,7 @@ final class ReleasedFoldersTest {
     void aFolderOfAnotherEngineHasAllItsDataAndTakesWrites(Release release, String engine) throws IOException {
         try (RunningNode node = opened(release, "data-" + engine + ".tar.gz", List.of("--engine", engine))) {
             node.awaitServing();
-            String dump = Calls.command(node.endpoint(), "dump")
+            String dump = Calls.command(node.endpoint(), "dump", "-t", "1m")
                     .lines()
                     .filter(line -> !line.contains("\"key\":\"late:"))
                     .collect(Collectors.joining("\n"));
