@@ -134,8 +134,7 @@ final class LongStringsTest extends CommandTest {
     void commandsCopyAndMove16MiB() {
         String expected = bitmap("bits", 16 * MIB);
 
-        assertThat(redis.text("APPEND", "bits", "x"))
-                .startsWith("-ERR string exceeds maximum allowed size (16777216 bytes)");
+        
         assertThat(redis.call("BITOP", "OR", "or", "bits", "none")).isEqualTo(16L * MIB);
         assertThat(redis.text("RENAME", "or", "renamed")).isEqualTo("OK");
         redis.send("DUMP", "renamed");
@@ -166,6 +165,25 @@ final class LongStringsTest extends CommandTest {
         assertHolds("copy/page", value);
         assertThat(folder.resolve("backup-000001/manifest.json")).content().startsWith("{\"format\":5");
         assertThatThrownBy(() -> db.keys().put("k/page", value)).hasMessageContaining("1048576");
+    }
+
+    @Test
+    void aStringBeyond16MiBIsNoValueForGrpcButBackupsHoldIt() {
+        long last = (1L << 32) - 1;
+        redis.call("SETBIT", "k/filter", last, 1);
+        expect(0, "backup create " + folder);
+        redis.call("SETBIT", "k/filter", last / 2, 1);
+        expect(0, "backup create --incremental " + folder);
+        expect(0, "restore --prefix k/ --into copy/ --mode missing " + folder);
+
+        assertThat(redis.call("BITFIELD_RO", "copy/filter", "GET", "u2", last - 1, "GET", "u2", last / 2)).isEqualTo(List.of(1L, 2L));
+        assertThat(folder.resolve("backup-000001/manifest.json")).content().startsWith("{\"format\":5");
+        assertThatThrownBy(() -> db.keys().get("k/filter")).hasMessageContaining("536870912 bytes");
+        assertThatThrownBy(() -> db.types().read("k/filter")).hasMessageContaining("GETRANGE");
+        assertThat(db.feeds().watch(WatchOptions.key("k/filter").fromBeginning().untilCaughtUp()).changes())
+                .map(change -> change.content().large()).containsExactly(Set.of(DataType.REGISTER));
+        db.keys().put("k/filter", "put");
+        assertHolds("k/filter", "put");
     }
 
     @Test

@@ -22,7 +22,7 @@ public final class Allowance {
      */
     public static final int MAX_IDS = 16_000;
 
-    // When a reply comes from another node, Reply.Failed.decode recognizes the cause TOO_LONG by the next three texts,
+    // When a reply comes from another node, Reply.Failed.decode recognizes the cause TOO_LONG by the next four texts,
     // and the command is then run in steps. That must not happen if the other node runs release 1.2 (format 6), as it
     // may during an upgrade. Such a node runs the rest of a pipeline after it has refused a command, so the steps would
     // come after later commands. These texts must therefore differ from the texts of that release.
@@ -34,6 +34,9 @@ public final class Allowance {
     public static final Reply.Failed SEARCH_TOO_LONG = new Reply.Failed(
             "ERR the command would search more than 1000000 elements: keep the list shorter, or use a sorted set",
             Reply.Cause.TOO_LONG);
+
+    public static final Reply.Failed STRING_TOO_LONG = new Reply.Failed(
+"ERR the command would read more than 16 MiB of a string at once: use GET, or GETRANGE for a part", Reply.Cause.TOO_LONG);
 
     /** The reply of a command that was not run, because an earlier one on its key has exceeded its allowance. */
     public static final Reply POSTPONED =
@@ -63,7 +66,7 @@ public final class Allowance {
     }
 
     static boolean isRefusal(String text) {
-        return Stream.of(CHANGE_TOO_LARGE, REPLY_TOO_LARGE, SEARCH_TOO_LONG)
+        return Stream.of(CHANGE_TOO_LARGE, REPLY_TOO_LARGE, SEARCH_TOO_LONG, STRING_TOO_LONG)
                 .anyMatch(each -> each.text().equals(text));
     }
 

@@ -98,12 +98,12 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
      * default, that limit applies to {@code SET} too.
      */
     public static int maxSetBytes(int maxValueBytes) {
-        return maxValueBytes < DEFAULT_VALUE_BYTES ? maxValueBytes : PagedString.MAX_BYTES;
+        return maxValueBytes < DEFAULT_VALUE_BYTES ? maxValueBytes : PagedString.MAX_WHOLE_BYTES;
     }
 
     /** The advice at the end of the error message for a value that exceeds a limit. */
     public static String remedyBeyond(int maxBytes) {
-        return maxBytes < PagedString.MAX_BYTES
+        return maxBytes < PagedString.MAX_WHOLE_BYTES
                 ? "; --max-value-bytes allows up to 16 MiB"
                 : "; compress the value, or spread it over several keys";
     }
@@ -126,6 +126,7 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
     public void patchString(Patches.Type type, long offset, Bytes part) {
         checkStringLength(offset);
         checkStringLength(offset + part.length());
+checkLength(part.length(), Math.max(maxValueBytes, PagedString.MAX_WHOLE_BYTES));
         edit.patchString(Patches.of(type, (int) offset, part));
     }
 

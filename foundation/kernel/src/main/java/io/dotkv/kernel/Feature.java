@@ -14,7 +14,10 @@ public enum Feature {
      */
     LONG_MEMBERS(7),
     /** A long value of {@code SET} is stored in pieces, called <i>pages</i>, of 32 KiB instead of 1 KiB. */
-    WIDE_PAGES(7);
+    WIDE_PAGES(7),
+
+    /** A string can grow beyond 16 MiB, and is then read and copied in parts. */
+    STRINGS_IN_PARTS(7);
 
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 7;

@@ -31,7 +31,7 @@ public final class BackupFormat {
     /** Adds strings that are stored in pieces, called pages. */
     public static final int PAGED_STRINGS = 4;
 
-    /** Adds strings that are stored in pages of 32 KiB instead of 1 KiB, and long members of sorted sets. */
+    /** Adds strings of more than 16 MiB, pages of 32 KiB instead of 1 KiB, and long members of sorted sets. */
     public static final int LONG_VALUES = 5;
 
     private BackupFormat() {}
@@ -47,7 +47,7 @@ public final class BackupFormat {
     }
 
     private static boolean isOfLongValue(Leaf leaf) {
-        return PageLeaves.isOfWidePages(leaf)
+        return PageLeaves.isOfWidePages(leaf) || PageLeaves.isBeyondWhole(leaf)
                 || (ElementLeaves.kindOf(leaf) == Kind.SORTED_SET
                         && ElementLeaves.nameOf(leaf).length() > Element.MAX_SORTED_NAME_BYTES);
     }

@@ -1,5 +1,6 @@
 package io.dotkv.replication.coordinate;
 
+import io.dotkv.kernel.types.PagedString;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -215,8 +216,10 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
             return;
         }
         Key key = rows.get(at).key();
-        long bytes = new StringAssembly(rows.get(at).row().leaves()).sizeBytes();
-        boolean isLeftOut = scan.portion().mayOmit() && bytes > scan.maxBytes();
+        StringAssembly assembly = new StringAssembly(rows.get(at).row().leaves());
+boolean isBeyondWhole = assembly.longestBytes() > PagedString.MAX_WHOLE_BYTES;
+long bytes = isBeyondWhole ? 0 : assembly.sizeBytes();
+boolean isLeftOut = scan.portion().mayOmit() && (isBeyondWhole || bytes > scan.maxBytes());
         if (strings == MAX_STRINGS
                 || stringBytes >= port.settings().requests().pageBytes()
                 || !(isLeftOut || holdString(bytes))) {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 @Tag("simulation")
 class PagedStringsTest {
     private static final long SECOND = SimulatedCluster.SECOND;
-    private static final int LAST_BIT = 8 * PagedString.MAX_BYTES - 1;
+    private static final long LAST_BIT = 8L * PagedString.MAX_BYTES - 1;
 
     private long commands;
 
@@ -84,7 +84,7 @@ class PagedStringsTest {
     }
 
     @Test
-    void aBitIn16MiBCostsAtMostTwiceWhatOneIn1KiBDoes() {
+    void aBitIn512MiBCostsAtMostTwiceWhatOneIn1KiBDoes() {
         EngineWork work = new EngineWork();
         SimulatedCluster c = SimulatedCluster.of(
                 SimulatedCluster.Setup.of(1).withoutHotRows().with(work));

@@ -1,5 +1,6 @@
 package io.dotkv.storage.collection;
 
+import io.dotkv.commands.CommandException;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Edit;
@@ -20,6 +21,9 @@ import io.dotkv.kernel.types.WriteStamp;
 final class StringPlanner {
     /** In a string of up to this length, a change of bytes writes the whole value again. */
     private static final int SHORT_BYTES = 16 << 10;
+
+    /** The most bytes of the pages of one write: those of the longest argument, and of a usual value that it extends. */
+    private static final int WRITTEN_BYTES = PagedString.MAX_WHOLE_BYTES + (2 << 20);
 
     private final StoredKey state;
     private final Edit edit;
@@ -64,6 +68,11 @@ final class StringPlanner {
         return patches.lengthAfter(state.stringLength());
     }
 
+    /** Whether the patches make the string so long, for the first time, that it can be read only in parts. */
+    boolean outgrowsWhole(Patches patches) {
+        return lengthAfter(patches) > PagedString.MAX_WHOLE_BYTES && state.stringLength() <= PagedString.MAX_WHOLE_BYTES;
+    }
+
     /**
      * Writes the patches that {@link #preferWholeValue} has not turned into a put.
      *
@@ -77,7 +86,8 @@ final class StringPlanner {
         boolean isWhole = isWholeWrite(patches, stamp.actor());
         boolean hadRows = !isWhole && paged != null && paged.hasRows();
         boolean isWide = patches.type() == Patches.Type.VALUE && hasWidePages;
-        PageChange change = isWide
+        if (length > PagedString.MAX_WHOLE_BYTES) { checkWritten(patches, write, hadRows); }
+PageChange change = isWide
                 ? PageChange.ofNewWide(wholeResult(patches), stamp)
                 : isWhole ? PageChange.ofNew(wholeResult(patches), stamp) : patched(patches, stamp);
         if (!hadRows && length <= (hasHistory ? maxValueBytes : PagedString.PAGE_BYTES)) {
@@ -96,6 +106,18 @@ final class StringPlanner {
     }
 
     /**
+     * Refuses a change of more pages than one write can take, as by a {@code BITFIELD} with many scattered fields. A
+     * string that had no rows is copied to rows by the same write.
+     */
+    private void checkWritten(Patches patches, KeyWrite write, boolean hadRows) {
+        PagedString paged = state.paged();
+        int pageBytes = paged == null ? PagedString.PAGE_BYTES : paged.pageBytes();
+        int bytes = patches.pageCount(pageBytes) * pageBytes + (hadRows ? 0 : state.stringLength());
+        CommandException.unless(bytes <= WRITTEN_BYTES, "ERR the command would write more than 16 MiB of a string's pages: change less at once");
+        EditPlanner.checkPages(write.key(), bytes);
+    }
+
+    /**
      * Whether the change writes the whole string again. The pages of concurrent appends would mix. So only the actor
      * that has written the string appends in place, and any other actor writes the whole string and takes over that
      * role. A retry also writes the whole string. Its first attempt may have written a whole string at another replica,
@@ -105,8 +127,7 @@ final class StringPlanner {
     private boolean isWholeWrite(Patches patches, Actor own) {
         PagedString paged = state.paged();
         return patches.type().isWhole()
-                || (patches.type() == Patches.Type.APPEND
-                        && (paged == null
+                || (patches.type() == Patches.Type.APPEND && lengthAfter(patches) <= PagedString.MAX_WHOLE_BYTES && (paged == null
                                 || ((mayBeRetry || !paged.isValueOf(own)) && paged.length() <= maxValueBytes)));
     }
 

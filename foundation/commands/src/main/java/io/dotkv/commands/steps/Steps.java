@@ -60,6 +60,7 @@ public abstract class Steps {
             case "xrange", "xrevrange" -> new StreamRangeSteps(command);
             case "smembers", "hgetall", "hkeys", "hvals" -> new ListingSteps(command);
             case "lrem", "lpos" -> new SearchSteps(command);
+case "get", "getrange", "substr", "bitcount", "bitpos" -> new StringSteps(command);
             default -> ArgumentSteps.of(command);
         };
     }
@@ -117,6 +118,9 @@ public abstract class Steps {
     final void shape(Reply.Shape ofReply) {
         shape = ofReply;
     }
+
+    /** Announces memory that the reply takes from the next step on. */
+    final void reserve(long bytes) { heldBytes += bytes; }
 
     final void collect(Reply item) {
         items.add(item);

@@ -1,5 +1,6 @@
 package io.dotkv.commands.string;
 
+import java.nio.ByteBuffer;
 import static io.dotkv.commands.Behavior.CHANGES;
 import static io.dotkv.commands.Behavior.EXCHANGES;
 import static io.dotkv.commands.EventClass.STRING;
@@ -117,13 +118,13 @@ public final class SubstringVerbs {
         part[0] = (byte) (part[0] & (0xff >>> (from % Byte.SIZE)));
         part[part.length - 1] = (byte) (part[part.length - 1] & (0xff << Math.floorMod(-to, Byte.SIZE)));
         long count = 0;
-        for (byte each : part) {
-            count += Integer.bitCount(each & 0xff);
-        }
+        ByteBuffer rest = ByteBuffer.wrap(part);
+while (rest.hasRemaining()) { count += Long.bitCount(rest.remaining() >= Long.BYTES ? rest.getLong() : rest.get() & 0xff); }
         return Reply.of(count);
     }
 
-    static int unitBits(Bytes word) {
+    /** The bits of the unit {@code BYTE} or {@code BIT}. */
+    public static int unitBits(Bytes word) {
         return switch (Argument.option(word)) {
             case "byte" -> Byte.SIZE;
             case "bit" -> 1;

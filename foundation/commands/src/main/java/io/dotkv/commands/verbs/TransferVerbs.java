@@ -44,13 +44,15 @@ import org.jspecify.annotations.Nullable;
  * .page KIND CURSOR COUNT [option...]      next cursor, size, expiry, elements. The first and last cursor are empty
  * .pop KIND COUNT [REV]                    the elements of a first page, which it removes
  * .load KIND REPLACE EXPIRY element...     the new size. REPLACE is 0 or 1; EXPIRY is a time, 0 for none, -1 to keep it
+ * .loadpart OFFSET BYTES                   the new length of the string. An absent key stays absent, and has 0
  * .pagetomove KIND CURSOR COUNT CONTEXT    a page, and the context of all pages so far. The first CONTEXT is empty
  * .delmoved KIND CONTEXT                   whether the key existed. It deletes what .pagetomove has read
  * </pre>
  *
  * <p>The size of a stream also counts the records of its consumer groups and other bookkeeping, so {@code .describe}
  * appends the number of entries. The options of {@code .page} are for ordered kinds: {@code REV}, {@code SKIP} with a
- * number of elements, and {@code FROM} and {@code TO} with the bounds of a {@link Range}.
+ * number of elements, and {@code FROM} and {@code TO} with the bounds of a {@link Range}. If the cursor
+ * of a string is not empty, it is an offset, and the string is read in {@link StringParts}.
  */
 final class TransferVerbs {
 
@@ -59,7 +61,8 @@ final class TransferVerbs {
             reader(".page", -5, TransferVerbs::page),
             writer(".pop", -4, POPS, Verb.Events.NONE, TransferVerbs::pop),
             writer(".load", -5, FEEDS, TransferVerbs::eventsOfLoad, TransferVerbs::load),
-            reader(".pagetomove", 6, TransferVerbs::pageToMove),
+            writer(".loadpart", 4, CHANGES, Verb.Events.NONE, TransferVerbs::loadPart),
+reader(".pagetomove", 6, TransferVerbs::pageToMove),
             writer(".delmoved", 4, CHANGES, Verb.Events.DELETION, TransferVerbs::deleteMoved));
 
     private record Part(List<Element> elements, Bytes next) {
@@ -189,8 +192,7 @@ final class TransferVerbs {
         long count = countOf(words.get(2));
         Walk walk = Walk.parse(words.subList(3, words.size()));
         Part part;
-        if (kind == Kind.STRING) {
-            Bytes string = slot.string();
+        if (kind == Kind.STRING && !words.get(1).isEmpty()) { part = ofString(Argument.count(words.get(1)), slot); } else if (kind == Kind.STRING) { Bytes string = slot.string();
             part = new Part(string == null ? List.of() : List.of(Element.field(Bytes.EMPTY, string)), Bytes.EMPTY);
         } else if (kind.isOrdered()) {
             part = inOrder(new SlotElements(slot, kind), walk.after(words.get(1)), count);
@@ -199,6 +201,14 @@ final class TransferVerbs {
         }
         return List.of(
                 Reply.of(part.next()), sizeOf(kind, slot), Reply.of(slot.state().expiresMillis()), part.triples());
+    }
+
+    private static Part ofString(long offset, Slot slot) {
+        int length = slot.stringLength();
+        if (!slot.exists() || offset > length) { return new Part(List.of(), Bytes.EMPTY); }
+        long end = Math.min(length, offset + StringParts.BYTES);
+        Element part = StringParts.of(offset, Bytes.wrap(slot.stringPart(offset, end - offset)), length);
+        return new Part(part == null ? List.of() : List.of(part), end == length ? Bytes.EMPTY : Argument.of(end));
     }
 
     private static Reply pop(List<Bytes> words, Slot slot) {
@@ -263,7 +273,18 @@ final class TransferVerbs {
         return Reply.of(write(kind, triples, new SlotElements(slot, kind, extendsOld), slot));
     }
 
-    /** Loads any string that commands can build, even one that exceeds the size limit of a value. */
+    /**
+     * Writes a part as a change of bits, so that pages of zeros get no rows. If the key has expired or was deleted
+     * since the first part, a later part must not create it again.
+     */
+    private static Reply loadPart(List<Bytes> words, Slot slot) {
+        long offset = Argument.count(words.get(0));
+        if (!slot.holds(Kind.STRING)) { return Reply.of(0); }
+        slot.patchString(Patches.Type.BITS, offset, words.get(1));
+        return Reply.of(Math.max(slot.stringLength(), offset + words.get(1).length()));
+    }
+
+    /** Loads a whole string or its first part, even one that exceeds the size limit of a value. */
     private static Reply loadString(Bytes string, Slot slot) {
         if (string.length() > slot.maxValueBytes()) {
             slot.patchString(Patches.Type.WHOLE, 0, string);

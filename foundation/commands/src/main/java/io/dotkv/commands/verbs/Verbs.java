@@ -82,6 +82,7 @@ public final class Verbs {
     public static final Verb GEORADIUSBYMEMBER_TO_STORE = named(".georadiusbymember");
     public static final Verb GEOSEARCH_TO_STORE = named(".geosearch");
     public static final Verb GET = named("get");
+public static final Verb GETRANGE = named("getrange");
     public static final Verb HDEL = named("hdel");
     public static final Verb HGET = named("hget");
     public static final Verb HINCRBY = named("hincrby");
@@ -93,6 +94,7 @@ public final class Verbs {
     public static final Verb LINDEX = named("lindex");
     public static final Verb LLEN = named("llen");
     public static final Verb LOAD = named(".load");
+public static final Verb LOAD_PART = named(".loadpart");
     public static final Verb LPOP = named("lpop");
     public static final Verb LPOP_MOVED = named(".lpopmoved");
     public static final Verb LPUSH = named("lpush");
@@ -113,6 +115,7 @@ public final class Verbs {
     public static final Verb SISMEMBER = named("sismember");
     public static final Verb SMISMEMBER = named("smismember");
     public static final Verb SREM = named("srem");
+public static final Verb STRLEN = named("strlen");
     public static final Verb XNEWS = named(".xnews");
     public static final Verb XREAD = named(".xread");
     public static final Verb XREADGROUP = named(".xreadgroup");

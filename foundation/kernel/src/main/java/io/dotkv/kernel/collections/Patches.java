@@ -1,5 +1,6 @@
 package io.dotkv.kernel.collections;
 
+import java.util.BitSet;
 import io.dotkv.kernel.Bytes;
 import java.util.Arrays;
 import java.util.List;
@@ -44,6 +45,18 @@ public record Patches(Type type, List<Patch> all) {
             length = Math.max(length, patch.end());
         }
         return length;
+    }
+
+    /** How many pages of this size the patches change. */
+    public int pageCount(int pageBytes) {
+        BitSet changed = new BitSet();
+        int first = all.stream().mapToInt(Patch::offset).min().orElse(0) / pageBytes;
+        for (Patch patch : all) {
+            if (!patch.bytes.isEmpty()) {
+                changed.set(patch.offset / pageBytes - first, Math.ceilDiv(patch.end(), pageBytes) - first);
+            }
+        }
+        return changed.cardinality();
     }
 
     public Bytes appliedTo(Bytes string) {

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  *                                  or, if the pages have rows: 1, origin, length, the dots with which earlier writes
  *                                  have copied pages to rows, and the counter of this write's first event if it has
  *                                  copied pages too, or else 0
- * in an element row   21, name, 2  origin, page. The name is the number of the page, in two bytes
+ * in an element row   21, name, 2  origin, page. The name is the number of the page, in two bytes, or in three from
+ *                                  65,536 on
  * </pre>
  *
  * <p>A write that moves a string to element rows <i>copies</i> the string's pages there. The header has the dots of
@@ -64,6 +65,14 @@ public final class PageLeaves {
     public static boolean isOfWidePages(Leaf leaf) {
         StringOrigin origin = isHeader(leaf) || isPage(leaf) ? originOf(leaf) : null;
         return origin != null && origin.form() == StringOrigin.Form.WIDE_VALUE;
+    }
+
+    /** Whether a leaf is the header of a string beyond {@link PagedString#MAX_WHOLE_BYTES}, or a page beyond that. */
+    public static boolean isBeyondWhole(Leaf leaf) {
+        PagedString string = headerIn(leaf);
+        InRow page = isPage(leaf) ? pageIn(leaf) : null;
+        return (string != null && string.length() > PagedString.MAX_WHOLE_BYTES)
+                || (page != null && page.number * page.origin.pageBytes() >= PagedString.MAX_WHOLE_BYTES);
     }
 
     static boolean isPage(Leaf leaf) {
@@ -121,11 +130,13 @@ public final class PageLeaves {
 
     /** The element name under which a page is stored. */
     public static Bytes nameOf(int number) {
-        return Bytes.wrap(new byte[] {(byte) (number >> Byte.SIZE), (byte) number});
+        return Bytes.wrap(number >> Short.SIZE == 0 ? new byte[] {(byte) (number >> Byte.SIZE), (byte) number}
+ : new byte[] {(byte) (number >> Short.SIZE), (byte) (number >> Byte.SIZE), (byte) number});
     }
 
     static Bytes pathOf(int number) {
-        return Bytes.wrap(new byte[] {PAGE, Short.BYTES, (byte) (number >> Byte.SIZE), (byte) number, 2});
+        byte[] name = nameOf(number).array();
+return Bytes.wrap(ByteBuffer.allocate(name.length + 3).put(PAGE).put((byte) name.length).put(name).put((byte) 2).array());
     }
 
     static Bytes payloadOf(StringOrigin origin, StringPage page) {
@@ -138,7 +149,8 @@ public final class PageLeaves {
     /** The page in a leaf; null if the leaf is no page, or cannot be decoded. */
     static @Nullable InRow pageIn(Leaf leaf) {
         byte[] path = leaf.path().array();
-        int number = path.length > 3 ? ByteBuffer.wrap(path).getChar(2) : 0;
+        int number = 0;
+for (int at = 2; at < path.length - 1; at++) { number = (number << Byte.SIZE) | Byte.toUnsignedInt(path[at]); }
         if (!leaf.path().equals(pathOf(number))) {
             return null;
         }
@@ -147,7 +159,7 @@ public final class PageLeaves {
             StringOrigin origin = StringOrigin.read(reader);
             InRow page = new InRow(number, origin, StringPage.read(reader, origin.pageBytes()));
             reader.expectEnd();
-            return page;
+return number < PagedString.MAX_BYTES / origin.pageBytes() ? page : null;
         } catch (MalformedException e) {
             return null;
         }

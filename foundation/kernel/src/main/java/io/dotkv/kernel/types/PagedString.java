@@ -25,8 +25,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The reasons: {@code docs/internals/decisions/0203-strings-in-pages.md}.
  */
 public final class PagedString {
-    /** The most bytes of such a string. */
-    public static final int MAX_BYTES = 16 << 20;
+    /** The most bytes of such a string, as in Redis. */
+    public static final int MAX_BYTES = 512 << 20;
+
+    /** The most bytes that a replica reads or writes at once. A longer string can be read and written only in parts. */
+    public static final int MAX_WHOLE_BYTES = 16 << 20;
 
     public static final int PAGE_BYTES = 1 << 10;
 

@@ -1,5 +1,6 @@
 package io.dotkv.redis.keys;
 
+import io.dotkv.redis.database.ReplyRoom;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
@@ -46,18 +47,18 @@ final class BitOperation {
         Key target = KeyNames.keyOf(request.words().get(2));
         Iterator<Command> reads =
                 EachKeyCommands.each(Verbs.GET, request.after(2)).iterator();
-        PayloadBudget budget = new PayloadBudget(session.databases().room(), request.sizeBytes());
+        ReplyRoom room = new ReplyRoom(session.databases());
         return Requester.repeat(() -> keyspace.require(reads.next()).thenApply(reply -> {
                     byte[] source = reply instanceof Reply.Bulk(Bytes string) ? string.array() : new byte[0];
                     if (source.length > bits.length()) {
-                        budget.buffer(source.length - bits.length());
+                        room.hold(source.length);
                     }
                     bits.add(source);
                     return reads.hasNext();
                 }))
                 .thenCompose(_ -> store(bits.finish(), target, session, keyspace))
                 .thenApply(_ -> Reply.of(bits.length()))
-                .whenComplete((_, _) -> budget.release());
+                .whenComplete((_, _) -> room.release());
     }
 
     /**
@@ -67,7 +68,7 @@ final class BitOperation {
     private static CompletionStage<Reply> store(Bytes result, Key target, Session session, Keyspace keyspace) {
         if (result.length() > session.databases().settings().maxValueBytes()) {
             return new Destination(keyspace, target, Kind.STRING, 0)
-                    .finish(List.of(Element.field(Bytes.EMPTY, result)));
+                    .writeString(result).thenApply(_ -> Reply.OK);
         }
         return keyspace.require(
                 result.isEmpty() ? Command.of(Verbs.DEL, target) : Command.of(Verbs.SET, target, result));

@@ -179,9 +179,14 @@ final class CopyCommands {
                                 .thenApply(_ -> Reply.of(1)));
     }
 
+    private static Destination destinationOf(Described source, Key target, Keyspace keyspace) {
+        // The strict database would take the first part, and refuse only a later one.
+        CommandException.unless(!(source.isStringInParts() && keyspace.isTentative()), "ERR the string is too long for the strict database");
+        return new Destination(keyspace, target, Objects.requireNonNull(source.kind()), source.expiresMillis());
+    }
+
     static CompletionStage<Reply> copyAll(Described source, Keyspace from, Key target, Keyspace keyspace) {
-        Destination destination =
-                new Destination(keyspace, target, Objects.requireNonNull(source.kind()), source.expiresMillis());
+        Destination destination = destinationOf(source, target, keyspace);
         return source.read(from, destination::write).thenCompose(_ -> destination.finish(List.of()));
     }
 
@@ -190,8 +195,7 @@ final class CopyCommands {
      * source after the copy, because a fault can end the latch and let other writes in.
      */
     static CompletionStage<Command> copyToMove(Described source, Keyspace from, Key target, Keyspace keyspace) {
-        Destination destination =
-                new Destination(keyspace, target, Objects.requireNonNull(source.kind()), source.expiresMillis());
+        Destination destination = destinationOf(source, target, keyspace);
         return source.readToMove(from, destination::write)
                 .thenCompose(delete -> destination.finish(List.of()).thenApply(_ -> delete));
     }

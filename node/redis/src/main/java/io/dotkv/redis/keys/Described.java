@@ -1,5 +1,6 @@
 package io.dotkv.redis.keys;
 
+import io.dotkv.commands.verbs.StringParts;
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
@@ -51,7 +52,8 @@ record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
     }
 
     /**
-     * Passes the key's elements to the reader page by page, until the reader returns false. A string is one element.
+     * Passes the key's elements to the reader page by page, until the reader returns false. A string is one element,
+     * unless it needs {@link StringParts}.
      */
     CompletionStage<Void> read(Keyspace keyspace, Function<List<Element>, CompletionStage<Boolean>> reader) {
         if (kind == null) {
@@ -73,9 +75,11 @@ record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
         return readPages(pageAt, reader).thenApply(_ -> Command.of(Verbs.DELETE_MOVED, key, name, context[0]));
     }
 
-    private static CompletionStage<Void> readPages(
+    boolean isStringInParts() { return kind == Kind.STRING && StringParts.areNeededFor(size); }
+
+    private CompletionStage<Void> readPages(
             Function<Bytes, CompletionStage<Reply>> pageAt, Function<List<Element>, CompletionStage<Boolean>> reader) {
-        Bytes[] cursor = {Bytes.EMPTY};
+        Bytes[] cursor = {isStringInParts() ? StringParts.FIRST_CURSOR : Bytes.EMPTY};
         return Requester.repeat(() -> pageAt.apply(cursor[0]).thenCompose(reply -> {
             Page page = Page.of(reply);
             cursor[0] = page.next();

@@ -1,5 +1,8 @@
 package io.dotkv.redis.keys;
 
+import java.util.stream.Stream;
+import java.util.Arrays;
+import io.dotkv.commands.verbs.StringParts;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
@@ -20,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 /** A key that is overwritten with a string or collection, part by part. The first part deletes the old content. */
 final class Destination {
 
-    private static final long PART_BYTES = 1 << 20;
+    private static final long PART_BYTES = StringParts.BYTES;
 
     private final Keyspace keyspace;
     private final Key key;
@@ -49,12 +52,28 @@ final class Destination {
      * {@link Described#read} for the next page if this method is its reader.
      */
     CompletionStage<Boolean> write(List<Element> elements) {
-        Iterator<Element> left = elements.iterator();
+        return write(elements.iterator());
+    }
+
+    /** Writes a string of any length. */
+    CompletionStage<Boolean> writeString(Bytes string) {
+        int length = string.length();
+        if (!StringParts.areNeededFor(length)) { return write(List.of(Element.field(Bytes.EMPTY, string))); }
+        return write(Stream.iterate(0, at -> at < length, at -> at + StringParts.BYTES)
+                .flatMap(at -> Stream.ofNullable(StringParts.of(at, Bytes.wrap(Arrays.copyOfRange(string.array(), at, Math.min(length, at + StringParts.BYTES))), length)))
+                .iterator());
+    }
+
+    private CompletionStage<Boolean> write(Iterator<Element> left) {
         return Requester.repeat(() -> left.hasNext() ? writePart(left) : CompletableFuture.completedFuture(false))
                 .thenApply(_ -> true);
     }
 
     private CompletionStage<Boolean> writePart(Iterator<Element> left) {
+        if (kind == Kind.STRING && isBegun) {
+            Element part = left.next();
+            return send(Command.of(Verbs.LOAD_PART, key, part.name(), part.value()));
+        }
         List<Bytes> words = new ArrayList<>(
                 List.of(Bytes.utf8(kind.name()), Argument.of(isBegun ? 0 : 1), Argument.of(expiresMillis)));
         for (long bytes = 0; left.hasNext() && bytes < PART_BYTES && words.size() <= 3 * Described.PAGE_ELEMENTS; ) {
@@ -63,7 +82,9 @@ final class Destination {
             bytes += element.sizeBytes();
         }
         isBegun = true;
-        return keyspace.require(new Command(Verbs.LOAD, key, words)).thenApply(reply -> {
+        return send(new Command(Verbs.LOAD, key, words)); }
+
+    private CompletionStage<Boolean> send(Command load) { return keyspace.require(load).thenApply(reply -> {
             size = ReplyParts.number(reply);
             return true;
         });
