@@ -134,7 +134,6 @@ final class LongStringsTest extends CommandTest {
     void commandsCopyAndMove16MiB() {
         String expected = bitmap("bits", 16 * MIB);
 
-        
         assertThat(redis.call("BITOP", "OR", "or", "bits", "none")).isEqualTo(16L * MIB);
         assertThat(redis.text("RENAME", "or", "renamed")).isEqualTo("OK");
         redis.send("DUMP", "renamed");
@@ -176,12 +175,16 @@ final class LongStringsTest extends CommandTest {
         expect(0, "backup create --incremental " + folder);
         expect(0, "restore --prefix k/ --into copy/ --mode missing " + folder);
 
-        assertThat(redis.call("BITFIELD_RO", "copy/filter", "GET", "u2", last - 1, "GET", "u2", last / 2)).isEqualTo(List.of(1L, 2L));
+        assertThat(redis.call("BITFIELD_RO", "copy/filter", "GET", "u2", last - 1, "GET", "u2", last / 2))
+                .isEqualTo(List.of(1L, 2L));
         assertThat(folder.resolve("backup-000001/manifest.json")).content().startsWith("{\"format\":5");
         assertThatThrownBy(() -> db.keys().get("k/filter")).hasMessageContaining("536870912 bytes");
         assertThatThrownBy(() -> db.types().read("k/filter")).hasMessageContaining("GETRANGE");
-        assertThat(db.feeds().watch(WatchOptions.key("k/filter").fromBeginning().untilCaughtUp()).changes())
-                .map(change -> change.content().large()).containsExactly(Set.of(DataType.REGISTER));
+        assertThat(db.feeds()
+                        .watch(WatchOptions.key("k/filter").fromBeginning().untilCaughtUp())
+                        .changes())
+                .map(change -> change.content().large())
+                .containsExactly(Set.of(DataType.REGISTER));
         db.keys().put("k/filter", "put");
         assertHolds("k/filter", "put");
     }

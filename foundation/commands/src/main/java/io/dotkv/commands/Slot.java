@@ -126,7 +126,7 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
     public void patchString(Patches.Type type, long offset, Bytes part) {
         checkStringLength(offset);
         checkStringLength(offset + part.length());
-checkLength(part.length(), Math.max(maxValueBytes, PagedString.MAX_WHOLE_BYTES));
+        checkLength(part.length(), Math.max(maxValueBytes, PagedString.MAX_WHOLE_BYTES));
         edit.patchString(Patches.of(type, (int) offset, part));
     }
 

@@ -216,8 +216,9 @@ class VerbsTest {
 
     /** A node takes a verb that it does not know for a malformed call. */
     @Test
-    void theLastReleaseKnowsEveryVerb() {
+    void theLastReleaseKnowsEveryVerbThatNeedsNoFeature() {
         assertThat(Verbs.all())
+                .filteredOn(verb -> Verbs.featureOf(verb) == null)
                 .as("a new verb needs a Feature, without which no coordinator sends it")
                 .hasSize(169);
     }

@@ -47,7 +47,8 @@ public final class BackupFormat {
     }
 
     private static boolean isOfLongValue(Leaf leaf) {
-        return PageLeaves.isOfWidePages(leaf) || PageLeaves.isBeyondWhole(leaf)
+        return PageLeaves.isOfWidePages(leaf)
+                || PageLeaves.isBeyondWhole(leaf)
                 || (ElementLeaves.kindOf(leaf) == Kind.SORTED_SET
                         && ElementLeaves.nameOf(leaf).length() > Element.MAX_SORTED_NAME_BYTES);
     }

@@ -155,7 +155,9 @@ public final class Backups {
     }
 
     private static int maxFormat(Topology topology) {
-        return topology.supports(Feature.WIDE_PAGES) && topology.supports(Feature.LONG_MEMBERS) && topology.supports(Feature.STRINGS_IN_PARTS)
+        return topology.supports(Feature.WIDE_PAGES)
+                        && topology.supports(Feature.LONG_MEMBERS)
+                        && topology.supports(Feature.STRINGS_IN_PARTS)
                 ? BackupFormat.LONG_VALUES
                 : BackupFormat.PAGED_STRINGS;
     }

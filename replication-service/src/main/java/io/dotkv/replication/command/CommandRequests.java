@@ -1,10 +1,13 @@
 package io.dotkv.replication.command;
 
 import com.google.common.collect.Lists;
+import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.replication.api.CommitCommands;
@@ -70,6 +73,13 @@ public final class CommandRequests {
             // The runner refuses the commands, with the error that there is no cluster yet.
             return runner.run(new CommandSequence(operation, 1));
         }
+        if (topology.format() < Feature.CURRENT_FORMAT
+                && !requests.stream().allMatch(each -> isKnown(each, topology))) {
+            return Result.refused(
+                    new Failure(
+                            Failure.Reason.UPGRADE_UNFINISHED,
+                            "The command was not done: some nodes run an older release, which does not know it. Finish the upgrade."));
+        }
         TopologyTargets targets = new TopologyTargets(topology, operation.level(), lag);
         boolean maySkipAdmission =
                 operation.holder() != 0 && !port.admission().isClosed() && !strays.areHeldBy(operation.holder());
@@ -82,6 +92,11 @@ public final class CommandRequests {
                 runner.runUnordered(operation, Lists.transform(requests, each -> targets.firstOf(each.key())))
                         .thenApply(Result.Done::new);
         };
+    }
+
+    private static boolean isKnown(KeyRequest request, Topology topology) {
+        Feature needed = request instanceof Command command ? Verbs.featureOf(command.verb()) : null;
+        return needed == null || topology.supports(needed);
     }
 
     /** A copy with other {@link RequestPorts}, for commands with their own admission control, such as evictions. */

@@ -1,6 +1,5 @@
 package io.dotkv.replication.coordinate;
 
-import io.dotkv.kernel.types.PagedString;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -8,6 +7,7 @@ import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Content;
 import io.dotkv.kernel.types.DataType;
 import io.dotkv.kernel.types.PageLeaves;
+import io.dotkv.kernel.types.PagedString;
 import io.dotkv.kernel.types.StringAssembly;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
@@ -217,9 +217,9 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
         }
         Key key = rows.get(at).key();
         StringAssembly assembly = new StringAssembly(rows.get(at).row().leaves());
-boolean isBeyondWhole = assembly.longestBytes() > PagedString.MAX_WHOLE_BYTES;
-long bytes = isBeyondWhole ? 0 : assembly.sizeBytes();
-boolean isLeftOut = scan.portion().mayOmit() && (isBeyondWhole || bytes > scan.maxBytes());
+        boolean isBeyondWhole = assembly.longestBytes() > PagedString.MAX_WHOLE_BYTES;
+        long bytes = isBeyondWhole ? 0 : assembly.sizeBytes();
+        boolean isLeftOut = scan.portion().mayOmit() && (isBeyondWhole || bytes > scan.maxBytes());
         if (strings == MAX_STRINGS
                 || stringBytes >= port.settings().requests().pageBytes()
                 || !(isLeftOut || holdString(bytes))) {

@@ -1,12 +1,12 @@
 package io.dotkv.replication.coordinate;
 
-import io.dotkv.kernel.types.PagedString;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.types.LiveElements;
 import io.dotkv.kernel.types.PageLeaves;
+import io.dotkv.kernel.types.PagedString;
 import io.dotkv.kernel.types.StringAssembly;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
@@ -55,8 +55,11 @@ public final class StringRead {
         }
         StringAssembly strings = new StringAssembly(owner.row().leaves());
         if (strings.longestBytes() > PagedString.MAX_WHOLE_BYTES) {
-return Result.refused(new Failure(Failure.Reason.ANSWER_TOO_LARGE, FailureMessages.subject(read) + " was not answered: its string has " + strings.longestBytes() + " bytes, and a value has at most 16 MiB. Read it with GETRANGE at the Redis port."));
-} else if (strings.lacksPages(owner.row().context())) {
+            return Result.refused(new Failure(
+                    Failure.Reason.ANSWER_TOO_LARGE,
+                    FailureMessages.subject(read) + " was not answered: its string has " + strings.longestBytes()
+                            + " bytes, and a value has at most 16 MiB. Read it with GETRANGE at the Redis port."));
+        } else if (strings.lacksPages(owner.row().context())) {
             return Result.refused(new Failure(
                     Failure.Reason.TOO_FEW_REPLICAS,
                     FailureMessages.subject(read)

@@ -148,7 +148,9 @@ final class EditPlanner {
         } else if (string != null) {
             write.inline().addToString(edit.amount().getAsLong(), string, expiresMillis);
         } else if (patches != null) {
-if (strings.outgrowsWhole(patches)) { require(Feature.STRINGS_IN_PARTS); }
+            if (strings.outgrowsWhole(patches)) {
+                require(Feature.STRINGS_IN_PARTS);
+            }
             write.inline().as(isSet ? setting() : keeping);
             strings.plan(patches, write, expiresMillis, peers.support(Feature.WIDE_PAGES));
             write.inline().as(keeping);

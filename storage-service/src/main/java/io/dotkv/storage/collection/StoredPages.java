@@ -1,7 +1,7 @@
 package io.dotkv.storage.collection;
 
-import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Allowance;
+import io.dotkv.commands.CommandException;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.types.PageLeaves;
@@ -26,7 +26,7 @@ record StoredPages(PagedString string, @Nullable LargeCollection rows) {
      * @throws CommandException if they are too many to be read at once
      */
     Bytes part(int from, int to) {
-CommandException.unless(to - from <= PagedString.MAX_WHOLE_BYTES, Allowance.STRING_TOO_LONG);
+        CommandException.unless(to - from <= PagedString.MAX_WHOLE_BYTES, Allowance.STRING_TOO_LONG);
         byte[] part = string.inlinePart(from, to);
         int first = from / string.pageBytes();
         int count = Math.ceilDiv(to, string.pageBytes()) - first;

@@ -22,7 +22,9 @@ final class StringPlanner {
     /** In a string of up to this length, a change of bytes writes the whole value again. */
     private static final int SHORT_BYTES = 16 << 10;
 
-    /** The most bytes of the pages of one write: those of the longest argument, and of a usual value that it extends. */
+    /**
+     * The most bytes of the pages of one write: those of the longest argument, and of a usual value that it extends.
+     */
     private static final int WRITTEN_BYTES = PagedString.MAX_WHOLE_BYTES + (2 << 20);
 
     private final StoredKey state;
@@ -70,7 +72,8 @@ final class StringPlanner {
 
     /** Whether the patches make the string so long, for the first time, that it can be read only in parts. */
     boolean outgrowsWhole(Patches patches) {
-        return lengthAfter(patches) > PagedString.MAX_WHOLE_BYTES && state.stringLength() <= PagedString.MAX_WHOLE_BYTES;
+        return lengthAfter(patches) > PagedString.MAX_WHOLE_BYTES
+                && state.stringLength() <= PagedString.MAX_WHOLE_BYTES;
     }
 
     /**
@@ -86,8 +89,10 @@ final class StringPlanner {
         boolean isWhole = isWholeWrite(patches, stamp.actor());
         boolean hadRows = !isWhole && paged != null && paged.hasRows();
         boolean isWide = patches.type() == Patches.Type.VALUE && hasWidePages;
-        if (length > PagedString.MAX_WHOLE_BYTES) { checkWritten(patches, write, hadRows); }
-PageChange change = isWide
+        if (length > PagedString.MAX_WHOLE_BYTES) {
+            checkWritten(patches, write, hadRows);
+        }
+        PageChange change = isWide
                 ? PageChange.ofNewWide(wholeResult(patches), stamp)
                 : isWhole ? PageChange.ofNew(wholeResult(patches), stamp) : patched(patches, stamp);
         if (!hadRows && length <= (hasHistory ? maxValueBytes : PagedString.PAGE_BYTES)) {
@@ -113,7 +118,9 @@ PageChange change = isWide
         PagedString paged = state.paged();
         int pageBytes = paged == null ? PagedString.PAGE_BYTES : paged.pageBytes();
         int bytes = patches.pageCount(pageBytes) * pageBytes + (hadRows ? 0 : state.stringLength());
-        CommandException.unless(bytes <= WRITTEN_BYTES, "ERR the command would write more than 16 MiB of a string's pages: change less at once");
+        CommandException.unless(
+                bytes <= WRITTEN_BYTES,
+                "ERR the command would write more than 16 MiB of a string's pages: change less at once");
         EditPlanner.checkPages(write.key(), bytes);
     }
 
@@ -127,7 +134,9 @@ PageChange change = isWide
     private boolean isWholeWrite(Patches patches, Actor own) {
         PagedString paged = state.paged();
         return patches.type().isWhole()
-                || (patches.type() == Patches.Type.APPEND && lengthAfter(patches) <= PagedString.MAX_WHOLE_BYTES && (paged == null
+                || (patches.type() == Patches.Type.APPEND
+                        && lengthAfter(patches) <= PagedString.MAX_WHOLE_BYTES
+                        && (paged == null
                                 || ((mayBeRetry || !paged.isValueOf(own)) && paged.length() <= maxValueBytes)));
     }
 

@@ -1,10 +1,10 @@
 package io.dotkv.storage.replica;
 
-import io.dotkv.kernel.testkit.Seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.kernel.Feature;
+import io.dotkv.kernel.testkit.Seeds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -60,7 +60,7 @@ public abstract class Steps {
             case "xrange", "xrevrange" -> new StreamRangeSteps(command);
             case "smembers", "hgetall", "hkeys", "hvals" -> new ListingSteps(command);
             case "lrem", "lpos" -> new SearchSteps(command);
-case "get", "getrange", "substr", "bitcount", "bitpos" -> new StringSteps(command);
+            case "get", "getrange", "substr", "bitcount", "bitpos" -> new StringSteps(command);
             default -> ArgumentSteps.of(command);
         };
     }
@@ -120,7 +120,9 @@ case "get", "getrange", "substr", "bitcount", "bitpos" -> new StringSteps(comman
     }
 
     /** Announces memory that the reply takes from the next step on. */
-    final void reserve(long bytes) { heldBytes += bytes; }
+    final void reserve(long bytes) {
+        heldBytes += bytes;
+    }
 
     final void collect(Reply item) {
         items.add(item);

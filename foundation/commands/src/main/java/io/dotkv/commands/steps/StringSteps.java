@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of a command that returns, counts or searches a range of a string. The first step asks for the length, which
- * gives negative indexes their meaning. Each further step covers a part of the range, whose elements are pages.
+ * The steps of a command that returns, counts or searches a range of a string. The first step asks for the length,
+ * which gives negative indexes their meaning. Each further step covers a part of the range, whose elements are pages.
  */
 final class StringSteps extends Steps {
     private static final Bytes BIT = Bytes.utf8("bit");
@@ -33,7 +33,8 @@ final class StringSteps extends Steps {
 
     StringSteps(Command command) {
         super(command);
-        this.bounds = command.arguments().subList(isVerb("bitpos") ? 1 : 0, command.arguments().size());
+        this.bounds = command.arguments()
+                .subList(isVerb("bitpos") ? 1 : 0, command.arguments().size());
     }
 
     @Override
@@ -47,7 +48,8 @@ final class StringSteps extends Steps {
         long last = endOfStep(bits) - 1;
         return switch (command.verb().name()) {
             case "bitcount" -> step(command.verb(), Argument.of(from), Argument.of(last), BIT);
-            case "bitpos" -> step(command.verb(), command.arguments().getFirst(), Argument.of(from), Argument.of(last), BIT);
+            case "bitpos" ->
+                step(command.verb(), command.arguments().getFirst(), Argument.of(from), Argument.of(last), BIT);
             default -> step(Verbs.GETRANGE, Argument.of(from / Byte.SIZE), Argument.of(last / Byte.SIZE));
         };
     }
@@ -99,7 +101,8 @@ final class StringSteps extends Steps {
             end(Reply.of(found));
         } else if (isLast) {
             // If the client gives no end index, the string counts as followed by zeros.
-            boolean findsPadding = bounds.size() < 2 && Argument.integer(command.arguments().getFirst()) == 0;
+            boolean findsPadding =
+                    bounds.size() < 2 && Argument.integer(command.arguments().getFirst()) == 0;
             end(Reply.of(findsPadding ? to : -1));
         }
     }

@@ -1,11 +1,11 @@
 package io.dotkv.commands.string;
 
-import io.dotkv.commands.Allowance;
 import static io.dotkv.commands.Behavior.EXCHANGES;
 import static io.dotkv.commands.EventClass.STRING;
 import static io.dotkv.commands.Verb.reader;
 import static io.dotkv.commands.Verb.writer;
 
+import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.IndexRange;
@@ -139,9 +139,9 @@ public final class BitVerbs {
         IndexRange range = IndexRange.of(start, Math.max(stop, -units), units);
         long end = (range.first() + range.count()) * unitBits;
         long from = range.first() * unitBits;
-long searchedEnd = Math.min(end, from + (long) PagedString.MAX_WHOLE_BYTES * Byte.SIZE);
-long found = find(slot, bit == 1, from, searchedEnd);
-CommandException.unless(found < searchedEnd || searchedEnd == end, Allowance.STRING_TOO_LONG);
+        long searchedEnd = Math.min(end, from + (long) PagedString.MAX_WHOLE_BYTES * Byte.SIZE);
+        long found = find(slot, bit == 1, from, searchedEnd);
+        CommandException.unless(found < searchedEnd || searchedEnd == end, Allowance.STRING_TOO_LONG);
         // If the client gives no end index, the string counts as followed by zeros.
         return Reply.of(found < end || (bit == 0 && !hasEnd && range.count() > 0) ? found : -1);
     }

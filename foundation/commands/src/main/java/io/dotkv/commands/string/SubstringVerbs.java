@@ -1,6 +1,5 @@
 package io.dotkv.commands.string;
 
-import java.nio.ByteBuffer;
 import static io.dotkv.commands.Behavior.CHANGES;
 import static io.dotkv.commands.Behavior.EXCHANGES;
 import static io.dotkv.commands.EventClass.STRING;
@@ -15,6 +14,7 @@ import io.dotkv.commands.Slot;
 import io.dotkv.commands.Verb;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Patches;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /** The verbs for bytes and bits of a string. */
@@ -119,7 +119,9 @@ public final class SubstringVerbs {
         part[part.length - 1] = (byte) (part[part.length - 1] & (0xff << Math.floorMod(-to, Byte.SIZE)));
         long count = 0;
         ByteBuffer rest = ByteBuffer.wrap(part);
-while (rest.hasRemaining()) { count += Long.bitCount(rest.remaining() >= Long.BYTES ? rest.getLong() : rest.get() & 0xff); }
+        while (rest.hasRemaining()) {
+            count += Long.bitCount(rest.remaining() >= Long.BYTES ? rest.getLong() : rest.get() & 0xff);
+        }
         return Reply.of(count);
     }
 

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How a string is copied if it is too long for one message. Each <i>part</i> is an element with up to 1 MiB of the
- * string as its value. The first part has no name, like a whole string, and is written by {@link Verbs#LOAD}. Each other
- * part has its offset as its name, in decimal digits, and is written by {@link Verbs#LOAD_PART}. A part of only zeros is
- * left out, unless it is the first or the last, so a sparse bitmap is cheap to copy.
+ * string as its value. The first part has no name, like a whole string, and is written by {@link Verbs#LOAD}. Each
+ * other part has its offset as its name, in decimal digits, and is written by {@link Verbs#LOAD_PART}. A part of only
+ * zeros is left out, unless it is the first or the last, so a sparse bitmap is cheap to copy.
  */
 public final class StringParts {
     public static final int BYTES = 1 << 20;
@@ -30,11 +30,14 @@ public final class StringParts {
         if (offset == 0) {
             return Element.field(Bytes.EMPTY, bytes);
         }
-        return offset + bytes.length() < length && areZeros(bytes.array()) ? null : Element.field(Argument.of(offset), bytes);
+        return offset + bytes.length() < length && areZeros(bytes.array())
+                ? null
+                : Element.field(Argument.of(offset), bytes);
     }
 
     /** All bytes are zeros if the first one is, and each equals the next. The comparison of arrays is vectorized. */
     private static boolean areZeros(byte[] bytes) {
-        return bytes.length == 0 || (bytes[0] == 0 && Arrays.equals(bytes, 0, bytes.length - 1, bytes, 1, bytes.length));
+        return bytes.length == 0
+                || (bytes[0] == 0 && Arrays.equals(bytes, 0, bytes.length - 1, bytes, 1, bytes.length));
     }
 }

@@ -62,7 +62,7 @@ final class TransferVerbs {
             writer(".pop", -4, POPS, Verb.Events.NONE, TransferVerbs::pop),
             writer(".load", -5, FEEDS, TransferVerbs::eventsOfLoad, TransferVerbs::load),
             writer(".loadpart", 4, CHANGES, Verb.Events.NONE, TransferVerbs::loadPart),
-reader(".pagetomove", 6, TransferVerbs::pageToMove),
+            reader(".pagetomove", 6, TransferVerbs::pageToMove),
             writer(".delmoved", 4, CHANGES, Verb.Events.DELETION, TransferVerbs::deleteMoved));
 
     private record Part(List<Element> elements, Bytes next) {
@@ -192,7 +192,10 @@ reader(".pagetomove", 6, TransferVerbs::pageToMove),
         long count = countOf(words.get(2));
         Walk walk = Walk.parse(words.subList(3, words.size()));
         Part part;
-        if (kind == Kind.STRING && !words.get(1).isEmpty()) { part = ofString(Argument.count(words.get(1)), slot); } else if (kind == Kind.STRING) { Bytes string = slot.string();
+        if (kind == Kind.STRING && !words.get(1).isEmpty()) {
+            part = ofString(Argument.count(words.get(1)), slot);
+        } else if (kind == Kind.STRING) {
+            Bytes string = slot.string();
             part = new Part(string == null ? List.of() : List.of(Element.field(Bytes.EMPTY, string)), Bytes.EMPTY);
         } else if (kind.isOrdered()) {
             part = inOrder(new SlotElements(slot, kind), walk.after(words.get(1)), count);
@@ -205,7 +208,9 @@ reader(".pagetomove", 6, TransferVerbs::pageToMove),
 
     private static Part ofString(long offset, Slot slot) {
         int length = slot.stringLength();
-        if (!slot.exists() || offset > length) { return new Part(List.of(), Bytes.EMPTY); }
+        if (!slot.exists() || offset > length) {
+            return new Part(List.of(), Bytes.EMPTY);
+        }
         long end = Math.min(length, offset + StringParts.BYTES);
         Element part = StringParts.of(offset, Bytes.wrap(slot.stringPart(offset, end - offset)), length);
         return new Part(part == null ? List.of() : List.of(part), end == length ? Bytes.EMPTY : Argument.of(end));
@@ -279,7 +284,9 @@ reader(".pagetomove", 6, TransferVerbs::pageToMove),
      */
     private static Reply loadPart(List<Bytes> words, Slot slot) {
         long offset = Argument.count(words.get(0));
-        if (!slot.holds(Kind.STRING)) { return Reply.of(0); }
+        if (!slot.holds(Kind.STRING)) {
+            return Reply.of(0);
+        }
         slot.patchString(Patches.Type.BITS, offset, words.get(1));
         return Reply.of(Math.max(slot.stringLength(), offset + words.get(1).length()));
     }

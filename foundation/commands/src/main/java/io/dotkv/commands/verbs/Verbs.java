@@ -22,6 +22,7 @@ import io.dotkv.commands.string.CounterVerbs;
 import io.dotkv.commands.string.HyperLogLogVerbs;
 import io.dotkv.commands.string.StringVerbs;
 import io.dotkv.commands.string.SubstringVerbs;
+import io.dotkv.kernel.Feature;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -82,7 +83,7 @@ public final class Verbs {
     public static final Verb GEORADIUSBYMEMBER_TO_STORE = named(".georadiusbymember");
     public static final Verb GEOSEARCH_TO_STORE = named(".geosearch");
     public static final Verb GET = named("get");
-public static final Verb GETRANGE = named("getrange");
+    public static final Verb GETRANGE = named("getrange");
     public static final Verb HDEL = named("hdel");
     public static final Verb HGET = named("hget");
     public static final Verb HINCRBY = named("hincrby");
@@ -94,7 +95,7 @@ public static final Verb GETRANGE = named("getrange");
     public static final Verb LINDEX = named("lindex");
     public static final Verb LLEN = named("llen");
     public static final Verb LOAD = named(".load");
-public static final Verb LOAD_PART = named(".loadpart");
+    public static final Verb LOAD_PART = named(".loadpart");
     public static final Verb LPOP = named("lpop");
     public static final Verb LPOP_MOVED = named(".lpopmoved");
     public static final Verb LPUSH = named("lpush");
@@ -115,7 +116,7 @@ public static final Verb LOAD_PART = named(".loadpart");
     public static final Verb SISMEMBER = named("sismember");
     public static final Verb SMISMEMBER = named("smismember");
     public static final Verb SREM = named("srem");
-public static final Verb STRLEN = named("strlen");
+    public static final Verb STRLEN = named("strlen");
     public static final Verb XNEWS = named(".xnews");
     public static final Verb XREAD = named(".xread");
     public static final Verb XREADGROUP = named(".xreadgroup");
@@ -149,5 +150,10 @@ public static final Verb STRLEN = named("strlen");
 
     public static List<Verb> all() {
         return List.copyOf(BY_NAME.sequencedValues());
+    }
+
+    /** The feature that all nodes must have before a verb is sent; null if the last release knows the verb. */
+    public static @Nullable Feature featureOf(Verb verb) {
+        return verb.equals(LOAD_PART) ? Feature.STRINGS_IN_PARTS : null;
     }
 }

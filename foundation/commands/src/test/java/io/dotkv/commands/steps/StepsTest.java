@@ -1,6 +1,5 @@
 package io.dotkv.commands.steps;
 
-import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Allowance;
@@ -18,6 +17,7 @@ import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.testkit.Seeds;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -63,14 +63,29 @@ class StepsTest {
         Seeds.run(20, random -> {
             byte[] bytes = new byte[1 + random.nextInt(5_000)];
             Arrays.fill(bytes, (byte) -random.nextInt(2));
-            IntStream.range(0, random.nextInt(3)).forEach(_ -> bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256));
+            IntStream.range(0, random.nextInt(3))
+                    .forEach(_ -> bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256));
             run(value, Command.of(Verbs.SET, Key.of("key"), Bytes.wrap(bytes)));
-            for (String form : List.of("get", "getrange # #", "bitcount", "bitcount #", "bitcount # #", "bitcount # # bit",
-                    "bitpos 0", "bitpos 1", "bitpos 0 #", "bitpos 0 # #", "bitpos 0 # # bit", "bitpos 1 # # bit")) {
+            for (String form : List.of(
+                    "get",
+                    "getrange # #",
+                    "bitcount",
+                    "bitcount #",
+                    "bitcount # #",
+                    "bitcount # # bit",
+                    "bitpos 0",
+                    "bitpos 1",
+                    "bitpos 0 #",
+                    "bitpos 0 # #",
+                    "bitpos 0 # # bit",
+                    "bitpos 1 # # bit")) {
                 int reach = bytes.length * (form.endsWith("bit") ? 10 : 2);
                 for (int round = 0; round < 10; round++) {
-                    List<String> words = Stream.of(form.split(" ")).map(word -> word.equals("#") ? String.valueOf(random.nextInt(2 * reach) - reach) : word).toList();
-                    assertThat(compare(command(words.getFirst(), words.subList(1, words.size())), value, 1)).isTrue();
+                    List<String> words = Stream.of(form.split(" "))
+                            .map(word -> word.equals("#") ? String.valueOf(random.nextInt(2 * reach) - reach) : word)
+                            .toList();
+                    assertThat(compare(command(words.getFirst(), words.subList(1, words.size())), value, 1))
+                            .isTrue();
                 }
             }
         });
@@ -86,7 +101,8 @@ class StepsTest {
 
         run(value, command("set", List.of("y".repeat(2_000))));
 
-        assertThat(Reply.hasCause(finish(steps, value), Reply.Cause.NOT_APPLIED)).isTrue();
+        assertThat(Reply.hasCause(finish(steps, value), Reply.Cause.NOT_APPLIED))
+                .isTrue();
     }
 
     /** Runs a command on a key, and its steps on a copy. Returns whether it has steps. */

@@ -1,8 +1,8 @@
 package io.dotkv.kernel.collections;
 
-import java.util.BitSet;
 import io.dotkv.kernel.Bytes;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 
 /**

@@ -130,13 +130,20 @@ public final class PageLeaves {
 
     /** The element name under which a page is stored. */
     public static Bytes nameOf(int number) {
-        return Bytes.wrap(number >> Short.SIZE == 0 ? new byte[] {(byte) (number >> Byte.SIZE), (byte) number}
- : new byte[] {(byte) (number >> Short.SIZE), (byte) (number >> Byte.SIZE), (byte) number});
+        return Bytes.wrap(
+                number >> Short.SIZE == 0
+                        ? new byte[] {(byte) (number >> Byte.SIZE), (byte) number}
+                        : new byte[] {(byte) (number >> Short.SIZE), (byte) (number >> Byte.SIZE), (byte) number});
     }
 
     static Bytes pathOf(int number) {
         byte[] name = nameOf(number).array();
-return Bytes.wrap(ByteBuffer.allocate(name.length + 3).put(PAGE).put((byte) name.length).put(name).put((byte) 2).array());
+        return Bytes.wrap(ByteBuffer.allocate(name.length + 3)
+                .put(PAGE)
+                .put((byte) name.length)
+                .put(name)
+                .put((byte) 2)
+                .array());
     }
 
     static Bytes payloadOf(StringOrigin origin, StringPage page) {
@@ -150,7 +157,9 @@ return Bytes.wrap(ByteBuffer.allocate(name.length + 3).put(PAGE).put((byte) name
     static @Nullable InRow pageIn(Leaf leaf) {
         byte[] path = leaf.path().array();
         int number = 0;
-for (int at = 2; at < path.length - 1; at++) { number = (number << Byte.SIZE) | Byte.toUnsignedInt(path[at]); }
+        for (int at = 2; at < path.length - 1; at++) {
+            number = (number << Byte.SIZE) | Byte.toUnsignedInt(path[at]);
+        }
         if (!leaf.path().equals(pathOf(number))) {
             return null;
         }
@@ -159,7 +168,7 @@ for (int at = 2; at < path.length - 1; at++) { number = (number << Byte.SIZE) | 
             StringOrigin origin = StringOrigin.read(reader);
             InRow page = new InRow(number, origin, StringPage.read(reader, origin.pageBytes()));
             reader.expectEnd();
-return number < PagedString.MAX_BYTES / origin.pageBytes() ? page : null;
+            return number < PagedString.MAX_BYTES / origin.pageBytes() ? page : null;
         } catch (MalformedException e) {
             return null;
         }

@@ -1,6 +1,5 @@
 package io.dotkv.redis.keys;
 
-import io.dotkv.redis.database.ReplyRoom;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
@@ -10,13 +9,12 @@ import io.dotkv.commands.string.BitCombination;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.ReplyRoom;
 import io.dotkv.redis.database.Requester;
-import io.dotkv.redis.rdb.PayloadBudget;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
@@ -24,7 +22,6 @@ import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.StepEvents;
 import java.util.Iterator;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** The command {@code BITOP}. A run reads its sources one by one, so that it holds only one source and the result. */
@@ -68,7 +65,8 @@ final class BitOperation {
     private static CompletionStage<Reply> store(Bytes result, Key target, Session session, Keyspace keyspace) {
         if (result.length() > session.databases().settings().maxValueBytes()) {
             return new Destination(keyspace, target, Kind.STRING, 0)
-                    .writeString(result).thenApply(_ -> Reply.OK);
+                    .writeString(result)
+                    .thenApply(_ -> Reply.OK);
         }
         return keyspace.require(
                 result.isEmpty() ? Command.of(Verbs.DEL, target) : Command.of(Verbs.SET, target, result));

@@ -181,7 +181,9 @@ final class CopyCommands {
 
     private static Destination destinationOf(Described source, Key target, Keyspace keyspace) {
         // The strict database would take the first part, and refuse only a later one.
-        CommandException.unless(!(source.isStringInParts() && keyspace.isTentative()), "ERR the string is too long for the strict database");
+        CommandException.unless(
+                !(source.isStringInParts() && keyspace.isTentative()),
+                "ERR the string is too long for the strict database");
         return new Destination(keyspace, target, Objects.requireNonNull(source.kind()), source.expiresMillis());
     }
 

@@ -1,6 +1,5 @@
 package io.dotkv.redis.keys;
 
-import io.dotkv.commands.verbs.StringParts;
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
@@ -8,6 +7,7 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.steps.Page;
+import io.dotkv.commands.verbs.StringParts;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -75,7 +75,9 @@ record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
         return readPages(pageAt, reader).thenApply(_ -> Command.of(Verbs.DELETE_MOVED, key, name, context[0]));
     }
 
-    boolean isStringInParts() { return kind == Kind.STRING && StringParts.areNeededFor(size); }
+    boolean isStringInParts() {
+        return kind == Kind.STRING && StringParts.areNeededFor(size);
+    }
 
     private CompletionStage<Void> readPages(
             Function<Bytes, CompletionStage<Reply>> pageAt, Function<List<Element>, CompletionStage<Boolean>> reader) {

@@ -1,11 +1,9 @@
 package io.dotkv.redis.keys;
 
-import java.util.stream.Stream;
-import java.util.Arrays;
-import io.dotkv.commands.verbs.StringParts;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.StringParts;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -14,11 +12,13 @@ import io.dotkv.kernel.collections.Kind;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Requester;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** A key that is overwritten with a string or collection, part by part. The first part deletes the old content. */
 final class Destination {
@@ -58,9 +58,14 @@ final class Destination {
     /** Writes a string of any length. */
     CompletionStage<Boolean> writeString(Bytes string) {
         int length = string.length();
-        if (!StringParts.areNeededFor(length)) { return write(List.of(Element.field(Bytes.EMPTY, string))); }
+        if (!StringParts.areNeededFor(length)) {
+            return write(List.of(Element.field(Bytes.EMPTY, string)));
+        }
         return write(Stream.iterate(0, at -> at < length, at -> at + StringParts.BYTES)
-                .flatMap(at -> Stream.ofNullable(StringParts.of(at, Bytes.wrap(Arrays.copyOfRange(string.array(), at, Math.min(length, at + StringParts.BYTES))), length)))
+                .flatMap(at -> Stream.ofNullable(StringParts.of(
+                        at,
+                        Bytes.wrap(Arrays.copyOfRange(string.array(), at, Math.min(length, at + StringParts.BYTES))),
+                        length)))
                 .iterator());
     }
 
@@ -82,9 +87,11 @@ final class Destination {
             bytes += element.sizeBytes();
         }
         isBegun = true;
-        return send(new Command(Verbs.LOAD, key, words)); }
+        return send(new Command(Verbs.LOAD, key, words));
+    }
 
-    private CompletionStage<Boolean> send(Command load) { return keyspace.require(load).thenApply(reply -> {
+    private CompletionStage<Boolean> send(Command load) {
+        return keyspace.require(load).thenApply(reply -> {
             size = ReplyParts.number(reply);
             return true;
         });

@@ -1,7 +1,7 @@
 package io.dotkv.redis.keys;
 
-import io.dotkv.commands.Allowance;
 import com.google.common.math.LongMath;
+import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
@@ -54,7 +54,8 @@ final class DumpCommands {
     }
 
     private static CompletionStage<Described> describe(Request request, Keyspace keyspace) {
-        return Described.all(KeyPositions.FIRST.in(request), keyspace).thenApply(List::getFirst); }
+        return Described.all(KeyPositions.FIRST.in(request), keyspace).thenApply(List::getFirst);
+    }
 
     private static CompletionStage<Described> describeToDump(Request request, Keyspace keyspace) {
         return describe(request, keyspace).thenApply(source -> {
@@ -87,7 +88,8 @@ final class DumpCommands {
 
     private static CompletionStage<Reply> dumpAtOnce(Session session, Request request, Keyspace keyspace) {
         PayloadBudget budget = new PayloadBudget(session.databases().room(), request.sizeBytes());
-        return describeToDump(request, keyspace).thenCompose(source -> source.kind() == null
+        return describeToDump(request, keyspace)
+                .thenCompose(source -> source.kind() == null
                         ? CompletableFuture.<Reply>completedFuture(Reply.NIL)
                         : source.readAtOnce(keyspace)
                                 .thenApply(all -> all.isEmpty()
@@ -106,7 +108,8 @@ final class DumpCommands {
     private static CompletionStage<Reply> dump(Session session, Request request, Keyspace keyspace) {
         PayloadBudget budget = new PayloadBudget(session.databases().room(), request.sizeBytes());
         List<Element> all = new ArrayList<>();
-        return describeToDump(request, keyspace).thenCompose(source -> source.read(keyspace, page -> {
+        return describeToDump(request, keyspace)
+                .thenCompose(source -> source.read(keyspace, page -> {
                             page.forEach(element -> all.add(budget.keep(element)));
                             return CompletableFuture.completedFuture(true);
                         })
