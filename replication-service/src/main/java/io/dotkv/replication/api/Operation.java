@@ -187,11 +187,13 @@ public sealed interface Operation<R>
      * A read of everything under a key: its plain values and its data types.
      *
      * @param page present to read large collections page by page: the token of the page, which is empty for the first
+     * @param namesLargeString whether a page names a string of more than 16 MiB. Otherwise such a key is refused,
+     *     because a client that does not expect the name would take the key for empty
      */
-    record ReadContent(Read read, Optional<String> page) implements Operation<KeyContent> {
+    record ReadContent(Read read, Optional<String> page, boolean namesLargeString) implements Operation<KeyContent> {
 
         public ReadContent(Read read) {
-            this(read, Optional.empty());
+            this(read, Optional.empty(), false);
         }
 
         @Override

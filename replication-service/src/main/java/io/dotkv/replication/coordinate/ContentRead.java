@@ -1,5 +1,6 @@
 package io.dotkv.replication.coordinate;
 
+import io.dotkv.commands.verbs.StringParts;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
@@ -12,6 +13,7 @@ import io.dotkv.kernel.types.Content;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.LiveElements;
+import io.dotkv.kernel.types.StringAssembly;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.KeyContent;
 import io.dotkv.replication.api.Operation;
@@ -46,6 +48,7 @@ public final class ContentRead {
     private final List<Leaf> leaves = new ArrayList<>();
     private int elements;
     private long heldBytes;
+    private boolean namesLargeString;
 
     /** The events that were known before the row of the key was read. */
     private DotSet earlier = DotSet.EMPTY;
@@ -66,7 +69,8 @@ public final class ContentRead {
     }
 
     /** @param token empty for the first page, which has all but the large collections */
-    public CompletionStage<Result<KeyContent>> page(String token) {
+    public CompletionStage<Result<KeyContent>> page(String token, boolean namesLargeString) {
+        this.namesLargeString = namesLargeString;
         if (token.isEmpty()) {
             return withOwner(owner -> CompletableFuture.completedFuture(content(owner, withoutElements(owner))
                     .map(first -> first.continuing(nextKind(owner, Kind.STRING)))));
@@ -80,8 +84,17 @@ public final class ContentRead {
 
     private CompletionStage<Result<KeyContent>> withOwner(
             Function<JoinedRow, CompletionStage<Result<KeyContent>>> next) {
-        CompletionStage<Result<JoinedRow>> first = new StringRead(read, port, rows).start();
-        return Result.cancelling(first, Result.then(first, next));
+        CompletionStage<Result<JoinedRow>> first = rows.apply(read);
+        return Result.cancelling(first, Result.then(Result.then(first, this::withString), next));
+    }
+
+    private CompletionStage<Result<JoinedRow>> withString(JoinedRow stored) {
+        JoinedRow owner = stored.liveAt(port.clock().wallMillis());
+        return namesLargeString
+                        && StringParts.areNeededFor(
+                                new StringAssembly(owner.row().leaves()).longestBytes())
+                ? Result.done(owner)
+                : new StringRead(read, port, rows).complete(owner);
     }
 
     private CompletionStage<Result<KeyContent>> admitted(Supplier<CompletionStage<Result<KeyContent>>> work) {

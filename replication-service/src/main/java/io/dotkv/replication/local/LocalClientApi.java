@@ -68,9 +68,10 @@ public final class LocalClientApi implements ClientApi {
         return switch (operation) {
             case Operation.Write write when !write.key().isInternal() -> layer.write(write);
             case Operation.Read read when !read.key().isInternal() -> layer.read(read);
-            case Operation.ReadContent(Operation.Read read, Optional<String> page)
+            case Operation.ReadContent(Operation.Read read, Optional<String> page, boolean namesLargeString)
             when !read.key().isInternal() ->
-                page.map(token -> layer.contentPage(read, token)).orElseGet(() -> layer.content(read));
+                page.map(token -> layer.contentPage(read, token, namesLargeString))
+                        .orElseGet(() -> layer.content(read));
             case Operation.Scan scan when !DatabaseKeys.isInternalPrefix(scan.prefix()) -> layer.scan(scan);
             case Operation.Explain(Key key)
             when !key.isInternal() -> layer.admin().explain(key);

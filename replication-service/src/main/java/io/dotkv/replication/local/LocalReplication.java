@@ -267,8 +267,9 @@ public final class LocalReplication implements Replication, AutoCloseable {
     }
 
     /** Reads a page of everything under a key. An empty token asks for the first page. */
-    public CompletionStage<Result<KeyContent>> contentPage(Operation.Read read, String token) {
-        return new ContentRead(read, requests, this::row).page(token);
+    public CompletionStage<Result<KeyContent>> contentPage(
+            Operation.Read read, String token, boolean namesLargeString) {
+        return new ContentRead(read, requests, this::row).page(token, namesLargeString);
     }
 
     /**

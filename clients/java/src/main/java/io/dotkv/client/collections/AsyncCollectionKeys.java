@@ -3,10 +3,12 @@ package io.dotkv.client.collections;
 import io.dotkv.client.call.Consistency;
 import io.dotkv.client.call.ErrorCode;
 import io.dotkv.client.call.RefusedException;
+import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.data.Page;
 import io.dotkv.client.internal.Caller;
 import io.dotkv.client.internal.KeySettings;
+import io.dotkv.client.internal.Messages;
 import io.dotkv.client.internal.Stages;
 import io.dotkv.client.internal.Times;
 import io.dotkv.proto.collection.v1.DescribeResponse;
@@ -145,6 +147,11 @@ public final class AsyncCollectionKeys<K, V> {
     /** As {@link CollectionKeys#loadRecords}. */
     public CompletionStage<Integer> loadRecords(K key, StoredKind kind, List<StoredRecord> records) {
         return calls(key).load(Kind.valueOf(kind.name()), records);
+    }
+
+    /** As {@link CollectionKeys#loadStringPart}. */
+    public CompletionStage<Integer> loadStringPart(K key, int offset, Bytes part) {
+        return calls(key).loadPart(offset, Messages.of(part));
     }
 
     private CollectionCalls calls(K key) {

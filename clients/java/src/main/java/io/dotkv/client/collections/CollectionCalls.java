@@ -27,6 +27,7 @@ import io.dotkv.proto.collection.v1.IncrementRequest;
 import io.dotkv.proto.collection.v1.IncrementResponse;
 import io.dotkv.proto.collection.v1.Kind;
 import io.dotkv.proto.collection.v1.LoadRecordsRequest;
+import io.dotkv.proto.collection.v1.LoadRecordsResponse;
 import io.dotkv.proto.collection.v1.PopRequest;
 import io.dotkv.proto.collection.v1.RankRequest;
 import io.dotkv.proto.collection.v1.ReadRecordsRequest;
@@ -199,6 +200,19 @@ record CollectionCalls(Caller caller, ByteString key, Consistency consistency, S
                         CollectionServiceGrpc.getLoadRecordsMethod(),
                         id -> request.setRequestId(id).build()),
                 unused -> request.getRecordsCount());
+    }
+
+    CompletableFuture<Integer> loadPart(int offset, ByteString part) {
+        LoadRecordsRequest.Builder request = LoadRecordsRequest.newBuilder()
+                .setRawKey(key)
+                .setKind(Kind.STRING)
+                .setConsistency(level());
+        request.getStringPartBuilder().setOffset(offset).setValue(part);
+        return Stages.map(
+                write(
+                        CollectionServiceGrpc.getLoadRecordsMethod(),
+                        id -> request.setRequestId(id).build()),
+                LoadRecordsResponse::getStringBytes);
     }
 
     CompletableFuture<Boolean> delete() {

@@ -1,6 +1,7 @@
 package io.dotkv.client.collections;
 
 import io.dotkv.client.call.Consistency;
+import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.data.Page;
 import io.dotkv.client.internal.Blocking;
@@ -149,5 +150,13 @@ public final class CollectionKeys<K, V> {
     /** Writes records, and returns their number. Delete a stream before its first records. */
     public int loadRecords(K key, StoredKind kind, List<StoredRecord> records) {
         return Blocking.await(async.loadRecords(key, kind, records));
+    }
+
+    /**
+     * Writes bytes into a string that {@link #loadRecords} has begun, and returns the string's length. A gap is filled
+     * with zeros. An absent key stays absent, and has the length 0.
+     */
+    public int loadStringPart(K key, int offset, Bytes part) {
+        return Blocking.await(async.loadStringPart(key, offset, part));
     }
 }

@@ -54,7 +54,9 @@ public record KeySettings<K, V>(Codec<K> keys, Codec<V> values, Consistency cons
 
     /** The read of one page of it; the first for an empty token. */
     public Call<ReadRequest, ReadResponse> readPage(ByteString key, String token) {
-        return read(key, ReadRequest.newBuilder().setPaged(true).setPageToken(token));
+        return read(
+                key,
+                ReadRequest.newBuilder().setPaged(true).setNameLargeString(true).setPageToken(token));
     }
 
     /** The id that the user gave a write, or else a new one. */

@@ -83,8 +83,8 @@ public final class Scan {
     }
 
     /**
-     * Contents only {@linkplain io.dotkv.client.data.Content#large name} large collections. Default: these are read,
-     * and one of more than 10,000 elements fails the scan.
+     * Contents only {@linkplain io.dotkv.client.data.Content#large name} large collections, and strings of more than 16
+     * MiB. Default: these are read, and such a string or a collection of more than 10,000 elements fails the scan.
      */
     public Scan withoutLargeCollections() {
         return new Scan(template.toBuilder(), false);

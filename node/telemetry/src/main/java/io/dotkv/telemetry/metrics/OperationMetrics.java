@@ -115,7 +115,7 @@ public final class OperationMetrics {
         return switch (operation) {
             case Operation.Write write -> time(write.verb(), levels.apply(write.level()));
             case Operation.Read read -> time("get", levels.apply(read.level()));
-            case Operation.ReadContent(Operation.Read read, var _) -> time("read", levels.apply(read.level()));
+            case Operation.ReadContent(Operation.Read read, var _, var _) -> time("read", levels.apply(read.level()));
             case Operation.Scan scan -> time("scan", levels.apply(scan.level()));
             case RunCommands commands -> time("commands", levels.apply(commands.level()));
             case CommitCommands commit -> time("commands", levels.apply(commit.level()));

@@ -77,7 +77,7 @@ record TracedApi(NodeTracer tracer, SlowRequestLog slow, UnaryOperator<Consisten
         return switch (operation) {
             case RunCommands commands -> levels.apply(commands.level()).name();
             case Operation.Coordinated onKeys -> levels.apply(onKeys.level()).name();
-            case Operation.ReadContent(Operation.Read read, var _) ->
+            case Operation.ReadContent(Operation.Read read, var _, var _) ->
                 levels.apply(read.level()).name();
             case BatchOperation.CombineSets sets
             when !sets.sets().isEmpty() -> levelOf(sets.parts().getFirst());

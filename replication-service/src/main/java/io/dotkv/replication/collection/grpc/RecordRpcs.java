@@ -59,6 +59,9 @@ final class RecordRpcs {
     }
 
     static Decoded<?, LoadRecordsResponse> load(LoadRecordsRequest load, CollectionRequest request) {
+        if (load.hasStringPart()) {
+            return loadPart(load, request);
+        }
         Kind kind = request.kind(load.getKind(), Kind.STREAM, Kind.HASH, Kind.STRING);
         request.count("records", load.getRecordsCount());
         // With the option 0, the key keeps its other records. With the expiry -1, a collection keeps its expiry.
@@ -72,6 +75,21 @@ final class RecordRpcs {
                 Verbs.LOAD,
                 Stream.concat(options, triples).toList(),
                 _ -> LoadRecordsResponse.newBuilder().setRequestId(request.id()).build());
+    }
+
+    /** A part comes without records, so that a node that does not know parts refuses the request. */
+    private static Decoded<?, LoadRecordsResponse> loadPart(LoadRecordsRequest load, CollectionRequest request) {
+        if (load.getKind() != Kind.STRING || load.getRecordsCount() > 0) {
+            request.check.wrong("string_part", "needs the kind STRING, and no records");
+        }
+        Bytes offset = Argument.of(Integer.toUnsignedLong(load.getStringPart().getOffset()));
+        return request.run(
+                Verbs.LOAD_PART,
+                List.of(offset, AlgebraCodec.decode(load.getStringPart().getValue())),
+                reply -> LoadRecordsResponse.newBuilder()
+                        .setRequestId(request.id())
+                        .setStringBytes((int) ((Reply.Int) reply).value())
+                        .build());
     }
 
     private static long expiryOfString(LoadRecordsRequest load, CollectionRequest request) {

@@ -169,7 +169,8 @@ public final class ReplicationRequestCodec {
         Portion portion = new Portion(check.answerBytes(request.getMaxAnswerBytes()), Set.of());
         return check.passed(new Operation.ReadContent(
                 new Operation.Read(key, level, Optional.empty(), false, portion, deadlineNanos),
-                Optional.of(request.getPageToken()).filter(token -> request.getPaged() || !token.isEmpty())));
+                Optional.of(request.getPageToken()).filter(token -> request.getPaged() || !token.isEmpty()),
+                request.getNameLargeString()));
     }
 
     public Operation<ScanPage> decode(ScanRequest request, long deadlineNanos) {
