@@ -118,7 +118,7 @@ final class ImportTest extends CommandTest {
                 .on("TYPE x", "+ReJSON-RL")
                 .on("TYPE g", "+none")
                 .on("TYPE b", "+string")
-                .on("STRLEN b", ":99999999")
+                .on("STRLEN b", ":999999999")
                 .on("GETRANGE b", "$1 v")
                 .on("EXISTS b", ":1")
                 .on("TYPE h", "+hash")

@@ -69,7 +69,7 @@ final class PrecheckTest {
             valkey.call("CONFIG", "SET", "requirepass", "hunter2");
             valkey.call("FUNCTION", "LOAD", LIBRARY);
             valkey.call("MSET", "", "x", "k".repeat(4001), "x", "k".repeat(4000), "x");
-            valkey.call("SETRANGE", "huge", 16 << 20, "x");
+            valkey.call("RPUSH", "huge", "x".repeat((16 << 20) + 1));
             valkey.call("ZADD", "ranks", 1, "m".repeat((1 << 20) + 1));
             valkey.call("SELECT", 15);
             valkey.call("RPUSH", "pages", "small", "p".repeat((1 << 20) + 1));

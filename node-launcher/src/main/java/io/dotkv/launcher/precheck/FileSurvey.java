@@ -63,7 +63,7 @@ record FileSurvey(Path path, RedisUsage usage, PrecheckReport report) {
                 1,
                 element -> size.setPlain(size.getPlain()
                         .plus(element.name().length(), element.value().length())));
-        usage.add(read.isWhole() ? size.getPlain() : size.getPlain().plus(0, KeyRules.MAX_VALUE_BYTES + 1));
+        usage.add(read.isWhole() ? size.getPlain() : size.getPlain().plus(0, read.largestBytes()));
     }
 
     private static KeySize empty(int database, io.dotkv.kernel.Bytes name, String type) {

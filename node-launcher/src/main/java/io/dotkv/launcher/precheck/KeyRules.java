@@ -4,6 +4,7 @@ import io.dotkv.cli.api.DisplayText;
 import io.dotkv.commands.Allowance;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.types.PagedString;
 import io.dotkv.launcher.precheck.Findings.Topic;
 import io.dotkv.transfer.redis.KeySize;
 import java.util.Optional;
@@ -30,6 +31,15 @@ final class KeyRules {
                             + ".");
         } else if (kind.isEmpty()) {
             obstacles.add(Topic.TYPE, key, "has the type " + key.type() + ", which DotKV lacks.");
+        } else if (kind.get() == Kind.STRING && key.longestValue() > PagedString.MAX_BYTES) {
+            obstacles.add(Topic.SIZE, key, "is a string of more than 512 MiB, which no node takes.");
+        } else if (kind.get() == Kind.STRING && key.longestValue() > MAX_VALUE_BYTES) {
+            notes.add(
+                    Topic.SIZE,
+                    key,
+                    "is a string of " + DisplayText.size(key.longestValue())
+                            + ". An import copies it, but it is too long for SET, DUMP, RESTORE and RedisShake.");
+            return kind;
         } else if (key.longestValue() > MAX_VALUE_BYTES) {
             obstacles.add(Topic.SIZE, key, "holds more than 16 MiB in one piece, which no node takes.");
         } else if (kind.get().hasNames() && key.longestName() > kind.get().maxNameBytes()) {

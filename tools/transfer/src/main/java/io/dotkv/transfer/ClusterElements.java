@@ -15,9 +15,11 @@ import io.dotkv.client.data.Content;
 import io.dotkv.client.data.DataType;
 import io.dotkv.client.types.ContentPage;
 import io.dotkv.client.types.Types;
+import io.dotkv.commands.verbs.StringPart;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Reads large collections from the cluster. A paged read has all that is in a field, and the expiries of single
@@ -46,6 +48,15 @@ record ClusterElements(DotKv db, Consistency level) implements LargeKeys {
             stream(key, parts);
         }
         return rest;
+    }
+
+    @Override
+    public void readString(Bytes key, Consumer<DumpEntry> parts) throws IOException {
+        new RedisView(db, level)
+                .readString(
+                        key,
+                        (_, _, expiresMillis, elements) -> elements.forEach(
+                                each -> parts.accept(DumpEntry.stringPart(key, StringPart.of(each), expiresMillis))));
     }
 
     private CollectionKeys<Bytes, Bytes> collections() {

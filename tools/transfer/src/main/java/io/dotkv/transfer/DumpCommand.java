@@ -46,7 +46,7 @@ import picocli.CommandLine.Option;
         description = {
             "Writes every key with its content to standard output, in byte order of the keys, in the "
                     + "format that load reads.",
-            "jsonl holds everything: counters, sets, flags, maps, sorted sets, lists, streams and siblings. A large collection takes several lines.",
+            "jsonl holds everything: counters, sets, flags, maps, sorted sets, lists, streams and siblings. A large collection or string takes several lines.",
             "In jsonl the databases 1 to 15 follow database 0, and their lines name them. tsv and csv hold one database, and report the others that have keys.",
             "tsv holds one plain value of each key, as raw bytes. Anything else (other types, siblings, a "
                     + "tab in the key, a line break anywhere) is skipped, counted and reported.",
@@ -310,9 +310,25 @@ public final class DumpCommand extends ConsoleCommand {
 
     /** The elements of large collections go first, because their first line replaces the key. */
     private void write(DumpEntry entry, LargeKeys large) throws IOException {
-        if (format != DumpFormat.JSONL || entry.content().large().isEmpty()) {
+        if (format != DumpFormat.JSONL && entry.hasLargeString()) {
+            skip(entry, "its string has more than 16 MiB; use jsonl or rdb");
+            return;
+        } else if (format != DumpFormat.JSONL || entry.content().large().isEmpty()) {
             write(entry);
             return;
+        }
+        if (entry.hasLargeString() && entry.content().large().size() == 1) {
+            large.readString(entry.key(), this::line);
+            if (entry.hasTypes()) {
+                write(new DumpEntry(entry.key(), Contents.withoutLarge(entry.content())));
+            }
+            return;
+        } else if (entry.hasLargeString()) {
+            // The first line of the string and that of the collection would each replace the key.
+            unwritable++;
+            console.say("the string of " + DisplayText.text(entry.key())
+                    + " was skipped: it has more than 16 MiB, and the key also has a large collection."
+                    + " A backup holds both.");
         }
         offset = 0;
         Content<Bytes> rest = large.read(entry.key(), (elements, records, expiresAt) -> {
@@ -329,7 +345,7 @@ public final class DumpCommand extends ConsoleCommand {
         }
     }
 
-    private void write(DumpEntry entry) throws IOException {
+    private void write(DumpEntry entry) {
         boolean conflict = entry.hasSiblings();
         conflicts += conflict && !entry.key().equals(lastConflict) ? 1 : 0;
         lastConflict = conflict ? entry.key() : lastConflict;
@@ -348,7 +364,7 @@ public final class DumpCommand extends ConsoleCommand {
         }
     }
 
-    private void line(DumpEntry entry) throws IOException {
+    private void line(DumpEntry entry) {
         try {
             if (format == DumpFormat.CSV) {
                 console.data()
@@ -360,10 +376,14 @@ public final class DumpCommand extends ConsoleCommand {
             }
             console.data().write('\n');
         } catch (BadLine | BadCsv cannot) {
-            unwritable++;
-            if (unwritable <= SHOWN) {
-                console.say(DisplayText.text(entry.key()) + " was skipped: " + cannot.getMessage() + ".");
-            }
+            skip(entry, String.valueOf(cannot.getMessage()));
+        }
+    }
+
+    private void skip(DumpEntry entry, String why) {
+        unwritable++;
+        if (unwritable <= SHOWN) {
+            console.say(DisplayText.text(entry.key()) + " was skipped: " + why + ".");
         }
     }
 
@@ -399,7 +419,7 @@ public final class DumpCommand extends ConsoleCommand {
                 && (expiring == 0 || format != DumpFormat.CSV)
                 && unwritable == 0
                 && (conflicts == 0 || siblings != null || all);
-        if (!complete) {
+        if (!complete && format != DumpFormat.JSONL) {
             console.say("--format jsonl holds everything.");
         }
         return complete && deniedDatabases.isEmpty() ? ExitCode.OK : ExitCode.REFUSED;

@@ -8,6 +8,7 @@ import io.dotkv.client.data.Content;
 import io.dotkv.client.data.DataType;
 import io.dotkv.client.data.DatabaseCodec;
 import io.dotkv.client.data.StrictEntry;
+import io.dotkv.commands.verbs.StringPart;
 import io.dotkv.kernel.Key;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -23,7 +24,7 @@ import java.util.Set;
  *
  * @param key with the prefix of its database
  * @param content never empty; its register has the plain values
- * @param part present if the content is some elements of a large collection
+ * @param part present if the content is some elements of a large collection, or some bytes of a large string
  * @param isIncremented whether the content is only a counter that is also the plain value, as after {@code INCR}
  */
 public record DumpEntry(Bytes key, Content<Bytes> content, Optional<Part> part, boolean isIncremented) {
@@ -31,7 +32,8 @@ public record DumpEntry(Bytes key, Content<Bytes> content, Optional<Part> part, 
     /**
      * Where some elements stand in their collection.
      *
-     * @param offset how many elements of the key came before. Those of a list are first. With 0, the key is replaced
+     * @param offset how many elements of the key, or bytes of a string, came before. Those of a list are first. With 0,
+     *     the key is replaced
      * @param expiresAt of the collection
      * @param records of a stream, of which the content has only the type
      */
@@ -64,6 +66,24 @@ public record DumpEntry(Bytes key, Content<Bytes> content, Optional<Part> part, 
 
     DumpEntry withKey(Bytes other) {
         return new DumpEntry(other, content, part, isIncremented);
+    }
+
+    static DumpEntry stringPart(Bytes key, StringPart part, long expiresMillis) {
+        Optional<Instant> expiresAt =
+                Optional.of(expiresMillis).filter(millis -> millis != 0).map(Instant::ofEpochMilli);
+        return new DumpEntry(
+                key,
+                Content.ofValues(List.of(LocalScan.bytes(part.bytes()))),
+                Optional.of(new Part(part.offset(), expiresAt, List.of())));
+    }
+
+    boolean isStringPart() {
+        return part.isPresent() && content.has(DataType.REGISTER);
+    }
+
+    /** Whether the content only names the key's string. */
+    boolean hasLargeString() {
+        return content.large().contains(DataType.REGISTER);
     }
 
     boolean isOnlyCounter() {
@@ -134,6 +154,8 @@ public record DumpEntry(Bytes key, Content<Bytes> content, Optional<Part> part, 
             throw new BadLine("a strict key has no database");
         } else if (key.text().isEmpty() || key.size() > Key.MAX_STRICT_BYTES) {
             throw new BadLine("a strict key is text of up to " + Key.MAX_STRICT_BYTES + " bytes");
+        } else if (isStringPart()) {
+            throw new BadLine("its string is too long for a strict key");
         } else if (hasTypes() || plainValues().size() != 1) {
             throw new BadLine("a strict key has one value, and no siblings or data types");
         }

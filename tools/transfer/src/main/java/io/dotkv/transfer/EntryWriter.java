@@ -98,7 +98,7 @@ final class EntryWriter {
         return inOrder(calls, Supplier::get);
     }
 
-    private static @Nullable Throwable causeOf(Throwable thrown) {
+    static @Nullable Throwable causeOf(Throwable thrown) {
         return thrown instanceof CompletionException ? thrown.getCause() : thrown;
     }
 

@@ -17,6 +17,7 @@ import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Content;
 import io.dotkv.client.data.DataType;
+import io.dotkv.kernel.types.PagedString;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.StringReader;
@@ -40,6 +41,7 @@ final class JsonEntry {
     private @Nullable Instant expiresAt;
     private @Nullable Boolean isIncremented;
     private @Nullable Integer database;
+    private boolean isStringPart;
     private List<StoredRecord> records = List.of();
 
     private JsonEntry() {}
@@ -49,7 +51,12 @@ final class JsonEntry {
                 .with("database", Optional.of(entry.database()).filter(number -> number != 0))
                 .bytes("key", "rawKey", entry.name());
         entry.part().ifPresent(part -> line.with("offset", part.offset()).with("expiresAt", part.expiresAt()));
-        if (entry.content().has(TypeNames.STREAM)) {
+        if (entry.isStringPart()) {
+            return Json.of(line.with(
+                    "stringPart",
+                    Base64.getEncoder()
+                            .encodeToString(entry.plainValues().getFirst().toByteArray())));
+        } else if (entry.content().has(TypeNames.STREAM)) {
             return Json.of(line.with(
                     "stream", Lists.transform(entry.part().orElseThrow().records(), StreamJson::write)));
         }
@@ -84,6 +91,10 @@ final class JsonEntry {
                 case "value" -> value = once("value", value, utf8(text(name, reader)));
                 case "rawValue", "raw_value" -> value = once("value", value, base64(name, text(name, reader)));
                 case "content" -> content = once("content", content, content(reader));
+                case "stringPart" -> {
+                    value = once("value", value, base64(name, text(name, reader)));
+                    isStringPart = true;
+                }
                 case "stream" -> {
                     content = once("content", content, Contents.STREAM);
                     records = StreamJson.read(JsonParser.parseReader(reader));
@@ -97,7 +108,7 @@ final class JsonEntry {
                 default ->
                     throw new BadLine("it has \"" + name
                             + "\"; only key, rawKey, value, rawValue and content may stand in it, and offset and expiresAt with elements,"
-                            + " and incremented with a counter, and database and stream");
+                            + " and incremented with a counter, and database, stream and stringPart");
             }
         }
         reader.endObject();
@@ -123,12 +134,18 @@ final class JsonEntry {
             }
             entry = entry.incremented();
         }
-        return offset == null && expiresAt == null && records.isEmpty() ? entry : part(entry);
+        return offset == null && expiresAt == null && records.isEmpty() && !isStringPart ? entry : part(entry);
     }
 
     private DumpEntry part(DumpEntry entry) throws BadLine {
         Set<DataType> types = entry.content().types();
-        if (offset == null || offset < 0 || types.size() != 1 || !CollectionWriter.TYPES.containsAll(types)) {
+        if (isStringPart && (offset == null || offset < 0 || offset > PagedString.MAX_BYTES)) {
+            throw new BadLine("a stringPart needs an offset from 0 to " + PagedString.MAX_BYTES);
+        }
+        if (offset == null
+                || offset < 0
+                || types.size() != 1
+                || !(isStringPart || CollectionWriter.TYPES.containsAll(types))) {
             throw new BadLine(
                     "offset and expiresAt are for a part of a large collection: an offset from 0, and one set, map,"
                             + " sortedSet or list as its content, or a stream. Other expiries stand in the content");

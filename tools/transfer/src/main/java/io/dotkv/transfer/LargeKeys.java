@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Reads a key with large collections in bounded memory. */
 interface LargeKeys {
@@ -28,7 +29,10 @@ interface LargeKeys {
      */
     Content<Bytes> read(Bytes key, Parts parts) throws IOException;
 
-    /** The entry with its string, if the scan has only named that. It is empty if the key is gone by now. */
+    /** Passes the parts of the string that Redis clients see, in their order; none if the string is gone by now. */
+    void readString(Bytes key, Consumer<DumpEntry> parts) throws IOException;
+
+    /** The entry with its string of up to 16 MiB, if the scan has only named that. It is empty if the key is gone. */
     default DumpEntry withString(DumpEntry entry) {
         return entry;
     }

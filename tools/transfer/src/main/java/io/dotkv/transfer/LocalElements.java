@@ -9,7 +9,8 @@ import io.dotkv.client.call.NotAppliedException;
 import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Content;
-import io.dotkv.client.data.DataType;
+import io.dotkv.commands.verbs.StringPart;
+import io.dotkv.commands.verbs.StringParts;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
@@ -21,15 +22,18 @@ import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.LiveElements;
 import io.dotkv.kernel.types.PageLeaves;
+import io.dotkv.kernel.types.PagedString;
 import io.dotkv.kernel.types.StringAssembly;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the large collections in the storage of one node, which has their elements in the order of digests. */
@@ -38,7 +42,7 @@ record LocalElements(LocalScan scan) implements LargeKeys {
     private static final int PAGE_ROWS = 1_000;
     private static final long LINE_BYTES = 1 << 20;
 
-    /** So much of a list or stream is sorted in one pass over its rows. */
+    /** So much of a list, stream or string is sorted in one pass over its rows. */
     private static final long PASS_BYTES = 32 << 20;
 
     private static final long ELEMENT_BYTES = 200;
@@ -79,28 +83,63 @@ record LocalElements(LocalScan scan) implements LargeKeys {
 
     @Override
     public DumpEntry withString(DumpEntry entry) {
-        return entry.content().large().contains(DataType.REGISTER)
+        return entry.hasLargeString()
                 ? scan.entry(entry.key(), wholeRow(keyOf(entry.key()), System.currentTimeMillis()))
                 : entry;
+    }
+
+    @Override
+    public void readString(Bytes key, Consumer<DumpEntry> parts) {
+        long wallMillis = System.currentTimeMillis();
+        Row owner = row(keyOf(key)).liveAt(wallMillis);
+        PagedString string = PagedString.shownIn(owner.leaves());
+        Leaf newest = owner.newestFirst().stream()
+                .filter(leaf -> string == null ? leaf.path().isEmpty() : PageLeaves.isHeader(leaf))
+                .findFirst()
+                .orElse(null);
+        if (newest == null) {
+            return;
+        }
+        Consumer<StringPart> taker = part -> parts.accept(DumpEntry.stringPart(key, part, newest.expiresMillis()));
+        if (string == null) {
+            taker.accept(new StringPart(0, newest.payload()));
+            return;
+        }
+        for (long from = 0; from < string.length(); from += PASS_BYTES) {
+            int start = (int) from;
+            byte[] bytes = string.inlinePart(start, (int) Math.min(string.length(), from + PASS_BYTES));
+            eachPage(keyOf(key), owner, wallMillis, leaves -> string.fill(bytes, start, leaves));
+            for (int at = 0; at < bytes.length; at += StringParts.BYTES) {
+                byte[] part = Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + StringParts.BYTES));
+                Optional.ofNullable(StringParts.of(from + at, io.dotkv.kernel.Bytes.wrap(part), string.length()))
+                        .map(StringPart::of)
+                        .ifPresent(taker);
+            }
+        }
     }
 
     private static Key keyOf(Bytes key) {
         return new Key(io.dotkv.kernel.Bytes.wrap(key.toByteArray()));
     }
 
-    /** The live row of a key, with plain values for its strings in pages. */
+    /** The live row of a key, with plain values for its strings in pages, unless one of them needs parts. */
     private Row wholeRow(Key key, long wallMillis) {
         Row owner = row(key).liveAt(wallMillis);
-        if (!PageLeaves.needRows(owner.leaves())) {
+        StringAssembly strings = new StringAssembly(owner.leaves());
+        if (!PageLeaves.needRows(owner.leaves()) || StringParts.areNeededFor(strings.longestBytes())) {
             return owner;
         }
+        eachPage(key, owner, wallMillis, strings::add);
+        return new Row(strings.leaves(), owner.context());
+    }
+
+    private void eachPage(Key key, Row owner, long wallMillis, Consumer<List<Leaf>> taker) {
         Key control = new ElementRows(key, Kind.STRING).control();
         LiveElements live = LiveElements.of(row(control), wallMillis);
-        StringAssembly strings = new StringAssembly(owner.leaves());
         scan.rows(LocalScan.bytes(control.bytes()), PAGE_ROWS)
                 .forEachRemaining(page -> page.forEach(
-                        stored -> strings.add(live.in(LocalScan.row(stored)).leaves())));
-        if (strings.isOutdatedBy(LiveElements.of(row(control), wallMillis))) {
+                        stored -> taker.accept(live.in(LocalScan.row(stored)).leaves())));
+        if (new StringAssembly(owner.leaves()).isOutdatedBy(LiveElements.of(row(control), wallMillis))) {
             throw new NotAppliedException(
                     "The key " + TextInput.lenient(LocalScan.bytes(key.bytes()))
                             + " was replaced while its pages were read. Dump again.",
@@ -108,7 +147,6 @@ record LocalElements(LocalScan scan) implements LargeKeys {
                     "OVERLOADED",
                     scan.node());
         }
-        return new Row(strings.leaves(), owner.context());
     }
 
     private static Optional<Instant> deadline(LiveElements live) {

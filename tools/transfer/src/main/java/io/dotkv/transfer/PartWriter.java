@@ -25,8 +25,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Loads the lines of large collections. The first line of a key deletes it, and each adds its elements, so that nothing
- * has to be read. Any thread; the lines of one key come one after the other.
+ * Loads the lines of large collections and strings. The first line of a key deletes it, and each adds its elements, so
+ * that nothing has to be read. Any thread; the lines of one key come one after the other.
  */
 final class PartWriter {
 
@@ -49,6 +49,9 @@ final class PartWriter {
         List<Supplier<CompletionStage<?>>> calls = new ArrayList<>();
         if (part.offset() == 0) {
             failedKeys.remove(entry.key());
+            if (entry.isStringPart()) {
+                calls.add(() -> LongStrings.requireParts(collections, entry.key()));
+            }
             calls.add(() -> collections.delete(entry.key()));
         } else if (failedKeys.contains(entry.key())) {
             return CompletableFuture.failedFuture(new RefusedException(
@@ -58,7 +61,14 @@ final class PartWriter {
                     null));
         }
         if (part.expiresAt().filter(time -> !time.isAfter(Instant.now())).isEmpty()) {
-            calls.add(() -> add(entry, part).exceptionallyCompose(thrown -> asSecondCollection(entry, part, thrown)));
+            calls.add(() -> entry.isStringPart()
+                    ? LongStrings.writePart(
+                            collections,
+                            entry.key(),
+                            (int) part.offset(),
+                            entry.plainValues().getFirst(),
+                            part.expiresAt())
+                    : add(entry, part).exceptionallyCompose(thrown -> asSecondCollection(entry, part, thrown)));
         }
         return EntryWriter.inOrder(calls, Supplier::get).whenComplete((_, thrown) -> {
             if (thrown != null) {

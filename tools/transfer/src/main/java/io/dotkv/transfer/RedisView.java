@@ -11,6 +11,7 @@ import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.data.DataType;
+import io.dotkv.commands.verbs.StringParts;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
@@ -78,6 +79,8 @@ record RedisView(DotKv db, Consistency level) {
                         List.of(Element.field(
                                 io.dotkv.kernel.Bytes.EMPTY,
                                 RecordCodec.stored(entry.plainValues().getFirst()))));
+            } else if (entry.hasLargeString() && presentKind(entry.key()).equals(Optional.of(StoredKind.STRING))) {
+                readString(entry.key(), values);
             } else if (entry.name().size() <= Key.MAX_STRICT_BYTES) {
                 List<StoredKind> kinds = entry.content().types().stream()
                         .flatMap(type -> kindOf(type).stream())
@@ -96,6 +99,15 @@ record RedisView(DotKv db, Consistency level) {
                 }
             }
         }
+    }
+
+    /** Reads a string in parts. The read begins again if the string shrinks or goes, so no beginning passes for all. */
+    void readString(Bytes key, Values values) throws IOException {
+        KeyPart start = new KeyPart(key, StoredKind.STRING, List.of(), 0, LocalScan.bytes(StringParts.FIRST_CURSOR));
+        KeyPart first;
+        do {
+            first = readAfter(List.of(start)).getFirst();
+        } while (!first.records().isEmpty() && !readRest(first, values));
     }
 
     private Optional<StoredKind> presentKind(Bytes key) {
@@ -117,7 +129,7 @@ record RedisView(DotKv db, Consistency level) {
         }
     }
 
-    /** False if the key has no elements. */
+    /** False if the key has no elements, or a string lacks its last part. */
     private boolean readRest(KeyPart first, Values values) throws IOException {
         try (SpooledElements elements = new SpooledElements()) {
             if (first.kind() == StoredKind.SORTED_SET && !first.next().isEmpty()) {
@@ -126,6 +138,9 @@ record RedisView(DotKv db, Consistency level) {
                 KeyPart part = first;
                 for (add(part, elements); !part.next().isEmpty(); add(part, elements)) {
                     part = readAfter(List.of(part)).getFirst();
+                }
+                if (part.kind() == StoredKind.STRING && part.records().isEmpty()) {
+                    return false;
                 }
             }
             if (!elements.isEmpty()) {

@@ -2,6 +2,7 @@ package io.dotkv.commands.rdb;
 
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
+import io.dotkv.commands.verbs.StringParts;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import java.io.EOFException;
@@ -130,12 +131,27 @@ public final class RdbFile {
      * @param elements gets each, as a {@link DumpedValue} has them. Fields that have expired are among them
      */
     public ValueSize readValue(long token, Consumer<Element> elements) throws IOException {
+        return read(token, false, elements);
+    }
+
+    /**
+     * As {@link #readValue}, but a string of 16 to 512 MiB is not skipped: its elements are its {@link StringParts}.
+     */
+    public ValueSize readValueInParts(long token, Consumer<Element> elements) throws IOException {
+        return read(token, true, elements);
+    }
+
+    private ValueSize read(long token, boolean takesParts, Consumer<Element> elements) throws IOException {
         RdbType type = Objects.requireNonNull(unread, "no value comes next");
         unread = null;
         return reading(() -> {
             Counter counter = new Counter(elements);
             in.beginValue();
-            new RdbValueReader(in, type, counter).read(token);
+            if (takesParts && type == RdbType.STRING) {
+                in.stringInParts(counter);
+            } else {
+                new RdbValueReader(in, type, counter).read(token);
+            }
             return new ValueSize(
                     counter.count,
                     counter.bytes,

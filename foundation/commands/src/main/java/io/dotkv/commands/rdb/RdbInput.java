@@ -3,7 +3,10 @@ package io.dotkv.commands.rdb;
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
+import io.dotkv.commands.verbs.StringParts;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.types.PagedString;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -12,7 +15,9 @@ import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +32,9 @@ final class RdbInput {
     static final int MAX_STRING_BYTES = Allowance.MAX_BYTES + (64 << 10);
 
     private static final int BUFFER_BYTES = 64 << 10;
+
+    /** The first byte of a string in LZF. */
+    private static final int COMPRESSED = 0xc3;
 
     /** Three bytes of LZF stand for at most 264. */
     private static final int MAX_EXPANSION = 88;
@@ -200,12 +208,54 @@ final class RdbInput {
     /** A string that is plain, an integer, or compressed. One that is {@linkplain #skippedBytes skipped} is empty. */
     Bytes string() {
         if (peek() < 0xc0) {
-            long count = length();
-            return skips(count, count) ? Bytes.EMPTY : raw(count);
+            return plain(length());
         }
         int encoding = next() & 0x3f;
         require(encoding <= 3, "a string has an unknown encoding");
-        return encoding == 3 ? decompressed() : Argument.of(littleEndian(1 << encoding));
+        return encoding == 3 ? decompressed(length(), length()) : Argument.of(littleEndian(1 << encoding));
+    }
+
+    private Bytes plain(long count) {
+        return skips(count, count) ? Bytes.EMPTY : raw(count);
+    }
+
+    /**
+     * Reads a string of a file as one element, or in {@link StringParts} if it needs them. A skipped one gives none.
+     */
+    void stringInParts(Consumer<Element> parts) {
+        boolean isCompressed = peek() == COMPRESSED;
+        if (!isCompressed && peek() >= 0xc0) {
+            parts.accept(Element.field(Bytes.EMPTY, string()));
+            return;
+        }
+        skip(isCompressed ? 1 : 0);
+        long storedBytes = length();
+        long plainBytes = isCompressed ? length() : storedBytes;
+        if (!StringParts.areNeededFor(plainBytes) || plainBytes > PagedString.MAX_BYTES) {
+            Bytes whole = isCompressed ? decompressed(storedBytes, plainBytes) : plain(plainBytes);
+            if (skippedBytes == 0) {
+                parts.accept(Element.field(Bytes.EMPTY, whole));
+            }
+        } else if (isCompressed) {
+            byte[] window = new byte[StringParts.BYTES];
+            lzf(
+                    storedBytes,
+                    plainBytes,
+                    window,
+                    offset -> pass(
+                            offset,
+                            Bytes.wrap(Arrays.copyOf(window, (int) Math.min(window.length, plainBytes - offset))),
+                            plainBytes,
+                            parts));
+        } else {
+            for (long offset = 0; offset < plainBytes; offset += StringParts.BYTES) {
+                pass(offset, raw(Math.min(StringParts.BYTES, plainBytes - offset)), plainBytes, parts);
+            }
+        }
+    }
+
+    private static void pass(long offset, Bytes part, long length, Consumer<Element> parts) {
+        Optional.ofNullable(StringParts.of(offset, part, length)).ifPresent(parts);
     }
 
     private boolean skips(long storedBytes, long plainBytes) {
@@ -231,9 +281,7 @@ final class RdbInput {
         }
     }
 
-    private Bytes decompressed() {
-        long packedBytes = length();
-        long plainBytes = length();
+    private Bytes decompressed(long packedBytes, long plainBytes) {
         need(packedBytes);
         budget.buffer(plainBytes);
         if (skips(packedBytes, plainBytes)) {
@@ -243,24 +291,40 @@ final class RdbInput {
         require(
                 plainBytes >= 0 && plainBytes <= packedBytes * MAX_EXPANSION,
                 "a compressed string has the wrong length");
-        return new RdbInput(packed, packed.length, budget).lzf((int) plainBytes);
+        byte[] plain = new byte[(int) plainBytes];
+        new RdbInput(packed, packed.length, budget).lzf(packedBytes, plainBytes, plain, _ -> {});
+        return Bytes.wrap(plain);
     }
 
-    /** LZF: runs of up to 32 literal bytes, and copies of earlier output, which may overlap their own. */
-    private Bytes lzf(int plainBytes) {
-        byte[] plain = new byte[plainBytes];
+    /**
+     * LZF: runs of up to 32 literal bytes, and copies of earlier output, which may overlap their own.
+     *
+     * @param window a ring for the output. It holds all output, or at least the 8 KiB that a copy can reach back
+     * @param written is told the offset of the window in the output before the window is overwritten, and at the end
+     */
+    private void lzf(long packedBytes, long plainBytes, byte[] window, IntConsumer written) {
+        long packedEnd = position() + packedBytes;
+        int offset = 0;
         int filled = 0;
-        while (at < end) {
+        while (position() < packedEnd) {
             int control = next();
             int copied = control >> 5;
             int count = copied == 0 ? control + 1 : copied + (copied == 7 ? next() : 0) + 2;
             int distance = copied == 0 ? 0 : (((control & 0x1f) << Byte.SIZE) | next()) + 1;
-            require(distance <= filled && count <= plain.length - filled, "a compressed string is damaged");
+            require(
+                    distance <= offset + filled && count <= plainBytes - offset - filled,
+                    "a compressed string is damaged");
             for (; count > 0; count--, filled++) {
-                plain[filled] = distance == 0 ? (byte) next() : plain[filled - distance];
+                if (filled == window.length) {
+                    written.accept(offset);
+                    offset += filled;
+                    filled = 0;
+                }
+                int from = filled - distance;
+                window[filled] = distance == 0 ? (byte) next() : window[from < 0 ? from + window.length : from];
             }
         }
-        require(filled == plain.length, "a compressed string has the wrong length");
-        return Bytes.wrap(plain);
+        require(filled == plainBytes - offset && position() == packedEnd, "a compressed string has the wrong length");
+        written.accept(offset);
     }
 }

@@ -72,6 +72,13 @@ final class RdbOutput {
         return this;
     }
 
+    RdbOutput zeros(int count) {
+        for (int left = count; left > 0; left -= SPILLED_BYTES) {
+            raw(Bytes.wrap(new byte[Math.min(left, SPILLED_BYTES)]));
+        }
+        return this;
+    }
+
     RdbOutput string(Bytes string) {
         return length(string.length()).raw(string);
     }

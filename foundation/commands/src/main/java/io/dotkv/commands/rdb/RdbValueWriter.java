@@ -1,5 +1,6 @@
 package io.dotkv.commands.rdb;
 
+import io.dotkv.commands.verbs.StringPart;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +19,11 @@ final class RdbValueWriter {
     private final RdbVersion version;
     private final @Nullable RdbStreamWriter stream;
     private long count;
+    private int stringBytes;
     private long earliestMillis = Long.MAX_VALUE;
 
     /**
-     * @param elements in their order. A string is one element
+     * @param elements in their order. A string is one element, or one for each {@link StringPart}
      * @throws CommandException if RDB cannot express them
      */
     RdbValueWriter(Kind kind, Iterable<Element> elements, RdbVersion version) {
@@ -36,6 +38,9 @@ final class RdbValueWriter {
 
     private void count(Element element) {
         count++;
+        if (kind == Kind.STRING) {
+            stringBytes = StringPart.of(element).end();
+        }
         if (kind == Kind.HASH && element.expiresMillis() != 0) {
             earliestMillis = Math.min(earliestMillis, Math.min(element.expiresMillis(), LAST_OF_REDIS_MILLIS));
         }
@@ -76,15 +81,26 @@ final class RdbValueWriter {
         if (stream != null) {
             stream.writeTo(out);
             return;
+        } else if (kind == Kind.STRING) {
+            writeString(out);
+            return;
         }
         RdbType type = type();
         if (type == RdbType.HASH_WITH_RELATIVE_EXPIRIES) {
             out.littleEndian(earliestMillis, Long.BYTES);
         }
-        if (kind != Kind.STRING) {
-            out.length(count);
-        }
+        out.length(count);
         elements.forEach(element -> write(element, type, out));
+    }
+
+    private void writeString(RdbOutput out) {
+        out.length(stringBytes);
+        int written = 0;
+        for (Element element : elements) {
+            StringPart part = StringPart.of(element);
+            out.zeros(part.offset() - written).raw(part.bytes());
+            written = part.end();
+        }
     }
 
     private void write(Element element, RdbType type, RdbOutput out) {
@@ -92,7 +108,7 @@ final class RdbValueWriter {
             long millis = Math.min(element.expiresMillis(), LAST_OF_REDIS_MILLIS);
             out.length(millis == 0 ? 0 : millis - earliestMillis + 1);
         }
-        if (kind.hasNames() && kind != Kind.STRING) {
+        if (kind.hasNames()) {
             out.string(element.name());
         }
         if (kind.hasValues()) {

@@ -152,7 +152,9 @@ public final class ScanCommand extends ConsoleCommand {
 
     private String what(KeyEntry<Bytes, Bytes> entry) {
         String types = entry.types().stream().map(ContentLines::name).collect(Collectors.joining(", "));
-        if (!entry.isFound()) {
+        if (!entry.isFound() && !entry.leftOut().isEmpty()) {
+            return "(a value that is too long to list" + (types.isEmpty() ? "" : ", " + types) + ")";
+        } else if (!entry.isFound()) {
             return "(" + types + ")";
         }
         int others = entry.stored().size() - 1;

@@ -101,7 +101,8 @@ public final class LogReplay {
         LoggedKey key = new LoggedKey();
         try {
             CommandException.unless(
-                    size.isWhole(), "a part has " + size.largestBytes() + " bytes, more than any node takes");
+                    size.isWhole(),
+                    "a part has " + size.largestBytes() + " bytes, more than a replay of the log takes");
             key.fill(stored.kind(), elements, stored.expiresMillis());
         } catch (CommandException tooLarge) {
             key.lose(String.valueOf(tooLarge.getMessage()));

@@ -83,13 +83,15 @@ final class FileKey implements SourceKey {
             handOver();
         }
         page.add(itemOf(element));
+        hasLargePage |= kind == Kind.STRING && isBegun;
         pageBytes += element.sizeBytes();
     }
 
     private SourceItem itemOf(Element element) {
         StoredRecord record = RecordCodec.of(element);
         return switch (kind) {
-            case STRING, LIST -> new SourceItem(record.value(), Bytes.EMPTY);
+            case STRING -> new SourceItem(record.value(), record.name());
+            case LIST -> new SourceItem(record.value(), Bytes.EMPTY);
             case SORTED_SET -> new SourceItem(record.name(), Bytes.of(Doubles.format(element.score())));
             case SET, HASH, STREAM -> SourceItem.of(record);
         };

@@ -264,7 +264,7 @@ final class FileSource implements ImportSource {
     }
 
     private static Optional<NotImported> readValue(RdbFile file, Consumer<Element> elements) throws IOException {
-        ValueSize size = file.readValue(ThreadLocalRandom.current().nextLong(), elements);
+        ValueSize size = file.readValueInParts(ThreadLocalRandom.current().nextLong(), elements);
         return size.isWhole()
                 ? Optional.empty()
                 : Optional.of(new NotImported(

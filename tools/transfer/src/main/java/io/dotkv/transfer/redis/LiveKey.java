@@ -5,6 +5,8 @@ import com.google.common.collect.Streams;
 import io.dotkv.client.collections.StoredKind;
 import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
+import io.dotkv.commands.verbs.StringParts;
+import io.dotkv.kernel.types.PagedString;
 import io.dotkv.transfer.RecordCodec;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,6 +34,9 @@ final class LiveKey implements SourceKey {
     private int count = PageSize.FIRST_COUNT;
     private boolean isAtEnd;
     private boolean hasTurn;
+
+    /** The length of a string that is read in parts; else 0. */
+    private long stringBytes;
 
     private LiveKey(SourceConnection source, Semaphore turn, Bytes name, StoredKind kind, Optional<Instant> expiresAt) {
         this.source = source;
@@ -87,7 +92,7 @@ final class LiveKey implements SourceKey {
         List<SourceItem> items = List.of();
         while (items.isEmpty() && !isAtEnd) {
             items = switch (kind) {
-                case STRING -> string();
+                case STRING -> stringBytes == 0 ? string() : stringPart();
                 case LIST -> range();
                 case SET -> singles(scan("SSCAN"));
                 case SORTED_SET -> pairs(scan("ZSCAN"));
@@ -123,7 +128,13 @@ final class LiveKey implements SourceKey {
         isAtEnd = true;
         List<@Nullable Object> replies = source.calls(List.of(
                 List.of("STRLEN", name), List.of("GETRANGE", name, 0, PAGE_BYTES - 1), List.of("EXISTS", name)));
-        SourceKey.requireSmall(SourceConnection.number(replies.getFirst()));
+        long length = SourceConnection.number(replies.getFirst());
+        if (StringParts.areNeededFor(length) && length <= PagedString.MAX_BYTES) {
+            takeTurn();
+            stringBytes = length;
+            return stringPart();
+        }
+        SourceKey.requireSmall(length);
         if (SourceConnection.number(replies.getLast()) == 0) {
             return List.of();
         }
@@ -134,6 +145,17 @@ final class LiveKey implements SourceKey {
         takeTurn();
         Object whole = source.call("GET", name);
         return whole == null ? List.of() : singles(List.of(SourceConnection.bytes(whole)));
+    }
+
+    private List<SourceItem> stringPart() {
+        long from = Long.parseLong(cursor);
+        long to = Math.min(stringBytes, from + StringParts.BYTES);
+        Bytes part = source.range(name, from, to);
+        cursor = Long.toString(to);
+        isAtEnd = to == stringBytes;
+        return StringParts.of(from, RecordCodec.stored(part), stringBytes) == null
+                ? List.of()
+                : List.of(new SourceItem(part, from == 0 ? Bytes.EMPTY : Bytes.of(Long.toString(from))));
     }
 
     private List<SourceItem> range() {

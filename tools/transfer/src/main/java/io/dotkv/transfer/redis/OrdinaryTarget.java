@@ -60,6 +60,11 @@ final class OrdinaryTarget implements ImportTarget {
 
     @Override
     public void replace(SourceKey key, List<SourceItem> first, IntConsumer counted) {
+        List<SourceItem> second = key.kind() == StoredKind.STRING ? key.next() : List.of();
+        if (!second.isEmpty()) {
+            replaceInParts(key, first, second, counted);
+            return;
+        }
         var _ = collections.delete(key.name());
         if (key.kind() == StoredKind.STRING) {
             Bytes value = first.getFirst().first();
@@ -85,6 +90,29 @@ final class OrdinaryTarget implements ImportTarget {
                 && key.expiresAt().map(Instant.now()::isBefore).orElse(true)) {
             requireLength(key, elements);
         }
+    }
+
+    private void replaceInParts(SourceKey key, List<SourceItem> first, List<SourceItem> second, IntConsumer counted) {
+        try {
+            await(LongStrings.requireParts(collections.async(), key.name()));
+        } catch (RefusedException refused) {
+            throw Compatibility.needsUpgrade(refused) ? key.needsUpgrade() : refused;
+        }
+        discard(key.name());
+        try {
+            writePart(key, first.getFirst());
+            for (List<SourceItem> page = second; !page.isEmpty(); page = key.next()) {
+                counted.accept(0);
+                writePart(key, page.getFirst());
+            }
+        } catch (NotImported | RefusedException | SourceException incomplete) {
+            discard(key.name());
+            throw incomplete;
+        }
+    }
+
+    private void writePart(SourceKey key, SourceItem part) {
+        await(LongStrings.writePart(collections.async(), key.name(), part.offset(), part.first(), key.expiresAt()));
     }
 
     /** Of the other kinds, two imports at once write the same elements. A list would have those of both. */

@@ -249,6 +249,15 @@ public final class SourceConnection implements AutoCloseable {
         }
     }
 
+    /** The bytes of a string from one offset to before another. A string that ends earlier is unreadable. */
+    public Bytes range(Bytes key, long from, long to) {
+        Bytes part = bytes(call("GETRANGE", key, from, to - 1));
+        if (part.size() != to - from) {
+            throw new NotImported(NotImported.Why.UNREADABLE, "its string has shrunk or gone while it was read");
+        }
+        return part;
+    }
+
     /** For each field of a hash: -1 if it does not expire, as on servers without the command, and -2 if it is gone. */
     public List<Long> millisLeft(Bytes hash, List<Bytes> fields) {
         if (!hasFieldExpiries || fields.isEmpty()) {

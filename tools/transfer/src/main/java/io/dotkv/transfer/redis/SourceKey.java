@@ -12,14 +12,15 @@ import java.util.Optional;
 /** One key of a source, which is read page by page. One thread at a time. */
 interface SourceKey extends AutoCloseable {
 
-    /** No node takes more. */
+    /** No node takes more in one piece. */
     int MAX_VALUE_BYTES = 16 << 20;
 
     /**
      * An element.
      *
      * @param first a string, a member, a field, the value in a list, or the name of a record of a stream
-     * @param second the value of a field or record, or a score as text; else empty
+     * @param second the value of a field or record, a score as text, or the offset of a further part of a string; else
+     *     empty
      * @param rank of a record, and of a field that expires; else empty
      */
     record SourceItem(Bytes first, Bytes second, Bytes rank) {
@@ -29,6 +30,11 @@ interface SourceKey extends AutoCloseable {
 
         static SourceItem of(StoredRecord record) {
             return new SourceItem(record.name(), record.value(), record.rank());
+        }
+
+        /** The offset of a part of a string. Each part is a page of its own. */
+        int offset() {
+            return second.isEmpty() ? 0 : Integer.parseInt(second.text().orElseThrow());
         }
 
         StoredRecord record() {
@@ -88,6 +94,11 @@ interface SourceKey extends AutoCloseable {
 
     /** Why a cluster with a node of an earlier release cannot take its records. */
     default NotImported needsUpgrade() {
+        if (kind() == StoredKind.STRING) {
+            return new NotImported(
+                    NotImported.Why.TOO_LARGE,
+                    "strings of more than 16 MiB need all nodes of the cluster to be upgraded");
+        }
         boolean isStream = kind() == StoredKind.STREAM;
         return new NotImported(
                 isStream ? NotImported.Why.TYPE : NotImported.Why.FIELD_EXPIRY,

@@ -53,7 +53,8 @@ final class StrictTarget implements ImportTarget {
         int elements = 0;
         for (List<SourceItem> page = first; !page.isEmpty(); page = key.next()) {
             bytes += page.stream().mapToLong(item -> 1L + item.sizeBytes()).sum();
-            if (bytes > MAX_BYTES) {
+            if (bytes > MAX_BYTES
+                    || (key.kind() == StoredKind.STRING && page.getFirst().offset() > 0)) {
                 throw new NotImported(
                         NotImported.Why.TOO_LARGE, "it has more than the 2 MiB of a group of strict keys");
             }
