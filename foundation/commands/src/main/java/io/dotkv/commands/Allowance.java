@@ -36,7 +36,7 @@ public final class Allowance {
             Reply.Cause.TOO_LONG);
 
     public static final Reply.Failed STRING_TOO_LONG = new Reply.Failed(
-            "ERR the command would read more than 16 MiB of a string at once: use GET, or GETRANGE for a part",
+            "ERR the command would read more than 16 MiB of a string at once: read it in parts with GETRANGE",
             Reply.Cause.TOO_LONG);
 
     /** The reply of a command that was not run, because an earlier one on its key has exceeded its allowance. */

@@ -72,11 +72,6 @@ public final class CommandRequests {
         if (topology == null) {
             // The runner refuses the commands, with the error that there is no cluster yet.
             return runner.run(new CommandSequence(operation, 1));
-        } else if (isPartFromTool(operation) && !topology.supports(Feature.STRINGS_IN_PARTS)) {
-            return Result.refused(new Failure(
-                    Failure.Reason.UPGRADE_UNFINISHED,
-                    "A string in parts needs all nodes to run format " + Feature.STRINGS_IN_PARTS.firstFormat()
-                            + "; finish the upgrade. Nothing was done."));
         }
         if (topology.format() < Feature.CURRENT_FORMAT
                 && !requests.stream().allMatch(each -> isKnown(each, topology))) {
@@ -175,12 +170,5 @@ public final class CommandRequests {
                                 .filter(each -> each instanceof Result.Failed)
                                 .findFirst()
                                 .orElse(held.getLast()))));
-    }
-
-    /** A tool sends each part of a string alone and without a latch, and needs a refusal that is not retried. */
-    private static boolean isPartFromTool(RunCommands operation) {
-        return operation.holder() == 0
-                && operation.requests().getFirst() instanceof Command command
-                && command.verb().name().equals(Verbs.LOAD_PART.name());
     }
 }

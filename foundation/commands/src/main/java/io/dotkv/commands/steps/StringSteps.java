@@ -5,6 +5,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.IndexRange;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.string.SubstringVerbs;
+import io.dotkv.commands.verbs.StringParts;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.types.PagedString;
@@ -17,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class StringSteps extends Steps {
     private static final Bytes BIT = Bytes.utf8("bit");
-    private static final Reply.Failed INTERRUPTED =
-            Reply.Failed.notApplied("After a fault, another client has changed the string while it was read.");
 
     /** The start, the end and the unit of the range, as far as the command gives them. */
     private final List<Bytes> bounds;
@@ -109,7 +108,7 @@ final class StringSteps extends Steps {
 
     private void copy(Bytes part, IndexRange all, boolean isLast) {
         if (part.length() != (endOfStep(all) - from) / Byte.SIZE) {
-            end(INTERRUPTED);
+            end(StringParts.INTERRUPTED);
             return;
         }
         if (content == null) {

@@ -1,6 +1,7 @@
 package io.dotkv.commands.verbs;
 
 import io.dotkv.commands.Argument;
+import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.types.PagedString;
@@ -18,6 +19,10 @@ public final class StringParts {
 
     /** The cursor with which {@link Verbs#PAGE} begins to read a string in parts. */
     public static final Bytes FIRST_CURSOR = Argument.of(0);
+
+    /** The error of a program that finds another length than before. Only a fault lets a client pass its latch. */
+    public static final Reply.Failed INTERRUPTED =
+            Reply.Failed.notApplied("After a fault, another client has changed the string while it was read.");
 
     private StringParts() {}
 

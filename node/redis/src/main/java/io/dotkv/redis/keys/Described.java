@@ -84,6 +84,9 @@ record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
         Bytes[] cursor = {isStringInParts() ? StringParts.FIRST_CURSOR : Bytes.EMPTY};
         return Requester.repeat(() -> pageAt.apply(cursor[0]).thenCompose(reply -> {
             Page page = Page.of(reply);
+            if (isStringInParts() && page.size() != size) {
+                throw new CommandException(StringParts.INTERRUPTED);
+            }
             cursor[0] = page.next();
             return reader.apply(page.elements()).thenApply(more -> more && !page.isLast());
         }));
