@@ -39,7 +39,7 @@ class LargeBitmapsTest {
         assertThat(client.call("GETBIT", KEY, LAST_BIT - 8L * 64 * MIB)).isEqualTo(0L);
         assertThat(client.call("BITCOUNT", KEY)).isEqualTo(2L);
         assertThat(client.call("BITPOS", KEY, 1)).isEqualTo(FAR_BIT);
-        assertThat(client.call("EVAL", "return redis.call('bitpos', KEYS[1], 1, -20000000)", 1, KEY))
+        assertThat(client.call("EVAL", "return redis.call('bitpos', KEYS[1], 1, 20000000)", 1, KEY))
                 .isEqualTo(LAST_BIT);
         assertThat(client.text("APPEND", KEY, "x")).contains("(536870912 bytes)");
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.kernel.Bytes;
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The limits of bits, HyperLogLogs and places, and the cases that random commands do not reach. */
@@ -21,6 +22,22 @@ class ValueVerbsTest {
         assertThat(run("bitfield", "set u8 0 1 set u8 #1048576 1")).contains("--max-value-bytes");
         assertThat(run("bitfield", "get i64 4294967295")).isEqualTo("0");
         assertThat(key.text("exists")).isEqualTo("0");
+    }
+
+    @Test
+    void aSearchFindsTheFirstBitOfEachRangeAmongEqualBytes() {
+        key.run("set", Bytes.wrap(new byte[] {-128, -128, 0, 0, 0, 1, -1, -1, -1, 127, 127, 0, 0}));
+        List<String> bits =
+                IntStream.range(0, 104).mapToObj(at -> key.text("getbit", at)).toList();
+        for (String bit : List.of("0", "1")) {
+            for (int from = 0; from < bits.size(); from++) {
+                for (int to = from; to < bits.size(); to++) {
+                    int found = bits.subList(from, to + 1).indexOf(bit);
+                    assertThat(key.run("bitpos", bit, from, to, "bit"))
+                            .isEqualTo(Reply.of(found < 0 ? -1 : from + found));
+                }
+            }
+        }
     }
 
     @Test

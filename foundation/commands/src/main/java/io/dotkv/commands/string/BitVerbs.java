@@ -19,6 +19,7 @@ import io.dotkv.kernel.collections.Patches;
 import io.dotkv.kernel.types.PagedString;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.OptionalLong;
@@ -164,12 +165,26 @@ public final class BitVerbs {
     }
 
     private static long find(byte[] string, boolean isSet, long from, long end) {
-        for (long at = from - from % Byte.SIZE; at < end; at += Byte.SIZE) {
+        for (long at = from - from % Byte.SIZE;
+                at < end;
+                at = Byte.SIZE * nextToSearch(string, at / Byte.SIZE, at <= from)) {
             int wanted = (SubstringVerbs.byteAt(string, at) ^ (isSet ? 0 : 0xff)) & (0xff >>> Math.max(0, from - at));
             if (wanted != 0) {
                 return Math.min(end, at + Integer.numberOfLeadingZeros(wanted) - (Integer.SIZE - Byte.SIZE));
             }
         }
         return end;
+    }
+
+    /**
+     * The next byte that can have the wanted bit, after one that lacks it. Equal bytes lack it too, and a comparison of
+     * arrays skips them far faster than a loop.
+     *
+     * @param isFirst whether the byte is the first of the range, which may have been searched only in part
+     */
+    private static long nextToSearch(byte[] string, long searched, boolean isFirst) {
+        int next = (int) searched + 1;
+        int equal = isFirst ? 0 : Arrays.mismatch(string, next - 1, string.length - 1, string, next, string.length);
+        return equal < 0 ? string.length : (long) next + equal;
     }
 }
