@@ -34,8 +34,8 @@ public final class ProgramResend {
 
     /**
      * The further time of a call for each MiB of its writes. A replica applies the writes even if the deadline passes
-     * meanwhile. If each call ended before its answer, the replicas would apply a large program again and again, and its
-     * keys would never be released.
+     * meanwhile. If each call ended before its answer, the replicas would apply a large program again and again, and
+     * its keys would never be released.
      */
     private static final long MIB_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -75,7 +75,8 @@ public final class ProgramResend {
         List<ReplicaClient> others = topology.homeOrder(Consistency.DEFAULT).stream()
                 .filter(replica -> !replica.isOwn())
                 .toList();
-        Requests.ApplyAll call = new Requests.ApplyAll(topology.placement(), writes, deadlineNanos() + MIB_NANOS * (writes.weightBytes() >> 20));
+        Requests.ApplyAll call = new Requests.ApplyAll(
+                topology.placement(), writes, deadlineNanos() + MIB_NANOS * (writes.weightBytes() >> 20));
         CompletableFuture<Boolean> mayRelease = new CompletableFuture<>();
         CompletionStage<Boolean> isHopeless = CompletableFuture.completedFuture(others.isEmpty());
         for (ReplicaClient other : others) {
