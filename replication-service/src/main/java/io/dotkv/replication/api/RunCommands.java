@@ -100,6 +100,21 @@ public record RunCommands(
         return role.onStored(request.key().bytes());
     }
 
+    /**
+     * The result that stands for all commands of an operation in logs, traces and metrics: the first failure of a
+     * command, or else the result of the operation.
+     */
+    public static @Nullable Result<?> summaryOf(@Nullable Result<?> result) {
+        if (result instanceof Result.Done<?>(List<?> parts)) {
+            for (Object part : parts) {
+                if (part instanceof Result.Failed<?> failed) {
+                    return failed;
+                }
+            }
+        }
+        return result;
+    }
+
     @Override
     public String requestId() {
         return id.toString();

@@ -117,7 +117,10 @@ public final class OperationMetrics {
             case Operation.Read read -> time("get", levels.apply(read.level()));
             case Operation.ReadContent(Operation.Read read, var _, var _) -> time("read", levels.apply(read.level()));
             case Operation.Scan scan -> time("scan", levels.apply(scan.level()));
-            case RunCommands commands -> time("commands", levels.apply(commands.level()));
+            case RunCommands commands -> {
+                Ending timed = time("commands", levels.apply(commands.level()));
+                yield result -> timed.of(RunCommands.summaryOf(result));
+            }
             case CommitCommands commit -> time("commands", levels.apply(commit.level()));
             case LockOperation.Lock lock -> waitFor(lock);
             default -> null;

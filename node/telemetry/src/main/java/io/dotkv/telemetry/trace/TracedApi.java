@@ -42,7 +42,8 @@ record TracedApi(NodeTracer tracer, SlowRequestLog slow, UnaryOperator<Consisten
         CompletionStage<Result<R>> ended = running.whenComplete((result, error) -> {
             LoggingEventBuilder line = isRoutine ? slow.lineFor(startNanos) : null;
             if (line != null || span.isRecording()) {
-                end(context, operation, Result.statusOf(result, error), span, line);
+                Result<?> summary = operation instanceof RunCommands ? RunCommands.summaryOf(result) : result;
+                end(context, operation, Result.statusOf(summary, error), span, line);
             }
         });
         // The span ends before the answer, so that a client which asks for the trace at once finds it.
