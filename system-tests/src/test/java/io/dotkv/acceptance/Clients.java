@@ -20,40 +20,68 @@ final class Clients implements AutoCloseable {
     /** Before, between and after the faults, each workload gets so many operations acknowledged. */
     private static final int PROGRESS = Program.SOAK ? 500 : 20;
 
-    private final List<AtomicLong> acknowledged = new ArrayList<>();
+    /**
+     * The pause of a client whose workload is only waiting for the progress of others. A workload whose operations take
+     * turns on the same keys would otherwise get hardly any time of a small machine.
+     */
+    private static final Duration YIELDING = Duration.ofMillis(Program.SOAK ? 500 : 30);
+
+    /** After the clients have yielded, each workload gets so many operations acknowledged at its full speed. */
+    private static final int UNDER_FULL_LOAD = Program.SOAK ? 20 : 0;
+
+    private final List<Progress> workloads = new ArrayList<>();
     private final List<CompletableFuture<Void>> clients = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
+    private volatile boolean isYielding;
     private volatile boolean enough;
+
+    /** How many operations of a workload are acknowledged, and how many are awaited. */
+    private record Progress(AtomicLong acknowledged, AtomicLong awaited) {
+
+        boolean isReached() {
+            return acknowledged.get() >= awaited.get();
+        }
+    }
 
     Clients(List<Workload> workloads, Random random) {
         workloads.forEach(workload -> startClients(workload, random));
     }
 
     private void startClients(Workload workload, Random random) {
-        AtomicLong count = new AtomicLong();
-        acknowledged.add(count);
+        Progress progress = new Progress(new AtomicLong(), new AtomicLong());
+        workloads.add(progress);
         for (int number = 0; number < CLIENTS_OF_WORKLOAD; number++) {
             BooleanSupplier client = workload.client(number, new Random(random.nextLong()));
             clients.add(CompletableFuture.runAsync(
                     () -> {
                         while (!enough) {
-                            count.addAndGet(client.getAsBoolean() ? 1 : 0);
-                            Until.pause(THINKING);
+                            progress.acknowledged().addAndGet(client.getAsBoolean() ? 1 : 0);
+                            Until.pause(isYielding && progress.isReached() ? YIELDING : THINKING);
                         }
                     },
                     threads));
         }
     }
 
-    /** Waits until every workload has further operations acknowledged. */
+    /** Waits until every workload has further operations acknowledged. On return, all run at their full speed. */
     void awaitProgress() {
-        List<Long> before = acknowledged.stream().map(AtomicLong::get).toList();
-        Calls.await("every workload makes progress after " + before, () -> {
+        isYielding = true;
+        awaitFurther(PROGRESS);
+        isYielding = false;
+        awaitFurther(UNDER_FULL_LOAD);
+    }
+
+    private void awaitFurther(int operations) {
+        workloads.forEach(each -> each.awaited().set(each.acknowledged().get() + operations));
+        Calls.await("every workload makes progress after " + acknowledged(), () -> {
             // A client ends early only by a failure, which join throws.
             clients.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
-            return IntStream.range(0, before.size())
-                    .allMatch(index -> acknowledged.get(index).get() >= before.get(index) + PROGRESS);
+            return workloads.stream().allMatch(Progress::isReached);
         });
+    }
+
+    private List<AtomicLong> acknowledged() {
+        return workloads.stream().map(Progress::acknowledged).toList();
     }
 
     /** Waits for the last operations, and throws the failure of a client. */
@@ -62,6 +90,6 @@ final class Clients implements AutoCloseable {
         enough = true;
         threads.close();
         clients.forEach(CompletableFuture::join);
-        System.out.println("Acknowledged operations of the workloads: " + acknowledged);
+        System.out.println("Acknowledged operations of the workloads: " + acknowledged());
     }
 }
