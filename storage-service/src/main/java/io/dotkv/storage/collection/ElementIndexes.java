@@ -137,9 +137,7 @@ public final class ElementIndexes implements Staging.Listener {
     public void changed(Key key, @Nullable Row before, Row after) {
         ElementRows collection = ElementRows.of(key);
         if (collection == null) {
-            if (LargeCollections.hasHead(after) || (before != null && LargeCollections.hasHead(before))) {
-                ElementRows.kinds().forEach(kind -> headsChanged(key, kind, before, after));
-            }
+            headsChanged(key, before, after);
             return;
         }
         ElementIndex index = of(collection);
@@ -191,14 +189,20 @@ public final class ElementIndexes implements Staging.Listener {
         return continued.pollFirstEntry();
     }
 
-    private void headsChanged(Key key, Kind kind, @Nullable Row before, Row after) {
-        boolean has = !LargeCollections.heads(after, kind).isEmpty();
-        boolean had = before != null && !LargeCollections.heads(before, kind).isEmpty();
-        if ((has || had) && ElementRows.mayOwn(key)) {
-            ElementIndex index = of(new ElementRows(key, kind));
-            mark(doubted, index, has == (index.size() == 0));
-            mark(due, index, has && !KeyExpiry.isUniform(after.leaves()));
-            mark(due, index, has && kind == Kind.STRING && !PageLeaves.needRows(after.leaves()));
+    private void headsChanged(Key key, @Nullable Row before, Row after) {
+        Set<Kind> present = LargeCollections.kindsWithHeads(after);
+        Set<Kind> former = before == null ? Set.of() : LargeCollections.kindsWithHeads(before);
+        if ((present.isEmpty() && former.isEmpty()) || !ElementRows.mayOwn(key)) {
+            return;
+        }
+        for (Kind kind : ElementRows.kinds()) {
+            boolean has = present.contains(kind);
+            if (has || former.contains(kind)) {
+                ElementIndex index = of(new ElementRows(key, kind));
+                mark(doubted, index, has == (index.size() == 0));
+                mark(due, index, has && !KeyExpiry.isUniform(after.leaves()));
+                mark(due, index, has && kind == Kind.STRING && !PageLeaves.needRows(after.leaves()));
+            }
         }
     }
 

@@ -15,7 +15,9 @@ import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,19 @@ public final class LargeCollections {
             }
         }
         return false;
+    }
+
+    /** The kinds of the collections for which a row has heads. */
+    public static Set<Kind> kindsWithHeads(Row row) {
+        Set<Kind> kinds = Set.of();
+        for (Leaf leaf : row.leaves()) {
+            Kind kind = headOf(leaf);
+            if (kind != null) {
+                kinds = kinds.isEmpty() ? EnumSet.noneOf(Kind.class) : kinds;
+                kinds.add(kind);
+            }
+        }
+        return kinds;
     }
 
     public static List<Leaf> heads(Row row, Kind kind) {
