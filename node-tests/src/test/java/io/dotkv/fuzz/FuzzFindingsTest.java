@@ -54,6 +54,14 @@ class FuzzFindingsTest {
     }
 
     @Test
+    void aHeaderWhoseFirstByteIsAPaddedNumberDoesNotExhaustTheMemory() throws Exception {
+        byte[] header = HexFormat.of()
+                .parseHex("8100010000003dfd0000450505055a0505010505050505ffffff7f000000000501020242");
+
+        assertThat(FuzzTarget.PAGED_STRING.accepts(header)).isFalse();
+    }
+
+    @Test
     void nestedCompressionDoesNotExhaustTheMemory() throws Exception {
         byte[] input = {'k', '\t', 'v'};
         for (int layer = 0; layer < 300; layer++) {

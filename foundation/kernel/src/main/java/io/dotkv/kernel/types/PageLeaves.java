@@ -222,7 +222,10 @@ public final class PageLeaves {
         }
         try {
             ByteReader reader = new ByteReader(leaf.payload().array());
-            boolean hasRows = reader.readSize(1) == 1;
+            boolean hasRows = needsRows(leaf);
+            if (reader.readByte() > 1) {
+                return null;
+            }
             StringOrigin origin = StringOrigin.read(reader);
             int length = reader.readSize(
                     hasRows ? PagedString.MAX_BYTES : leaf.payload().length());
