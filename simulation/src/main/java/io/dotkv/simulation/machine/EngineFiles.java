@@ -61,6 +61,10 @@ final class EngineFiles {
 
     /** @param fitting stands between the event files and the engine behind them */
     Engine open(Scheduler background, int shards, UnaryOperator<Engine> fitting) {
+        return EngineStack.openDespiteDamage(() -> openOnce(background, shards, fitting));
+    }
+
+    private Engine openOnce(Scheduler background, int shards, UnaryOperator<Engine> fitting) {
         Engine behind = kind == SimulatedEngine.LOG ? openLog(background) : new ModelOnDisk();
         return EngineStack.open(
                 fitting.apply(behind),

@@ -13,6 +13,7 @@ import io.dotkv.kernel.system.PrivateFiles;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.system.ThreadScheduler;
 import io.dotkv.storage.api.engine.CopyReason;
+import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.ForwardingEngine;
@@ -22,6 +23,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +38,22 @@ public final class EngineStack {
     private static final int FILTER_SHARE = 5;
 
     private EngineStack() {}
+
+    /**
+     * Opens a stack, and does so a second time if the opening has met damaged data. The journal and the event files
+     * read their own records from the engine behind. If one is unreadable, that engine notes the damage, and its next
+     * opening repairs it.
+     *
+     * @param opening opens the engine behind and the stack in front of it, and leaves nothing open if it fails
+     */
+    public static Engine openDespiteDamage(Supplier<Engine> opening) {
+        try {
+            return opening.get();
+        } catch (DamagedDataException damage) {
+            LOG.warn("The data is opened again, to repair what this start has found: {}", damage.getMessage());
+            return opening.get();
+        }
+    }
 
     /** For a node: with a thread of its own. It also closes a place that is a {@link SystemDisk}. */
     public static Engine open(Engine behind, Disk place, EngineSettings settings) {

@@ -67,6 +67,10 @@ public final class LogProvider implements EngineProvider {
     }
 
     private static Engine open(EngineSettings settings, long indexBytes) {
+        return EngineStack.openDespiteDamage(() -> openOnce(settings, indexBytes));
+    }
+
+    private static Engine openOnce(EngineSettings settings, long indexBytes) {
         SystemDisk disk = SystemDisk.lock(settings.directory());
         ThreadScheduler merging =
                 new ThreadScheduler("dotkv-merge", (_, failure) -> LOG.error("unexpected error in a merge", failure));

@@ -29,6 +29,10 @@ public final class RocksProvider implements EngineProvider {
 
     @Override
     public Engine open(EngineSettings settings) {
+        return EngineStack.openDespiteDamage(() -> openOnce(settings));
+    }
+
+    private static Engine openOnce(EngineSettings settings) {
         long rowBytes = settings.blockCacheBytes() / 100 * ROW_CACHE_PERCENT;
         long blockBytes = settings.blockCacheBytes() - rowBytes - EngineStack.filterBytes(settings);
         // First, since a rebuild replaces the whole folder.
