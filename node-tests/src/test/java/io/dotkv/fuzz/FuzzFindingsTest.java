@@ -55,8 +55,8 @@ class FuzzFindingsTest {
 
     @Test
     void aHeaderWhoseFirstByteIsAPaddedNumberDoesNotExhaustTheMemory() throws Exception {
-        byte[] header = HexFormat.of()
-                .parseHex("8100010000003dfd0000450505055a0505010505050505ffffff7f000000000501020242");
+        byte[] header =
+                HexFormat.of().parseHex("8100010000003dfd0000450505055a0505010505050505ffffff7f000000000501020242");
 
         assertThat(FuzzTarget.PAGED_STRING.accepts(header)).isFalse();
     }

@@ -10,7 +10,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 
 /** The clients of workloads, each on a thread of its own, which work until this is closed. */
 final class Clients implements AutoCloseable {
