@@ -8,7 +8,9 @@ const { Queue, Worker } = require("bullmq");
 const [url, rate, run] = process.argv.slice(2);
 const WRITES_PER_JOB = 100;
 const KEYS = 5000;
-const MOST_IN_FLIGHT = 200;
+// Jobs have a limit of their own. Slow jobs would otherwise stop the other writes, which would count as a pause.
+const MOST_WRITES = 200;
+const MOST_JOBS = 10;
 const { CLUSTER, SNAPSHOTS } = process.env;
 const SESSIONS = CLUSTER ? 0 : 2;
 const databases = new Map([...new Set([0, SESSIONS])].map((number) => [number, connect(number)]));
@@ -16,7 +18,8 @@ const queue = new Queue("jobs", { connection: connect(0), prefix: "{bull}" });
 const ofWorker = { connection: connect(0), prefix: "{bull}", concurrency: 5 };
 const worker = new Worker("jobs", async (job) => note("jobs-run", job.id), ofWorker);
 const files = new Map();
-const inFlight = new Set();
+const writing = new Set();
+const adding = new Set();
 let isAfterSnapshot = run > 1;
 
 function connect(database) {
@@ -29,7 +32,7 @@ function note(file, line) {
   fs.writeSync(files.get(file), `${line}\n`);
 }
 
-function track(promise) {
+function track(promise, inFlight = writing) {
   inFlight.add(promise);
   promise.then(() => inFlight.delete(promise));
 }
@@ -101,12 +104,12 @@ function main() {
   let jobs = 0;
   const timer = setInterval(() => {
     const seconds = (Date.now() - began) / 1000;
-    while (jobs < (seconds * rate) / WRITES_PER_JOB && inFlight.size < MOST_IN_FLIGHT) track(addJob(jobs++));
-    while (writes < seconds * rate && inFlight.size < MOST_IN_FLIGHT) writeNumber(writes++);
+    while (jobs < (seconds * rate) / WRITES_PER_JOB && adding.size < MOST_JOBS) track(addJob(jobs++), adding);
+    while (writes < seconds * rate && writing.size < MOST_WRITES) writeNumber(writes++);
   }, 10);
   process.on("SIGTERM", async () => {
     clearInterval(timer);
-    await Promise.all([...inFlight, worker.close()]);
+    await Promise.all([...writing, ...adding, worker.close()]);
     process.exit(0);
   });
 }

@@ -1,5 +1,6 @@
 package io.dotkv.transfer.compare;
 
+import com.google.common.base.Stopwatch;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.client.data.Bytes;
@@ -25,6 +26,9 @@ final class Switchover {
 
     /** It gives up after so many rounds in a row that have brought the target no closer. */
     private static final int IDLE_ROUNDS = 8;
+
+    /** If a round takes longer, the pause would be long too, and even a small gain is worth another round. */
+    private static final Duration SHORT_ROUND = Duration.ofMillis(500);
 
     private static final Duration STOPPING = Duration.ofMinutes(10);
 
@@ -112,26 +116,35 @@ final class Switchover {
         changes.catchUp();
     }
 
-    /** Returns when few keys are left, and further rounds would not leave much fewer. */
+    /**
+     * Returns when few keys are left, and further rounds would not leave much fewer. The comparison of all keys has
+     * slowed the target down, so the copier may need many rounds to make up its backlog.
+     */
     private void approach(int mostBehind) throws InterruptedException {
         long least = Long.MAX_VALUE;
+        long behind = least;
         for (int idle = 0; idle < IDLE_ROUNDS; ) {
+            Stopwatch watch = Stopwatch.createStarted();
             round(Repair.NONE);
-            long behind = (long) differing.size() + changed.size();
-            if (behind <= mostBehind && behind >= least - least / 4) {
+            behind = (long) differing.size() + changed.size();
+            if (behind <= mostBehind
+                    && behind >= least - least / 4
+                    && watch.elapsed().compareTo(SHORT_ROUND) < 0) {
                 return;
             } else if (behind >= least) {
                 idle++;
-                Thread.sleep(SETTLE_MILLIS);
+                Thread.sleep(idle < IDLE_ROUNDS ? SETTLE_MILLIS : 0);
             } else {
                 idle = 0;
                 least = behind;
             }
         }
-        throw new SourceException(
-                ExitCode.FINDINGS,
-                "more than " + DisplayText.count(mostBehind, "key differs or changes", "keys differ or change")
-                        + ", and --max-behind allows no more");
+        if (behind > mostBehind) {
+            throw new SourceException(
+                    ExitCode.FINDINGS,
+                    "more than " + DisplayText.count(mostBehind, "key differs or changes", "keys differ or change")
+                            + ", and --max-behind allows no more");
+        }
     }
 
     /** What the command prints goes to standard error, since standard output is for the result. */
