@@ -110,6 +110,18 @@ tests:
       - expr: count by (job) (ALERTS{alertname="DotkvReplicasNotVoting",alertstate="firing"})
         eval_time: 1h
         exp_samples: [{labels: '{job="dotkv-bad"}', value: 1}]
+  - name: DotkvTakeovers
+    interval: 1m
+    input_series:
+      - {series: 'dotkv_replication_takeovers_total{job="dotkv-good"}', values: 0x54 256x35}
+      - {series: 'dotkv_replication_takeover_wait_seconds_total{job="dotkv-good"}', values: 0x54 200x35}
+      - {series: 'dotkv_replication_takeovers_total{job="dotkv-bad",instance="often"}', values: 0+256x90}
+      - {series: 'dotkv_replication_takeovers_total{job="dotkv-bad",instance="long"}', values: 0x54 256x35}
+      - {series: 'dotkv_replication_takeover_wait_seconds_total{job="dotkv-bad",instance="long"}', values: 0x54 2000x35}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="DotkvTakeovers",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{job="dotkv-bad"}', value: 2}]
   - name: DotkvMovesStuck
     interval: 1m
     input_series:

@@ -85,6 +85,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has replicas without a vote and receives no data for them."
           runbook: docs/operate/troubleshoot.md#dotkvreplicasnotvoting
+      - alert: DotkvTakeovers
+        expr: |
+          changes(dotkv_replication_takeovers_total[15m]) > 3
+            or rate(dotkv_replication_takeover_wait_seconds_total[15m]) > 5 * rate(dotkv_replication_takeovers_total[15m])
+        labels: {severity: warning}
+        annotations:
+          summary: "The Redis commands of {{ $labels.instance }} wait for takeovers often or long."
+          runbook: docs/operate/troubleshoot.md#dotkvtakeovers
       - alert: DotkvMovesStuck
         expr: |
           max by (job) (dotkv_moves_partitions{phase!="stable"}) > 0

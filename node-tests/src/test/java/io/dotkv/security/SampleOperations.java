@@ -23,6 +23,7 @@ import io.dotkv.replication.api.ListRequest;
 import io.dotkv.replication.api.LockOperation;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Portion;
+import io.dotkv.replication.api.ProgramEpochs;
 import io.dotkv.replication.api.RestoreJob;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.ScrubJob;
@@ -62,7 +63,13 @@ final class SampleOperations {
                                 new FeedOperation.ListGroups(new ListRequest(Bytes.EMPTY, "", 1, 0)),
                                 new AdminOperation.GetRegionLag(),
                                 new CountCopies(new TreeMap<>(), 1, 0),
-                                new CommitCommands(new StagedWrites(CommitMode.TRANSACTION), Consistency.ONE, 1, 0, 0),
+                                new CommitCommands(
+                                        new StagedWrites(CommitMode.TRANSACTION),
+                                        Consistency.ONE,
+                                        1,
+                                        0,
+                                        0,
+                                        new ProgramEpochs(CommitMode.TRANSACTION)),
                                 new Operation.Session()))
                 .flatMap(List::stream)
                 .toList();

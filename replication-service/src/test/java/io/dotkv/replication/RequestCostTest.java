@@ -14,6 +14,7 @@ import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.api.ProgramEpochs;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
@@ -107,7 +108,8 @@ class RequestCostTest {
                         .toList()))
                 .isZero();
         assertThat(staged.all()).hasSize(10);
-        assertThat(syncsInARow(List.of(new CommitCommands(staged, Consistency.QUORUM, 7, 0, deadline()))))
+        assertThat(syncsInARow(List.of(new CommitCommands(
+                        staged, Consistency.QUORUM, 7, 0, deadline(), new ProgramEpochs(CommitMode.TRANSACTION)))))
                 .isEqualTo(2);
     }
 

@@ -40,6 +40,8 @@ enum Fault {
     LOST_JOURNAL_TAIL,
     /** A node makes itself the home of commands, if they have one. */
     HOME_MOVE,
+    /** The way between two nodes is cut for many seconds, in one direction or both, while all other ways work. */
+    PARTIAL_CUT,
     /** A member is told to leave for good. */
     LEAVE,
     /** A member is stopped, and removed by another. */

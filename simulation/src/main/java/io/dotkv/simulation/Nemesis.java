@@ -99,6 +99,7 @@ final class Nemesis {
             }
             case SWAPPED_ADDRESSES -> swapAddresses(node, world.anyNode(random));
             case STRANGER -> letStrangerIn(node);
+            case PARTIAL_CUT -> cutPartly(node, world.anyNode(random));
             case HOME_MOVE -> moveHome(node);
             case LEAVE -> takeOut(node, operator()::retire);
             case REMOVE -> takeOut(node, operator()::remove);
@@ -172,6 +173,20 @@ final class Nemesis {
                 cutForAWhile(deaf ? other : node, deaf ? node : other);
             }
         }
+    }
+
+    private void cutPartly(SimulatedNode one, SimulatedNode other) {
+        if (one == other) {
+            return;
+        }
+        world.network().cut(one.host(), other.host());
+        if (random.nextInt(2) == 0) {
+            world.network().cut(other.host(), one.host());
+        }
+        soon(30_000, () -> {
+            world.network().mend(one.host(), other.host());
+            world.network().mend(other.host(), one.host());
+        });
     }
 
     private void cutForAWhile(SimulatedNode from, SimulatedNode to) {

@@ -19,6 +19,7 @@ import io.dotkv.simulation.workload.LocalRedisClients;
 import io.dotkv.simulation.workload.RedisClients;
 import io.dotkv.simulation.workload.RegionalClients;
 import io.dotkv.simulation.workload.StrictClients;
+import io.dotkv.simulation.workload.TicketClients;
 import io.dotkv.storage.api.feed.FeedFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +68,7 @@ public final class Run {
                         clientPorts(),
                         shape.losses() > 0,
                         shape.regions().loss().isPresent()));
+            case TICKETS -> List.of(new TicketClients(clientPorts()));
             case REGIONAL -> List.of(new RegionalClients(clientPorts()));
             case FEEDS ->
                 List.of(

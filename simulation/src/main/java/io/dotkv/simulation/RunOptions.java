@@ -39,7 +39,13 @@ public record RunOptions(
         /** Producers, workers and reapers of job queues, with transactions, scripts and blocking moves. */
         JOBS,
         /** Programs whose clients work on the same keys in all regions at once. */
-        REGIONAL
+        REGIONAL,
+        /** Redis clients that draw numbers and race for locks. */
+        TICKETS;
+
+        boolean hasCommands() {
+            return this != BASIC && this != STRICT && this != FEEDS;
+        }
     }
 
     /** Everything drawn from the seed, with all faults of network, processes and clocks. */

@@ -154,13 +154,15 @@ public record RunProfile(
             }
             // From the digits that were drawn for the others: a seed keeps its meaning.
             boolean needsFiles = fault == Fault.LOST_JOURNAL_TAIL;
-            RandomSource source = fault.handsOverAnAddress() || needsFiles || fault == Fault.HOME_MOVE
-                    ? new SeededRandom(digits)
-                    : random;
+            RandomSource source =
+                    fault.handsOverAnAddress() || needsFiles || fault == Fault.HOME_MOVE || fault == Fault.PARTIAL_CUT
+                            ? new SeededRandom(digits)
+                            : random;
             boolean comes = source.nextInt(5) < (fault.handsOverAnAddress() ? 1 : 2);
             long eachNanos = between(source, 800, 15_000) * MILLI;
             digits = 31 * digits + eachNanos;
-            boolean isPossible = !needsFiles || options.engine() != SimulatedEngine.MODEL;
+            boolean isPossible = (!needsFiles || options.engine() != SimulatedEngine.MODEL)
+                    && (fault != Fault.PARTIAL_CUT || options.workload().hasCommands());
             if (comes && isPossible && (options.dataLoss() || !fault.losesData())) {
                 faults.put(fault, eachNanos);
             }
@@ -174,8 +176,9 @@ public record RunProfile(
         KeyLimits limits = KeyLimits.DEFAULT.withSiblings(random.nextInt(4) == 0 ? 5 : 100);
         long logRetention = random.nextInt(2) == 0 ? between(random, 1, 50) : 16_384;
         // Pipelines and jobs make tens of thousands of writes. With a message for each, a copy would outlast the run.
-        boolean hasManyRows =
-                options.workload() == RunOptions.Workload.DATABASES || options.workload() == RunOptions.Workload.JOBS;
+        boolean hasManyRows = options.workload() == RunOptions.Workload.DATABASES
+                || options.workload() == RunOptions.Workload.JOBS
+                || options.workload() == RunOptions.Workload.TICKETS;
         int smallPullBytes = hasManyRows ? 1 << 10 : 1;
         return new StorageSettings(
                 new StorageSettings.Threads(shards, 4),

@@ -77,6 +77,7 @@ final class DrillTest {
         List<Workload> workloads = new ArrayList<>(workloads(faults, seed));
         workloads.add(new PoppedJobs(faults));
         workloads.add(new WritesAcrossShards(faults));
+        workloads.add(new DrawnTickets(faults));
         try (Clients clients = new Clients(workloads, random)) {
             clients.awaitProgress();
             ClusterProbes.awaitOnly(nodes);

@@ -17,7 +17,10 @@ public enum Feature {
     WIDE_PAGES(7),
 
     /** A string can grow beyond 16 MiB, and is then read and copied in parts. */
-    STRINGS_IN_PARTS(7);
+    STRINGS_IN_PARTS(7),
+
+    /** Replicas promise epochs, so that a partition has one home at a time. */
+    HOME_EPOCHS(7);
 
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 7;

@@ -355,6 +355,7 @@ final class Layers {
                 settings.replication());
         replication = local;
         metrics.observeReplication(local::status, local::streams, local.admin()::regionLags);
+        metrics.observeHomes(local.home()::changes);
         metrics.observeCaches(local.evictions());
         if (settings.metrics().hasCanary()) {
             assembly.onStart(

@@ -47,6 +47,7 @@ final class Node {
     private static final long HEALTH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long GIVE_BACK_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long DRAIN_MILLIS = 5_000;
+    private static final long HANDOVER_MILLIS = 4_000;
     private static final long STREAMS_MILLIS = 200;
 
     private final NodeSettings settings;
@@ -351,6 +352,7 @@ final class Node {
         LOG.info("node {} stops", settings.name());
         pod.ifPresent(PodSupervisor::stop);
         server.leaveService();
+        handOver(layers.replication());
         redis.ifPresent(RedisServices::stop);
         drain(layers.replication());
         metrics.close();
@@ -374,6 +376,17 @@ final class Node {
         } catch (EngineException e) {
             LOG.error("node {} could not close its storage cleanly: {}", settings.name(), e.getMessage());
             failed = true;
+        }
+    }
+
+    /** The handover ends by itself within seconds. The limit here is for a scheduler that has failed. */
+    private static void handOver(@Nullable LocalReplication replication) {
+        if (replication != null) {
+            replication
+                    .handOver()
+                    .toCompletableFuture()
+                    .completeOnTimeout(null, HANDOVER_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
         }
     }
 

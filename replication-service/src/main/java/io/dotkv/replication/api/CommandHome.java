@@ -5,9 +5,18 @@ import java.util.Optional;
 
 /**
  * Where commands run if all partitions have the same replicas. One of these replicas, the <i>home</i>, then comes first
- * for all keys. It is only an order: nodes pass over a home that is unreachable or silent. Any thread.
+ * for all keys.  Any thread.
  */
 public interface CommandHome {
+
+    /**
+     * How often this node has found that a partition has another home.
+     *
+     * @param handovers the changes in which the former home has taken part
+     * @param takeovers the changes after a fault
+     * @param takeoverNanos the sum of the times for which this node has waited for those
+     */
+    record Changes(long handovers, long takeovers, long takeoverNanos) {}
 
     /** The member at which this node has commands of a level run now. Empty if they have no home, or none responds. */
     Optional<NodeId> current(Consistency level);

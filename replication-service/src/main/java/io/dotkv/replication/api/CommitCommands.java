@@ -10,9 +10,15 @@ import java.util.List;
  *
  * @param holder the number that identifies the program's latches, as in the {@link RunCommands} that staged the changes
  * @param instantMillis the wall time at which those commands took place
+ * @param epochs those in which the commands of the program have run
  */
 public record CommitCommands(
-        StagedWrites staged, Consistency level, long holder, long instantMillis, long deadlineNanos)
+        StagedWrites staged,
+        Consistency level,
+        long holder,
+        long instantMillis,
+        long deadlineNanos,
+        ProgramEpochs epochs)
         implements Operation<Integer> {
 
     /** A commit needs no role, because the roles were checked when the commands ran. */

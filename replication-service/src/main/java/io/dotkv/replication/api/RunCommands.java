@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *     as its command has run. The change is then added to {@code staged}, and counts only after {@link CommitCommands}
  * @param mayBeRetry whether the client chose the id, and may have sent it before
  * @param isRetry whether the client has said that it has sent the id before
+ * @param epochs collects the epochs of a program; null if the commands rely on no earlier ones
  */
 public record RunCommands(
         List<? extends KeyRequest> requests,
@@ -40,7 +41,8 @@ public record RunCommands(
         @Nullable StagedWrites staged,
         boolean mayBeRetry,
         boolean isRetry,
-        long deadlineNanos)
+        long deadlineNanos,
+        @Nullable ProgramEpochs epochs)
         implements Operation<List<Result<Executed>>> {
 
     public static final long LATCH_MILLIS = Requests.Execute.LATCH_MILLIS;
@@ -57,7 +59,7 @@ public record RunCommands(
             @Nullable StagedWrites staged,
             boolean mayBeRetry,
             long deadlineNanos) {
-        this(requests, level, id, holder, instantMillis, staged, mayBeRetry, false, deadlineNanos);
+        this(requests, level, id, holder, instantMillis, staged, mayBeRetry, false, deadlineNanos, null);
     }
 
     /** Commands that run at each replica's present time, and whose changes are not staged for a later commit. */
@@ -73,11 +75,12 @@ public record RunCommands(
 
     public RunCommands with(List<? extends KeyRequest> others, CommandId firstId, long otherHolder) {
         return new RunCommands(
-                others, level, firstId, otherHolder, instantMillis, staged, mayBeRetry, isRetry, deadlineNanos);
+                others, level, firstId, otherHolder, instantMillis, staged, mayBeRetry, isRetry, deadlineNanos, epochs);
     }
 
     public RunCommands retry(boolean marked) {
-        return new RunCommands(requests, level, id, holder, instantMillis, staged, mayBeRetry, marked, deadlineNanos);
+        return new RunCommands(
+                requests, level, id, holder, instantMillis, staged, mayBeRetry, marked, deadlineNanos, epochs);
     }
 
     @Override

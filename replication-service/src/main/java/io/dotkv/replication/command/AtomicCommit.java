@@ -42,33 +42,34 @@ final class AtomicCommit extends RunningCoordination<Runnable> {
     private final List<StagedWrites.Write> writes;
     private final StagedWrites.Write first;
     private final PackedSpread spread;
-    private final LagCheck lag;
+    private final TopologyTargets targets;
     private final long heldUntilNanos;
     private final AtomicBoolean isAnswered = new AtomicBoolean();
     private final CompletableFuture<Result<Integer>> result = new CompletableFuture<>();
 
-    private AtomicCommit(CommitCommands commit, RequestPorts port, LagCheck lag) {
+    private AtomicCommit(CommitCommands commit, RequestPorts port, TopologyTargets targets) {
         super("coordinate commit", port);
         long nowNanos = port.clock().monotonicNanos();
         this.commit = commit;
-        this.lag = lag;
+        this.targets = targets;
         this.writes = commit.staged().all();
         this.first = writes.getFirst();
         this.heldUntilNanos = nowNanos + Math.min(HeldRequest.LONGEST_NANOS, (commit.deadlineNanos() - nowNanos) / 2);
         this.spread = new PackedSpread(
                 PackedWrites.joining(Lists.transform(writes, write -> new PackedWrites.Write(write.delta(), ""))),
+                commit.epochs().latest(),
                 commit.level(),
                 commit.deadlineNanos(),
                 () -> SUBJECT,
                 this);
     }
 
-    static CompletionStage<Result<Integer>> start(CommitCommands commit, RequestPorts port, LagCheck lag) {
+    static CompletionStage<Result<Integer>> start(CommitCommands commit, RequestPorts port, TopologyTargets targets) {
         if (!port.admission().enterFollowUp(0)) {
             return Result.refused(FailureMessages.stopping(SUBJECT));
         }
-        AtomicCommit pending = new AtomicCommit(commit, port, lag);
-        pending.decide(() -> List.of(pending::ask), commit.deadlineNanos());
+        AtomicCommit pending = new AtomicCommit(commit, port, targets);
+        pending.decide(() -> List.of(pending::confirm), commit.deadlineNanos());
         return pending.result;
     }
 
@@ -77,13 +78,27 @@ final class AtomicCommit extends RunningCoordination<Runnable> {
         step.run();
     }
 
+    /** A home that was replaced must not commit, because the next home would get the writes too late. */
+    private void confirm() {
+        targets.homes().confirm(commit.epochs().uses(), commit.deadlineNanos() - PAUSE_NANOS, verdict -> {
+            switch (verdict) {
+                case COUNTS -> ask();
+                case ENDED -> {
+                    commit.epochs().broken();
+                    answer(new Result.NotApplied<>(undone("is no longer the home")));
+                }
+                case UNKNOWN -> answer(new Result.NotApplied<>(undone("too few replicas have confirmed as the home")));
+            }
+        });
+    }
+
     /**
      * Asks for the commit, unless too few replicas are reachable. In that case it is better to let the writes be
      * undone: after a commit, their keys would accept no further writes until a second replica has the committed ones.
      */
     private void ask() {
         Topology topology = Objects.requireNonNull(port.topology().get());
-        Failure tooFew = new TopologyTargets(topology, commit.level(), lag)
+        Failure tooFew = targets.under(topology)
                 .tooFew(topology.partitionOf(first.command().key()), first.command());
         ReplicaClient origin =
                 topology.find(first.origin()).filter(ReplicaClient::isReachable).orElse(null);
@@ -135,14 +150,16 @@ final class AtomicCommit extends RunningCoordination<Runnable> {
                                 _ -> {});
                     }
                 },
-                this::answer);
+                copies -> targets.homes()
+                        .confirmWrite(
+                                copies, commit.epochs().uses(), commit.deadlineNanos(), () -> SUBJECT, this::answer));
     }
 
     private void askAgainOr(Failure otherwise) {
         if (port.admission().isClosed() || port.clock().monotonicNanos() - heldUntilNanos >= 0) {
             answer(new Result.NotApplied<>(otherwise));
         } else {
-            port.timers().run(this::ask, PAUSE_NANOS);
+            port.timers().run(this::confirm, PAUSE_NANOS);
         }
     }
 

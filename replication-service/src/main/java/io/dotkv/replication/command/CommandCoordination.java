@@ -19,6 +19,7 @@ import io.dotkv.replication.coordinate.HeldRequest;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.KeyText;
 import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
@@ -129,7 +130,7 @@ final class CommandCoordination {
                                             each -> each.equals(knowing) && route.mayRunAt(each, () -> true))
                                     == null
                             ? pause()
-                            : execute(knowing, 1, false));
+                            : repeatReply(knowing));
         }
         // If this coordinator lost the answer to its own attempt, it never sent that attempt on, so no quorum has it.
         // But if the client retries, a quorum may have an earlier attempt. Only then must enough replicas answer.
@@ -138,6 +139,12 @@ final class CommandCoordination {
             return List.of(pause());
         }
         return List.of(execute(node, 1, earlier == NotFound.BY_QUORUM && isRetryAt(node, next)));
+    }
+
+    /** Asks a replica that has an earlier attempt of the next command. It runs nothing, so it need not be the home. */
+    private CommandEffect repeatReply(NodeId knowing) {
+        CommandEffect.Execute call = execute(knowing, 1, false);
+        return new CommandEffect.Execute(knowing, call.from(), 1, call.mode().in(HomeEpoch.NONE));
     }
 
     /**
@@ -184,6 +191,20 @@ final class CommandCoordination {
             case Outcome.Unknown<List<Execution>> _ -> lost(call);
         };
         return then == CommandRoute.Next.AFTER_PAUSE && !beginsNoMore ? List.of(pause()) : step(effects, nowNanos);
+    }
+
+    /**
+     * A call has been answered, but its replies must not be given, because another home may have run commands that it
+     * has not seen. Commands of no program run again if they have changed nothing.
+     */
+    List<CommandEffect> unconfirmed(List<Execution> executions, String why, long nowNanos) {
+        boolean isUnchanged = executions.stream().allMatch(execution -> execution.delta() == null);
+        sent = 0;
+        trouble = why;
+        if (!beginsNoMore && !(isUnchanged && sequence.operation().epochs() == null)) {
+            fail(notDone(), isUnchanged ? 0 : executions.size());
+        }
+        return step(new ArrayList<>(1), nowNanos);
     }
 
     /** The sending of a delta has ended, with the number of replicas that have confirmed it, or with a failure. */
@@ -241,6 +262,7 @@ final class CommandCoordination {
         return !beginsNoMore
                 && commands.subList(from, from + Math.max(1, sent)).stream().allMatch(command -> {
                     NodeId next = replicaOf(targets.partitionOf(command.key()), command);
+                    // A command that must not be repeated waits, because a replica that wakes up may still refuse it.
                     return next != null && !next.equals(silent) && (sent == 0 || mayRepeat(command));
                 });
     }
@@ -280,7 +302,9 @@ final class CommandCoordination {
         }
         PartitionId partition = targets.partitionOf(command.key());
         Failure tooFew = targets.tooFew(partition, command);
-        NodeId node = replicaOf(partition, command);
+        boolean isFenced = tooFew == null && targets.isFenced(partition, command);
+        NodeId home = isFenced ? targets.homeOf(partition) : null;
+        NodeId node = isFenced ? ifFit(home, command) : tooFew == null ? replicaOf(partition, command) : null;
         if (tooFew != null) {
             trouble = "too few replicas can be reached";
             if (route.doubtful() > 0 || (nowNanos - heldUntilNanos < 0 && targets.awaitsReplicas())) {
@@ -291,15 +315,18 @@ final class CommandCoordination {
             return needsCatchUp(partition, node, command)
                     ? new CommandEffect.CatchUp(node, command.key(), idToAskFor(command))
                     : execute(node, route.knowsExpiry(node) ? 1 : runLength(node), false);
-        } else if (isBetterBegunElsewhere(partition)) {
+        } else if (isFenced && home == null) {
+            trouble = "its replicas have not agreed on a home that this node reaches";
+            return new CommandEffect.AwaitHome(partition);
+        } else if (home != null && route.mayHaveRunBeside(home) && !mayRepeat(command)) {
+            trouble = "its home was replaced before it had answered";
+            fail(notDone(), 0);
+        } else if (isBetterBegunElsewhere(partition, home)) {
             Objects.requireNonNull(sequence.operation().staged()).giveUp();
-            fail(
-                    new Failure(
-                            Failure.Reason.REFUSED_BY_REPLICAS, subjectOfNext() + " was not done (" + trouble + ")."),
-                    0);
+            fail(notDone(), 0);
         } else if (route.exhausted() == CommandRoute.Next.AFTER_PAUSE) {
             NodeId origin = originOf(command);
-            if (origin == null) {
+            if (origin == null || origin.equals(home)) {
                 return pause();
             }
             fail(
@@ -323,19 +350,26 @@ final class CommandCoordination {
      */
     private void postponeNext() {
         if (route.doubtful() > 0) {
-            fail(
-                    new Failure(
-                            Failure.Reason.REFUSED_BY_REPLICAS, subjectOfNext() + " was not done (" + trouble + ")."),
-                    0);
+            fail(notDone(), 0);
         } else {
             results.add(new Result.Done<>(new Executed(Allowance.POSTPONED, Executed.Effect.NONE, 0)));
         }
     }
 
-    private @Nullable NodeId replicaOf(PartitionId partition, KeyRequest command) {
+    /** The node, if the request may run there; otherwise null. */
+    private @Nullable NodeId ifFit(@Nullable NodeId node, KeyRequest command) {
         NodeId origin = originOf(command);
-        Predicate<NodeId> mayRun =
-                node -> (origin == null || origin.equals(node)) && route.mayRunAt(node, () -> mayRepeat(command));
+        return node != null && (origin == null || origin.equals(node)) && route.mayRunAt(node, () -> mayRepeat(command))
+                ? node
+                : null;
+    }
+
+    private @Nullable NodeId replicaOf(PartitionId partition, KeyRequest command) {
+        if (targets.isFenced(partition, command)) {
+            return ifFit(targets.homeOf(partition), command);
+        }
+        NodeId origin = originOf(command);
+        Predicate<NodeId> mayRun = node -> ifFit(node, command) != null;
         NodeId fit = origin == null && sequence.isAtomic()
                 ? targets.preferred(partition, mayRun.and(targets::takesPrograms))
                 : null;
@@ -346,12 +380,17 @@ final class CommandCoordination {
      * Whether an atomic program should begin again at another replica. Asked when the replica that has its staged
      * writes cannot run the next command. Those writes cannot move, but the whole program can run again if another
      * replica takes programs: one that answers heartbeats, and has not recently failed to finish an atomic program.
+     *
+     * @param home the only replica that may run the command; null if the command is not fenced
      */
-    private boolean isBetterBegunElsewhere(PartitionId partition) {
+    private boolean isBetterBegunElsewhere(PartitionId partition, @Nullable NodeId home) {
         StagedWrites staged = sequence.operation().staged();
         NodeId origin = staged == null ? null : staged.onlyOrigin();
         return origin != null
-                && targets.preferred(partition, node -> !node.equals(origin) && targets.takesPrograms(node)) != null;
+                && (home != null
+                        ? !home.equals(origin)
+                        : targets.preferred(partition, node -> !node.equals(origin) && targets.takesPrograms(node))
+                                != null);
     }
 
     /** Whether a request may run again at another replica after its answer was lost. */
@@ -402,10 +441,11 @@ final class CommandCoordination {
         int from = results.size();
         long bytes = commands.get(from).sizeBytes();
         int steps = commands.get(from).argumentCount();
+        HomeEpoch epoch = epochOf(commands.get(from));
         int end = from + 1;
         for (; end < commands.size() && bytes < CALL_BYTES && steps < Requests.Execute.STEPS; end++) {
             KeyRequest command = commands.get(end);
-            if (followsLong(command) || (!targets.isSingleNode() && !goesAtOnceTo(node, command))) {
+            if (followsLong(command) || (!targets.isSingleNode() && !goesAtOnceTo(node, epoch, command))) {
                 break;
             }
             bytes += command.sizeBytes();
@@ -414,9 +454,10 @@ final class CommandCoordination {
         return end - from;
     }
 
-    private boolean goesAtOnceTo(NodeId node, KeyRequest command) {
+    private boolean goesAtOnceTo(NodeId node, HomeEpoch epoch, KeyRequest command) {
         PartitionId partition = targets.partitionOf(command.key());
         return node.equals(replicaOf(partition, command))
+                && epoch.equals(targets.epochOf(partition, command))
                 && targets.tooFew(partition, command) == null
                 && !needsCatchUp(partition, node, command);
     }
@@ -425,14 +466,19 @@ final class CommandCoordination {
      * @param hasAsked whether the call retries a single command, and a quorum has answered that it knows no earlier
      *     attempt
      */
-    private CommandEffect execute(NodeId node, int count, boolean hasAsked) {
+    private CommandEffect.Execute execute(NodeId node, int count, boolean hasAsked) {
         sent = count;
         Mode mode = new Mode(retriesAt(node), sequence.durability())
+                .in(epochOf(commands.get(results.size())))
                 .withIf(route.acceptsLag(), Option.ACCEPTS_LAG)
                 .withIf(targets.isLocal(), Option.LOCAL)
                 .withIf(hasAsked, Option.HAS_ASKED)
                 .withIf(!route.knowsExpiry(node) && !targets.isSingleNode(), Option.MAY_LACK_EXPIRY);
         return new CommandEffect.Execute(node, results.size(), count, mode);
+    }
+
+    private HomeEpoch epochOf(KeyRequest request) {
+        return targets.isSingleNode() ? HomeEpoch.NONE : targets.epochOf(targets.partitionOf(request.key()), request);
     }
 
     private Retries retriesAt(NodeId node) {
@@ -456,7 +502,7 @@ final class CommandCoordination {
         if (mayRetry || route.doubtful() == 0 || beginsNoMore) {
             return then;
         }
-        fail(new Failure(Failure.Reason.REFUSED_BY_REPLICAS, subjectOfNext() + " was not done (" + trouble + ")."), 0);
+        fail(notDone(), 0);
         return CommandRoute.Next.GIVE_UP;
     }
 
@@ -525,6 +571,10 @@ final class CommandCoordination {
                 Failure.Reason.LEVEL_LOST,
                 subjectOf(sequence.original(index)) + " has an unknown outcome (" + why
                         + "). It may have been applied, or may still be."));
+    }
+
+    private Failure notDone() {
+        return new Failure(Failure.Reason.REFUSED_BY_REPLICAS, subjectOfNext() + " was not done (" + trouble + ").");
     }
 
     private String subjectOfNext() {

@@ -3,6 +3,7 @@ package io.dotkv.replication.command;
 import io.dotkv.commands.Executed;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.coordinate.RunningCoordination;
@@ -32,6 +33,9 @@ sealed interface CommandEffect {
      * refused to delete a collection as expired, because it may have missed a write that has extended the expiry.
      */
     record CatchUpExpiry(NodeId node, Key key) implements CommandEffect, RunningCoordination.Call {}
+
+    /** Resume when the partition may have a home to which commands can be sent, under the newest layout. */
+    record AwaitHome(PartitionId partition) implements CommandEffect, RunningCoordination.Call {}
 
     /** Resume after a time, under the newest layout. */
     record Pause(long nanos) implements CommandEffect, RunningCoordination.Call {}

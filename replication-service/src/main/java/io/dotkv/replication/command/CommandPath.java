@@ -7,8 +7,11 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Requests;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The way that a {@link RunCommands} takes to its replicas, and the way that its changes take from there to the other
@@ -16,7 +19,7 @@ import java.util.List;
  */
 sealed interface CommandPath {
     /** One call to the storage in this process, by a {@link DirectStep}. */
-    record Direct() implements CommandPath {}
+    record Direct(HomeEpoch epoch) implements CommandPath {}
 
     /**
      * One call after the other, by a {@link CommandCoordination}. It may stop early, as after a failure or large
@@ -66,8 +69,9 @@ sealed interface CommandPath {
      */
     static CommandPath of(RunCommands operation, TopologyTargets targets, boolean maySkipAdmission) {
         List<? extends KeyRequest> requests = operation.requests();
-        if (maySkipAdmission && isDirect(operation, targets)) {
-            return new Direct();
+        Direct direct = maySkipAdmission ? direct(operation, targets) : null;
+        if (direct != null) {
+            return direct;
         } else if (requests.size() == 1) {
             return new Sequence(1);
         } else if (requests.getFirst() instanceof LatchRequest first) {
@@ -86,34 +90,43 @@ sealed interface CommandPath {
     }
 
     /**
-     * Whether one call to the storage in this process can run the requests, without waiting for another replica. This
-     * node must be the home. The requests must renew or release latches, or belong to an atomic program, whose writes
-     * reach the other replicas only at its commit. Such a program must have no writes at another node, enough replicas
-     * of its keys must be reachable, and the own replicas must not be suspected of lacking acknowledged writes.
+     * Null unless one call to the storage in this process can run the requests, without waiting for another replica.
+     * This node must be the home. The requests must renew or release latches, or belong to an atomic program, whose
+     * writes reach the other replicas only at its commit. Such a program must have no writes at another node, enough
+     * replicas of its keys must be reachable, and the own replicas must not be suspected of lacking acknowledged
+     * writes.
      */
-    private static boolean isDirect(RunCommands operation, TopologyTargets targets) {
+    private static @Nullable Direct direct(RunCommands operation, TopologyTargets targets) {
         List<ReplicaClient> order = targets.topology().homeOrder(operation.level());
         if (order.isEmpty()
                 || !order.getFirst().isOwn()
                 || !order.getFirst().storage().isInProcess()) {
-            return false;
+            return null;
         }
         NodeId own = order.getFirst().node();
         StagedWrites staged = operation.staged();
         if (staged == null) {
-            return operation.requests().getFirst() instanceof LatchRequest && operation.isFollowUp();
+            return operation.requests().getFirst() instanceof LatchRequest && operation.isFollowUp()
+                    ? new Direct(HomeEpoch.NONE)
+                    : null;
         }
         NodeId origin = staged.onlyOrigin();
         if (!staged.isAtomic() || !(origin == null ? targets.takesPrograms(own) : origin.equals(own))) {
-            return false;
+            return null;
         }
+        HomeEpoch epoch = null;
         for (KeyRequest command : operation.requests()) {
             PartitionId partition = targets.partitionOf(command.key());
-            if (targets.tooFew(partition, command) != null || targets.mayLag(partition, own)) {
-                return false;
+            HomeEpoch its = targets.epochOf(partition, command);
+            if (targets.tooFew(partition, command) != null
+                    || targets.mayLag(partition, own)
+                    || (!its.isNone() && !own.equals(targets.homeOf(partition)))
+                    || (epoch != null && !epoch.equals(its))) {
+                return null;
             }
+            epoch = its;
         }
-        return true;
+        return new Direct(Objects.requireNonNull(epoch));
     }
 
     /**

@@ -11,12 +11,15 @@ import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.replication.api.CommitCommands;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.coordinate.RequestPorts;
+import io.dotkv.replication.epoch.Homes;
 import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.strict.KeySpace;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,18 +42,24 @@ public final class CommandRequests {
     private static final Key COMMON = Key.of("\0common latch");
 
     private final RequestPorts port;
+    private final Homes homes;
     private final LagCheck lag;
     private final StrayLatches strays = new StrayLatches();
     private final SequenceRunner runner;
 
-    public CommandRequests(RequestPorts port, LagCheck.OwnLag ownLag) {
-        this(port, new LagCheck(port, ownLag));
+    public CommandRequests(RequestPorts port, Homes homes, LagCheck.OwnLag ownLag) {
+        this(port, homes, new LagCheck(port, ownLag));
     }
 
-    private CommandRequests(RequestPorts port, LagCheck lag) {
+    private CommandRequests(RequestPorts port, Homes homes, LagCheck lag) {
         this.port = port;
+        this.homes = homes;
         this.lag = lag;
-        this.runner = sequence -> PendingCommands.start(sequence, port, lag, strays);
+        this.runner = sequence -> PendingCommands.start(sequence, port, this::targetsAt, strays);
+    }
+
+    private TopologyTargets targetsAt(Consistency level) {
+        return new TopologyTargets(Objects.requireNonNull(port.topology().get()), level, lag, homes);
     }
 
     public CompletionStage<Result<List<Result<Executed>>>> run(RunCommands asked) {
@@ -80,11 +89,12 @@ public final class CommandRequests {
                             Failure.Reason.UPGRADE_UNFINISHED,
                             "The command was not done: some nodes run an older release, which does not know it. Finish the upgrade."));
         }
-        TopologyTargets targets = new TopologyTargets(topology, operation.level(), lag);
+        TopologyTargets targets = new TopologyTargets(topology, operation.level(), lag, homes);
         boolean maySkipAdmission =
                 operation.holder() != 0 && !port.admission().isClosed() && !strays.areHeldBy(operation.holder());
         return switch (CommandPath.of(operation, targets, maySkipAdmission)) {
-            case CommandPath.Direct _ -> DirectStep.start(operation, targets, port.timers(), runner);
+            case CommandPath.Direct(HomeEpoch epoch) ->
+                DirectStep.start(operation, epoch, targets, port.timers(), runner);
             case CommandPath.Sequence(int required) -> runner.run(new CommandSequence(operation, required));
             case CommandPath.Split(var shards) -> new SplitPipeline(operation, shards, runner, port.clock()).start();
             case CommandPath.LatchesInOrder _ -> acquireInOrder(operation, targets);
@@ -101,13 +111,12 @@ public final class CommandRequests {
 
     /** A copy with other {@link RequestPorts}, for commands with their own admission control, such as evictions. */
     public CommandRequests through(RequestPorts other) {
-        return new CommandRequests(other, lag);
+        return new CommandRequests(other, homes, lag);
     }
 
     /** Runs commands on valid keys at all their shards side by side, without latches, and gives the result of each. */
     public CompletionStage<List<Result<Executed>>> runInAnyOrder(RunCommands operation) {
-        TopologyTargets targets =
-                new TopologyTargets(Objects.requireNonNull(port.topology().get()), operation.level(), lag);
+        TopologyTargets targets = targetsAt(operation.level());
         List<? extends KeyRequest> commands = operation.requests();
         CommandSplit split = new CommandSplit(commands.stream()
                 .map(each -> targets.shardOf(targets.partitionOf(each.key()), targets.firstOf(each.key())))
@@ -121,11 +130,10 @@ public final class CommandRequests {
     }
 
     public CompletionStage<Result<Integer>> commit(CommitCommands commit) {
+        TopologyTargets targets = targetsAt(commit.level());
         if (commit.staged().isAtomic()) {
-            return AtomicCommit.start(commit, port, lag);
+            return AtomicCommit.start(commit, port, targets);
         }
-        TopologyTargets targets =
-                new TopologyTargets(Objects.requireNonNull(port.topology().get()), commit.level(), lag);
         List<StagedWrites.Write> writes = commit.staged().all();
         return new StagedCommit(commit, runner)
                 .start(

@@ -1,10 +1,13 @@
 package io.dotkv.replication.command;
 
+import io.dotkv.commands.ConfirmRequest;
 import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.storage.api.HomeEpoch;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +20,8 @@ interface CommandTargets {
     PartitionId partitionOf(Key key);
 
     /**
-     * The first reachable replica that passes the test, in the order that all nodes share; null if there is none.
-     * Replicas that have stopped answering heartbeats come last.
+     * The first reachable replica that passes the test, in the order that all nodes share; null if there is none. A
+     * known home comes first. Replicas that have stopped answering heartbeats come last.
      */
     @Nullable
     NodeId preferred(PartitionId partition, Predicate<NodeId> test);
@@ -60,4 +63,23 @@ interface CommandTargets {
 
     /** Whether the cluster has one node, so that a change is sent nowhere. */
     boolean isSingleNode();
+
+    /** Whether the commands of a partition run only at the home of an epoch. */
+    boolean isFenced(PartitionId partition);
+
+    /** The home to which fenced commands may be sent now; null if they have to wait for one. */
+    @Nullable
+    NodeId homeOf(PartitionId partition);
+
+    /** The epoch for a call to that home. */
+    HomeEpoch epochOf(PartitionId partition);
+
+    /** Whether a request is fenced. One that only ends or continues something goes to the replica at which it began. */
+    default boolean isFenced(PartitionId partition, KeyRequest request) {
+        return !(request instanceof ConfirmRequest) && !LatchRequest.keepsOrReleases(request) && isFenced(partition);
+    }
+
+    default HomeEpoch epochOf(PartitionId partition, KeyRequest request) {
+        return isFenced(partition, request) ? epochOf(partition) : HomeEpoch.NONE;
+    }
 }

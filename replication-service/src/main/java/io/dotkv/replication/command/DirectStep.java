@@ -3,13 +3,16 @@ package io.dotkv.replication.command;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.ProgramEpochs;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.coordinate.Timers;
+import io.dotkv.replication.epoch.EpochVerdict;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Requests.Execute.Durability;
@@ -45,7 +48,7 @@ final class DirectStep extends Timers.Alarm {
     }
 
     static CompletionStage<Result<List<Result<Executed>>>> start(
-            RunCommands operation, TopologyTargets targets, Timers timers, SequenceRunner otherwise) {
+            RunCommands operation, HomeEpoch epoch, TopologyTargets targets, Timers timers, SequenceRunner otherwise) {
         Topology topology = targets.topology();
         DirectStep step =
                 new DirectStep(operation, topology.homeOrder(operation.level()).getFirst(), timers, otherwise);
@@ -59,10 +62,11 @@ final class DirectStep extends Timers.Alarm {
                         new Mode(
                                         Requests.Execute.Retries.NONE,
                                         operation.staged() == null ? Durability.AT_ONCE : Durability.UNDOABLE)
+                                .in(epoch)
                                 .withIf(targets.isLocal(), Option.LOCAL)
                                 .withIf(!targets.isSingleNode(), Option.MAY_LACK_EXPIRY),
                         operation.deadlineNanos()),
-                step::answered);
+                outcome -> step.confirm(outcome, epoch, targets));
         step.watchDeadline();
         return step.result;
     }
@@ -82,6 +86,19 @@ final class DirectStep extends Timers.Alarm {
             timers.stop(this);
         }
         return isFirst;
+    }
+
+    private void confirm(Outcome<List<Execution>> outcome, HomeEpoch epoch, TopologyTargets targets) {
+        if (epoch.isNone() || !(outcome instanceof Outcome.Done<List<Execution>>(List<Execution> executions))) {
+            answered(outcome);
+            return;
+        }
+        EpochCheck check = new EpochCheck(operation, targets.homes());
+        List<ProgramEpochs.Use> ofCall = targets.usesOf(operation.requests().subList(0, executions.size()), epoch);
+        check.confirm(
+                ofCall,
+                check.with(ofCall),
+                verdict -> answered(verdict == EpochVerdict.COUNTS ? outcome : Outcome.unknown(verdict.trouble())));
     }
 
     private void answered(Outcome<List<Execution>> outcome) {

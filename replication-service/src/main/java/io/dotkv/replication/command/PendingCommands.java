@@ -1,12 +1,18 @@
 package io.dotkv.replication.command;
 
+import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.Iterables;
+import io.dotkv.commands.Command;
 import io.dotkv.commands.ConfirmRequest;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.ProgramEpochs;
+import io.dotkv.replication.api.ProgramEpochs.Use;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
@@ -18,12 +24,15 @@ import io.dotkv.replication.coordinate.PendingSpread;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.coordinate.RunningCoordination;
 import io.dotkv.replication.coordinate.SpreadRequest;
+import io.dotkv.replication.epoch.EpochVerdict;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import java.util.ArrayList;
@@ -36,6 +45,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +71,18 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     private volatile TopologyTargets targets;
 
     private volatile @Nullable EarlySpread early;
+    private final EpochCheck epochs;
+
+    /** The epochs on which the last answered call relies. Its spreads begin before the next call does. */
+    private volatile List<Use> answeredUses = List.of();
+
+    private volatile HomeEpoch answeredEpoch = HomeEpoch.NONE;
+
+    /**
+     * The epochs of the writes whose answers were lost, by the replica that has got them. That replica answers a retry
+     * with the reply that it has computed in those epochs.
+     */
+    private volatile ImmutableSetMultimap<NodeId, Use> lostUses = ImmutableSetMultimap.of();
 
     private long countedBytes = CommandCoordination.CALL_BYTES;
 
@@ -76,6 +98,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         this.sequence = sequence;
         this.operation = sequence.operation();
         this.targets = targets;
+        this.epochs = new EpochCheck(operation, targets.homes());
         this.sizeBytes = sizeBytes;
         this.coordination =
                 new CommandCoordination(sequence, targets, port.clock().monotonicNanos());
@@ -83,7 +106,10 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
 
     /** Admits the commands and begins them. If the stage is cancelled, no further command is begun. */
     static CompletionStage<Result<List<Result<Executed>>>> start(
-            CommandSequence sequence, RequestPorts port, LagCheck lag, StrayLatches strays) {
+            CommandSequence sequence,
+            RequestPorts port,
+            Function<Consistency, TopologyTargets> targetsAt,
+            StrayLatches strays) {
         RunCommands operation = sequence.operation();
         long bytes = 0;
         for (KeyRequest command : operation.requests()) {
@@ -97,8 +123,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             return Result.refused(refusal.apply(CommandCoordination.subjectOf(sequence.original(0))));
         }
         long nowNanos = port.clock().monotonicNanos();
-        TopologyTargets targets =
-                new TopologyTargets(Objects.requireNonNull(port.topology().get()), operation.level(), lag);
+        TopologyTargets targets = targetsAt.apply(operation.level());
         PendingCommands pending = new PendingCommands(sequence, targets, bytes, port, strays);
         pending.decide(() -> pending.coordination.proceed(targets, nowNanos));
         // A read from memory is answered by now. Other operations need a timer, which calls ring() to check the
@@ -114,7 +139,11 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         switch (effect) {
             case CommandEffect.Execute _
             when result.isCancelled() -> ended(() -> coordination.notSent(FailureMessages::expired));
-            case CommandEffect.Execute call -> execute(call);
+            case CommandEffect.Execute call -> executeIfIsolated(call);
+            case CommandEffect.AwaitHome _
+            when result.isCancelled() -> ended(() -> coordination.notSent(FailureMessages::expired));
+            case CommandEffect.AwaitHome(PartitionId partition) ->
+                targets.homes().await(partition, this::resume);
             case CommandEffect.CatchUp call -> catchUp(call);
             case CommandEffect.CatchUpExpiry call -> catchUpExpiry(call);
             case CommandEffect.Pause(long nanos) -> pause(nanos);
@@ -182,6 +211,22 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         closed();
     }
 
+    /** A program must not write by what it has read at a home that was replaced since. */
+    private void executeIfIsolated(CommandEffect.Execute call) {
+        if (operation.epochs() == null || !(operation.requests().get(call.from()) instanceof Command)) {
+            execute(call);
+            return;
+        }
+        epochs.confirm(List.of(), epochs.with(List.of()), verdict -> {
+            if (verdict == EpochVerdict.COUNTS) {
+                execute(call);
+            } else {
+                ended(() -> coordination.unconfirmed(
+                        List.of(), verdict.trouble(), port.clock().monotonicNanos()));
+            }
+        });
+    }
+
     private void execute(CommandEffect.Execute call) {
         if (call.from() > 0 && !holdReplies()) {
             ended(() -> coordination.notSent(subject -> FailureMessages.overloaded(subject, "too many large replies")));
@@ -203,10 +248,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         if (operation.holder() != 0 && !targets.isSingleNode()) {
             releaseStrays(request, call.node());
         }
-        Awaited answer = await(
-                replica,
-                () -> coordination.executed(
-                        call, Outcome.unknown("it is silent"), port.clock().monotonicNanos()));
+        Awaited answer = await(replica, () -> failed(call, request, Outcome.unknown("it is silent")));
         replica.execute(request, outcome -> {
             topology.saw(outcome);
             EarlySpread sending = early;
@@ -214,14 +256,98 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                 sending.originAnswered(outcome);
             }
             noteShards(replica, request.requests().getFirst(), outcome);
-            answered(
-                    answer,
-                    () -> coordination.executed(call, outcome, port.clock().monotonicNanos()));
+            if (!(outcome instanceof Outcome.Done<List<Execution>>(List<Execution> executions))) {
+                answered(answer, () -> failed(call, request, outcome));
+            } else if (awaited.compareAndSet(answer, null)) {
+                confirm(call, request.requests().subList(0, executions.size()), executions);
+            }
         });
     }
 
+    private List<CommandEffect> failed(
+            CommandEffect.Execute call, Requests.Execute request, Outcome<List<Execution>> outcome) {
+        HomeEpoch epoch = call.mode().epoch();
+        if (!epoch.isNone()) {
+            PartitionId partition =
+                    targets.partitionOf(request.requests().getFirst().key());
+            if (!(outcome instanceof Outcome.Refused<List<Execution>>(Refusal refusal))) {
+                lostUses = ImmutableSetMultimap.<NodeId, Use>builder()
+                        .putAll(lostUses)
+                        .putAll(
+                                call.node(),
+                                targets.usesOf(
+                                        request.requests().stream()
+                                                .filter(KeyRequest::writes)
+                                                .toList(),
+                                        epoch))
+                        .build();
+            } else if (refusal.cause() == Refusal.Cause.MAY_LACK_ELEMENTS) {
+                targets.homes().doubt(partition);
+            } else if (refusal.reason() != Refusal.Reason.OVERLOADED && refusal.cause() == Refusal.Cause.NONE) {
+                targets.homes().refresh(partition);
+            }
+        }
+        return coordination.executed(call, outcome, port.clock().monotonicNanos());
+    }
+
+    /** Takes the answer to a call once it is known whether its epochs count. */
+    private void confirm(CommandEffect.Execute call, List<? extends KeyRequest> ran, List<Execution> executions) {
+        boolean hasChanged = Iterables.any(executions, each -> each.delta() != null);
+        List<Use> ofCall = targets.usesOf(ran, call.mode().epoch());
+        List<Use> uses = epochs.with(
+                hasChanged && lostUses.containsKey(call.node())
+                        ? Stream.concat(lostUses.get(call.node()).stream(), ofCall.stream())
+                                .toList()
+                        : ofCall);
+        ProgramEpochs program = operation.epochs();
+        if (hasChanged && program != null) {
+            program.wrote();
+        }
+        // A latch tells nothing about data, and the changes of a commit are sent on in any case.
+        epochs.confirm(ofCall, Iterables.any(ran, Command.class::isInstance) ? uses : List.of(), verdict -> {
+            answeredUses = uses;
+            answeredEpoch = call.mode().epoch();
+            ended(() -> verdict == EpochVerdict.COUNTS
+                    ? coordination.executed(
+                            call, Outcome.done(executions), port.clock().monotonicNanos())
+                    : coordination.unconfirmed(
+                            executions, verdict.trouble(), port.clock().monotonicNanos()));
+        });
+    }
+
+    /**
+     * The epoch in which the last answered call has changed a key, or in which the change that it confirms or repeats
+     * was made.
+     */
+    private HomeEpoch epochOf(int index) {
+        if (!answeredEpoch.isNone()) {
+            return answeredEpoch;
+        }
+        PartitionId partition =
+                targets.partitionOf(operation.requests().get(index).key());
+        for (Use use : answeredUses) {
+            if (use.partition().equals(partition)) {
+                return use.epoch();
+            }
+        }
+        return HomeEpoch.NONE;
+    }
+
+    /** Takes the end of a spread of the last answered call, once it is known whether its epochs still count. */
+    private Consumer<Result<Integer>> confirming(Function<Result<Integer>, List<CommandEffect>> event) {
+        List<Use> uses = answeredUses;
+        return copies -> targets.homes()
+                .confirmWrite(
+                        copies,
+                        uses,
+                        operation.deadlineNanos(),
+                        () -> "The command",
+                        confirmed -> ended(() -> event.apply(confirmed)));
+    }
+
     private void spreadEarly(CommandEffect.Execute call, Execution staged) {
-        EarlySpread sending = new EarlySpread(call.node(), requestOf(call.from(), staged), targets.topology(), this);
+        EarlySpread sending = new EarlySpread(
+                call.node(), requestOf(call.from(), staged, call.mode().epoch()), targets.topology(), this);
         early = sending;
         sending.start();
     }
@@ -292,28 +418,35 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     }
 
     private void resume() {
-        targets = new TopologyTargets(Objects.requireNonNull(port.topology().get()), operation.level(), targets.lag());
+        targets = targets.under(Objects.requireNonNull(port.topology().get()));
         ended(this::proceed);
     }
 
-    private SpreadRequest requestOf(int index, Execution execution) {
+    private SpreadRequest requestOf(int index, Execution execution, HomeEpoch epoch) {
         return new SpreadRequest(
                 new StampedWrite(Objects.requireNonNull(execution.delta()), 0, false),
                 operation.level(),
                 execution.requestId(),
                 operation.deadlineNanos(),
                 SpreadRequest.OnFailure.RESEND,
-                () -> CommandCoordination.subjectOf(sequence.original(index)));
+                () -> CommandCoordination.subjectOf(sequence.original(index)),
+                null,
+                epoch);
     }
 
     private void spread(CommandEffect.Spread change) {
-        Consumer<Result<Copies>> onEnd = copies -> ended(() ->
-                coordination.spread(change, copies.map(each -> each.replicas().size())));
+        Consumer<Result<Integer>> counted = confirming(copies -> coordination.spread(change, copies));
+        Consumer<Result<Copies>> onEnd =
+                copies -> counted.accept(copies.map(each -> each.replicas().size()));
         EarlySpread sending = early;
         if (sending != null) {
             sending.whenEnded(onEnd);
         } else {
-            new PendingSpread(requestOf(change.index(), change.execution()), targets.topology(), this, onEnd)
+            new PendingSpread(
+                            requestOf(change.index(), change.execution(), epochOf(change.index())),
+                            targets.topology(),
+                            this,
+                            onEnd)
                     .startDurable(change.origin(), change.execution().fence());
         }
     }
@@ -329,6 +462,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         }
         new PackedSpread(
                         PackedWrites.joining(writes),
+                        epochOf(first.index()),
                         operation.level(),
                         operation.deadlineNanos(),
                         () -> "The command",
@@ -338,6 +472,6 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                         first.origin(),
                         fence,
                         () -> {},
-                        copies -> ended(() -> coordination.spread(all, copies)));
+                        confirming(copies -> coordination.spread(all, copies)));
     }
 }

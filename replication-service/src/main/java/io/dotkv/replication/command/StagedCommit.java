@@ -50,7 +50,9 @@ record StagedCommit(CommitCommands commit, SequenceRunner runner) {
                 commit.instantMillis(),
                 staged,
                 staged == null,
-                commit.deadlineNanos());
+                false,
+                commit.deadlineNanos(),
+                commit.epochs());
     }
 
     private CompletionStage<Result<Integer>> retryLost(

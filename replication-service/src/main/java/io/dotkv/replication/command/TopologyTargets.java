@@ -1,21 +1,27 @@
 package io.dotkv.replication.command;
 
+import io.dotkv.commands.Command;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.ProgramEpochs;
+import io.dotkv.replication.epoch.Homes;
 import io.dotkv.replication.route.Candidates;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.Quorum;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.HomeEpoch;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the replicas at which commands run, under one topology. Any thread. */
-record TopologyTargets(Topology topology, Consistency level, LagCheck lag) implements CommandTargets {
+record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes homes) implements CommandTargets {
 
     /** A shard of a storage. The commands for one shard go in one call, and share one sync of the disk. */
     record Shard(NodeId node, int number) {}
@@ -27,6 +33,13 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
 
     @Override
     public @Nullable NodeId preferred(PartitionId partition, Predicate<NodeId> test) {
+        ReplicaClient home =
+                isSingleNode() || (topology.hasRegions() && !isLocal()) ? null : homes.known(topology, partition);
+        if (home != null
+                && (isFenced(partition) || topology.ranked(partition, level).contains(home))
+                && test.test(home.node())) {
+            return home.node();
+        }
         NodeId silent = null;
         for (ReplicaClient replica : topology.ranked(partition, level)) {
             if (replica.isReachable() && test.test(replica.node())) {
@@ -92,6 +105,40 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag) imple
     @Override
     public boolean isSingleNode() {
         return topology.all().size() == 1;
+    }
+
+    @Override
+    public boolean isFenced(PartitionId partition) {
+        return Homes.areFenced(topology, partition, level);
+    }
+
+    @Override
+    public @Nullable NodeId homeOf(PartitionId partition) {
+        ReplicaClient home = homes.usable(topology, partition);
+        return home == null ? null : home.node();
+    }
+
+    @Override
+    public HomeEpoch epochOf(PartitionId partition) {
+        return homes.epochOf(partition);
+    }
+
+    /** The epochs on which the replies of these requests rely, if they have run in one call of this epoch. */
+    List<ProgramEpochs.Use> usesOf(List<? extends KeyRequest> requests, HomeEpoch epoch) {
+        if (epoch.isNone()) {
+            return List.of();
+        }
+        List<ProgramEpochs.Use> uses = new ArrayList<>(requests.size());
+        for (KeyRequest request : requests) {
+            if (request instanceof Command) {
+                uses.add(new ProgramEpochs.Use(partitionOf(request.key()), epoch));
+            }
+        }
+        return uses;
+    }
+
+    TopologyTargets under(Topology newest) {
+        return new TopologyTargets(newest, level, lag, homes);
     }
 
     boolean isSingleShard() {

@@ -129,7 +129,7 @@ public final class Pull {
     }
 
     /** Ends it now; the peer is told at its next message. */
-    void giveUp(String why) {
+    public void giveUp(String why) {
         end(Outcome.unknown(why));
     }
 

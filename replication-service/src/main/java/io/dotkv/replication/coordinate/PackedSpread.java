@@ -6,6 +6,7 @@ import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.StampedWrite;
 import java.util.List;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record PackedSpread(
         PackedWrites writes,
+        HomeEpoch epoch,
         Consistency level,
         long deadlineNanos,
         Supplier<String> subject,
@@ -130,6 +132,7 @@ public record PackedSpread(
                 deadlineNanos,
                 SpreadRequest.OnFailure.RESEND,
                 subject,
-                packed);
+                packed,
+                epoch);
     }
 }

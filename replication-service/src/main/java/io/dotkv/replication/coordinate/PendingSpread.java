@@ -10,6 +10,7 @@ import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.WriteId;
 import java.util.List;
@@ -53,6 +54,7 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
     private volatile @Nullable Result<Copies> failure;
     private volatile @Nullable PendingSpread next;
     private volatile boolean isGivenUp;
+    private volatile boolean hasEpochEnded;
 
     /** @param onEnd is told once, on any thread */
     PendingSpread(
@@ -156,6 +158,10 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
     }
 
     void applied(int replica, Outcome<Confirmation> outcome) {
+        if (outcome instanceof Outcome.Refused<Confirmation>(Refusal refusal)
+                && refusal.cause() == Refusal.Cause.EPOCH_ENDED) {
+            hasEpochEnded = true;
+        }
         targets.topology().saw(outcome);
         decide(() -> spread.applied(replica, outcome));
         closed();
@@ -202,14 +208,14 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
             client.apply(callOf(delta), outcome -> applied(replica, outcome));
         } else {
             client.applyAll(
-                    new Requests.ApplyAll(targets.topology().placement(), packed, untilNanos),
+                    new Requests.ApplyAll(targets.topology().placement(), packed, untilNanos, request.epoch()),
                     outcome -> applied(replica, outcome));
         }
     }
 
     private Requests.Apply callOf(Delta delta) {
         String requestId = WriteId.toSend(request.requestId());
-        return new Requests.Apply(targets.topology().placement(), delta, requestId, untilNanos);
+        return new Requests.Apply(targets.topology().placement(), delta, requestId, untilNanos, request.epoch());
     }
 
     private void keep(int replica, Delta delta) {
@@ -233,6 +239,7 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         if (result instanceof Result.Done
                 || !(resends() || targets.topology().isOutdated())
                 || isGivenUp
+                || hasEpochEnded
                 || port.admission().isClosed()
                 || request.deadlineNanos() - port.clock().monotonicNanos() <= 2 * pauseNanos) {
             onEnd.accept(result, this);

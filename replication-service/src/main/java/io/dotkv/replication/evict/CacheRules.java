@@ -8,11 +8,13 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.epoch.Homes;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.CacheRule;
 import io.dotkv.storage.api.CacheRule.Ranking;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -57,14 +59,16 @@ final class CacheRules {
      * The replicas that run the commands of the partitions in which a majority can agree to an eviction. Each region
      * evicts by itself.
      */
-    static SortedMap<PartitionId, ReplicaClient> choosers(Topology topology) {
+    static SortedMap<PartitionId, ReplicaClient> choosers(Topology topology, Homes homes) {
         SortedMap<PartitionId, ReplicaClient> choosers = new TreeMap<>();
         for (int number = 0; number < topology.partitioning().partitions(); number++) {
             PartitionId partition = new PartitionId(number);
             if (topology.hasEnough(partition, Consistency.DEFAULT, false)) {
-                topology.ranked(partition, Consistency.DEFAULT).stream()
-                        .filter(ReplicaClient::isReachable)
-                        .findFirst()
+                homes.follow(topology, partition);
+                Optional.ofNullable(homes.known(topology, partition))
+                        .or(() -> topology.ranked(partition, Consistency.DEFAULT).stream()
+                                .filter(ReplicaClient::isReachable)
+                                .findFirst())
                         .ifPresent(preferred -> choosers.put(partition, preferred));
             }
         }

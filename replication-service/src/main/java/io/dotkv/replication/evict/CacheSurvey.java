@@ -5,6 +5,7 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.epoch.Homes;
 import io.dotkv.replication.route.GatheredAnswers;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
@@ -39,13 +40,15 @@ final class CacheSurvey {
     private static final long BUSY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Scheduler scheduler;
+    private final Homes homes;
     private volatile SortedMap<NodeId, StorageFullness> answers = Collections.emptySortedMap();
     private volatile int fullness;
     private volatile boolean isAsking;
     private volatile boolean wasBusy;
     private long askedNanos;
 
-    CacheSurvey(Scheduler scheduler, long nowNanos) {
+    CacheSurvey(Scheduler scheduler, Homes homes, long nowNanos) {
+        this.homes = homes;
         this.scheduler = scheduler;
         this.askedNanos = nowNanos;
     }
@@ -62,7 +65,7 @@ final class CacheSurvey {
 
     /** Begins a new survey if one is due, and makes the request for the own storage from the last answers. */
     Requests.ChooseVictims request(Topology topology, List<CacheRule> rules, long nowNanos) {
-        SortedMap<PartitionId, ReplicaClient> choosers = CacheRules.choosers(topology);
+        SortedMap<PartitionId, ReplicaClient> choosers = CacheRules.choosers(topology, homes);
         SortedSet<PartitionId> own =
                 new TreeSet<>(Maps.filterValues(choosers, ReplicaClient::isOwn).keySet());
         if (!rules.isEmpty() && !isAsking && nowNanos - askedNanos >= (wasBusy ? BUSY_PAUSE_NANOS : PAUSE_NANOS)) {

@@ -9,6 +9,7 @@ import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.command.CommandRequests;
 import io.dotkv.replication.coordinate.RequestAdmission;
 import io.dotkv.replication.coordinate.RequestPorts;
+import io.dotkv.replication.epoch.Homes;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.CacheRule;
 import io.dotkv.storage.api.Outcome;
@@ -48,7 +49,8 @@ public final class Evictor implements Evictions {
     private long pauseNanos;
     private boolean isRunning;
 
-    public Evictor(Cluster cluster, RequestPorts requests, ReplicationPorts ports, CommandRequests commands) {
+    public Evictor(
+            Cluster cluster, RequestPorts requests, ReplicationPorts ports, CommandRequests commands, Homes homes) {
         this.port = requests.admittedBy(new RequestAdmission(MAX_REQUESTS, MAX_REQUEST_BYTES), "evictions");
         this.scheduler = ports.scheduler();
         KeyCommands sender = new KeyCommands(commands.through(port), Suppliers.memoize(ports.random()::fork));
@@ -57,7 +59,7 @@ public final class Evictor implements Evictions {
             listener.accept(key);
         });
         this.touches = new Touches(port, sender);
-        this.survey = new CacheSurvey(scheduler, port.clock().monotonicNanos());
+        this.survey = new CacheSurvey(scheduler, homes, port.clock().monotonicNanos());
     }
 
     /** The topology may have changed. Called on the scheduler. */

@@ -4,9 +4,11 @@ import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ReplicationPorts;
+import io.dotkv.replication.epoch.Homes;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import java.util.List;
@@ -34,7 +36,11 @@ public final class LocalHome implements CommandHome {
     /** At the end of a cut, the streams to the other nodes open one after the other within this time. */
     private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Stands for all partitions, if they have the same replicas. */
+    private static final PartitionId FIRST = new PartitionId(0);
+
     private final Cluster cluster;
+    private final Homes homes;
     private final ReplicationPorts ports;
     private final Supplier<@Nullable Topology> topology;
     private final LongAdder received = new LongAdder();
@@ -44,7 +50,8 @@ public final class LocalHome implements CommandHome {
     private @Nullable NodeId knownHome;
     private volatile @Nullable ClusterView view;
 
-    public LocalHome(Cluster cluster, ReplicationPorts ports, Supplier<@Nullable Topology> topology) {
+    public LocalHome(Cluster cluster, ReplicationPorts ports, Supplier<@Nullable Topology> topology, Homes homes) {
+        this.homes = homes;
         this.cluster = cluster;
         this.ports = ports;
         this.topology = topology;
@@ -55,7 +62,11 @@ public final class LocalHome implements CommandHome {
     @Override
     public Optional<NodeId> current(Consistency level) {
         Topology current = topology.get();
-        return Optional.ofNullable(current == null ? null : firstThatResponds(current.homeOrder(level)))
+        if (current == null || current.homeOrder(level).isEmpty()) {
+            return Optional.empty();
+        }
+        ReplicaClient known = homes.known(current, FIRST);
+        return Optional.ofNullable(known != null ? known : firstThatResponds(current.homeOrder(level)))
                 .map(ReplicaClient::node);
     }
 
@@ -78,6 +89,14 @@ public final class LocalHome implements CommandHome {
     @Override
     public void countProgram() {
         received.increment();
+        Topology current = topology.get();
+        if (current != null && !current.homeOrder(Consistency.DEFAULT).isEmpty()) {
+            homes.follow(current, FIRST);
+        }
+    }
+
+    public Changes changes() {
+        return homes.changes();
     }
 
     /** Counts commands of this node's clients that belong to no program. */

@@ -44,6 +44,8 @@ import io.dotkv.replication.coordinate.RequestAdmission;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.coordinate.StringRead;
 import io.dotkv.replication.coordinate.Timers;
+import io.dotkv.replication.epoch.Homes;
+import io.dotkv.replication.epoch.StopHandover;
 import io.dotkv.replication.evict.Evictor;
 import io.dotkv.replication.feed.Feeds;
 import io.dotkv.replication.home.LocalHome;
@@ -87,6 +89,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     private final LocalReplicationAdmin admin;
     private final RequestIntake intake;
     private final CommandRequests commands;
+    private final Homes homes;
     private final LocalHome home;
     private final Evictor evictor;
     private final StrictKeys strict;
@@ -130,9 +133,11 @@ public final class LocalReplication implements Replication, AutoCloseable {
         this.scans = requests.admittedBy(new RequestAdmission(limits.maxScans(), limits.maxScanBytes()), "scans");
         this.own = own.isEmpty() ? null : new OwnStorage(own.get(), cluster, ports, requests);
         this.admin = new LocalReplicationAdmin(ports, prompt, this.own, links);
-        this.commands = new CommandRequests(requests, this.own == null ? (_, _, _, _) -> false : this.own::mayLag);
-        this.home = new LocalHome(cluster, ports, () -> topology);
-        this.evictor = new Evictor(cluster, requests, ports, commands);
+        this.homes = new Homes(ports);
+        this.commands =
+                new CommandRequests(requests, homes, this.own == null ? (_, _, _, _) -> false : this.own::mayLag);
+        this.home = new LocalHome(cluster, ports, () -> topology, homes);
+        this.evictor = new Evictor(cluster, requests, ports, commands, homes);
         this.intake = new RequestIntake();
         this.strict = new StrictKeys(requests, ports.random().fork());
         this.feeds = new Feeds(requests, ports.watches(), strict, links::unconfirmed);
@@ -182,6 +187,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         newestView = view;
         Optional<Topology> newer = topologies.of(view);
         newer.ifPresent(current -> links.viewed(view, current));
+        newer.ifPresent(homes::viewed);
         topology = newer.orElse(topology);
         admin.viewed(view, topology);
         if (own != null) {
@@ -392,6 +398,12 @@ public final class LocalReplication implements Replication, AutoCloseable {
                 && !requests.admission().isClosed()
                 && current.all().stream()
                         .anyMatch(replica -> replica.isReachable() && (!replica.isOwn() || own == null || own.votes()));
+    }
+
+    /** Hands the commands of the own storage over to other nodes. Call this first when the process is to stop. */
+    public CompletionStage<Void> handOver() {
+        Topology current = topology;
+        return current == null ? CompletableFuture.completedFuture(null) : StopHandover.start(homes, current, ports);
     }
 
     /**

@@ -43,6 +43,7 @@ public final class Topology {
     private final boolean hasRegions;
     private final List<ReplicaClient> all;
     private final Map<NodeId, ReplicaClient> byNode;
+    private final Map<Integer, ReplicaClient> byNumber = new LinkedHashMap<>();
 
     /** The replica sets by partition, each made when it is first used. Threads that race make equal sets. */
     private final @Nullable ReplicaSet[] sets;
@@ -69,6 +70,7 @@ public final class Topology {
         this.tokens = tokens;
         this.all = ownFirst(agreement.nodes(), replicas);
         this.byNode = new LinkedHashMap<>(replicas);
+        agreement.state().members().forEach(member -> byNumber.put(member.number(), replicas.get(member.node())));
         this.sets = new ReplicaSet[partitioning.partitions()];
         this.fallbacks = all.stream()
                 .flatMap(replica -> agreement.state().member(replica.node()).stream()
@@ -211,6 +213,11 @@ public final class Topology {
     /** The storage of a node that is in the agreed state. */
     public ReplicaClient replica(NodeId node) {
         return find(node).orElseThrow();
+    }
+
+    /** The storage of the member with this number; null if there is no such member. */
+    public @Nullable ReplicaClient numbered(int member) {
+        return byNumber.get(member);
     }
 
     /** The storage of a node; empty if the node has departed. */

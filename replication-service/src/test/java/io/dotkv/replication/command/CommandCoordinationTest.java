@@ -36,6 +36,7 @@ import io.dotkv.replication.coordinate.EarlierAttempt;
 import io.dotkv.replication.coordinate.EarlierAttempt.NotFound;
 import io.dotkv.replication.coordinate.HeldRequest;
 import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests.Execute.Durability;
@@ -78,6 +79,21 @@ class CommandCoordinationTest {
     private final Set<NodeId> nameless = new HashSet<>();
 
     private final CommandTargets targets = new CommandTargets() {
+        @Override
+        public boolean isFenced(PartitionId partition) {
+            return false;
+        }
+
+        @Override
+        public NodeId homeOf(PartitionId partition) {
+            throw new AssertionError("not fenced");
+        }
+
+        @Override
+        public HomeEpoch epochOf(PartitionId partition) {
+            throw new AssertionError("not fenced");
+        }
+
         @Override
         public boolean takesPrograms(NodeId node) {
             return true;

@@ -72,7 +72,8 @@ public final class SimulateCommand extends ConsoleCommand {
                             + "expiry. redis: also the databases 0 and 1 of the Redis port. databases: also several "
                             + "Redis databases, with streams, eviction and fields that expire. jobs: also job "
                             + "queues, with transactions, scripts and blocking moves. regional: also Redis "
-                            + "programs that use the same keys in all regions. Default: basic.")
+                            + "programs that use the same keys in all regions. tickets: also Redis clients "
+                            + "that draw numbers and race for locks. Default: basic.")
     private RunOptions.Workload workload = RunOptions.Workload.BASIC;
 
     @Option(

@@ -329,7 +329,10 @@ public final class SimulatedNode {
         ending.endpoint().scheduler().schedule(leave, DRAIN_NANOS);
         ending.endpoint()
                 .scheduler()
-                .execute(() -> ending.replication().drain().whenComplete((done, failure) -> leave.run()));
+                .execute(() -> ending.replication()
+                        .handOver()
+                        .thenCompose(_ -> ending.replication().drain())
+                        .whenComplete((done, failure) -> leave.run()));
     }
 
     private void close(NodeLife ending) {

@@ -56,7 +56,7 @@ final class SimulatedStorage implements Storage {
                 send(
                         "apply " + TraceText.of(it.delta()),
                         it,
-                        there -> new Requests.Apply(it.placement(), it.delta(), it.requestId(), there));
+                        there -> new Requests.Apply(it.placement(), it.delta(), it.requestId(), there, it.epoch()));
             case Requests.ApplyAll it ->
                 send(
                         "apply "
@@ -64,7 +64,7 @@ final class SimulatedStorage implements Storage {
                                         .map(write -> TraceText.of(write.delta()))
                                         .toList(),
                         it,
-                        there -> new Requests.ApplyAll(it.placement(), it.writes(), there));
+                        there -> new Requests.ApplyAll(it.placement(), it.writes(), there, it.epoch()));
             case Requests.Paxos it -> it.answeredBy(paxos(it.call()));
             case Requests.Execute it -> it.answeredBy(execute(it));
             case HomeCall.Commit it ->

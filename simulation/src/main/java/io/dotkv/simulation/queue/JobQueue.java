@@ -29,6 +29,10 @@ record JobQueue(String prefix) {
         return prefix + "done";
     }
 
+    String lastId() {
+        return prefix + "id";
+    }
+
     List<String> sharedKeys() {
         return List.of(waiting(), active(), done());
     }

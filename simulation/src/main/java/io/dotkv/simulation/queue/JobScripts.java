@@ -28,6 +28,10 @@ public final class JobScripts {
 
     /** The scripts. Each has one argument. */
     enum Script {
+        /** Draws an id, and stores a job with this data under it. Replies the id. */
+        ADD,
+        /** Takes the lock of this job for good, if it is free. Replies nil otherwise. */
+        LOCK,
         /** Takes a job with one move, and locks it for so many milliseconds. Replies the job, or nil. */
         MOVE,
         /** The same with a pop, and a push some calls later. */
@@ -71,12 +75,32 @@ public final class JobScripts {
         List<String> words = request.words().stream().map(JobScripts::textOf).toList();
         JobScripts run = new JobScripts(session, keyspace, new JobQueue(words.get(words.size() - 2)));
         return switch (Script.valueOf(words.get(1))) {
+            case ADD -> run.add(words.getLast());
+            case LOCK -> run.lock(words.getLast());
             case MOVE -> run.move(words.getLast());
             case POP -> run.pop(words.getLast());
             case FINISH -> run.finish(words.getLast());
             case REAP -> run.reap();
             case MARK -> run.callAll(run.queue.marking(words.getLast()), Reply.OK);
         };
+    }
+
+    private CompletionStage<Reply> add(String data) {
+        return call("INCR " + queue.lastId()).thenCompose(id -> {
+            String job = Long.toString(((Reply.Int) id).value());
+            return callAll(
+                    List.of(
+                            "HSET " + queue.hashOf(job) + " " + JobQueue.DATA + " " + data,
+                            "LPUSH " + queue.waiting() + " " + job),
+                    id);
+        });
+    }
+
+    private CompletionStage<Reply> lock(String job) {
+        return call("EXISTS " + queue.lockOf(job))
+                .thenCompose(locks -> locks.equals(Reply.of(0))
+                        ? call("SET " + queue.lockOf(job) + " held")
+                        : CompletableFuture.completedFuture(Reply.NIL));
     }
 
     private CompletionStage<Reply> move(String lockMillis) {

@@ -173,7 +173,10 @@ class AtomicProgramsTest {
         return new TamperedStorage(real)
                 .on(Requests.Execute.class, call -> {
                     KeyRequest first = call.requests().getFirst();
-                    return homeLacksElements && first.writes() && first.key().equals(Key.of("h"))
+                    return homeLacksElements
+                                    && first.writes()
+                                    && first.key().equals(Key.of("h"))
+                                    && !call.mode().has(Requests.Execute.Option.ACCEPTS_LAG)
                             ? CompletableFuture.completedFuture(
                                     Outcome.refused(new Refusal(Refusal.Reason.NOT_VOTING, 0, "it lacks elements")
                                             .because(Refusal.Cause.MAY_LACK_ELEMENTS)))
@@ -242,12 +245,19 @@ class AtomicProgramsTest {
     @Test
     void aJobCostsOneCallToEachReplicaAndOneSyncOfEachDiskForEachScript() {
         start(SimulatedCluster.Setup.of(3));
+        takeLease("n1");
         runJob();
 
         assertThat(applies).isEqualTo(4);
         assertThat(deltas / 2).isLessThanOrEqualTo(15);
         assertThat(2 * remoteCalls).as("messages").isLessThanOrEqualTo(12);
         assertThat(syncs).isEqualTo(6);
+    }
+
+    /** FenceTest has the cost of leases. */
+    private void takeLease(String node) {
+        run(node, List.of("get a"));
+        c.pass(20 * MILLI);
     }
 
     @Test
@@ -310,6 +320,7 @@ class AtomicProgramsTest {
     @Test
     void aPipelineOfAnotherNodeIsOneCallToTheHomeAndOneToTheThirdReplica() {
         start(SimulatedCluster.Setup.of(3));
+        takeLease("n2");
         Client client = new Client("n2");
         syncs = remoteCalls = 0;
 
@@ -559,7 +570,7 @@ class AtomicProgramsTest {
     }
 
     @Test
-    void aScriptThatItsReplicaCannotFinishRunsAgainAtAnother() {
+    void aScriptGoesOnAtAHomeThatLacksElementsWhichNoMajorityHas() {
         start(SimulatedCluster.Setup.of(3));
         homeLacksElements = true;
 

@@ -248,6 +248,8 @@ class EvictionTest {
     @Test
     void anOlderValueThatTheChoosingReplicaHasMissedDoesNotOutliveTheEviction() {
         Key key = key(CACHE, "k");
+        // A node that does not know the home yet would have it catch up first.
+        c.nodes().forEach(_ -> run(CACHE, "get k"));
         deaf = n1.name();
         put(c.node("n2"), key, "old");
         assertThat(run(CACHE, "set k new")).isEqualTo(Reply.OK);

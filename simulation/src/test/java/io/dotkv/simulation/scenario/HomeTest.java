@@ -37,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where commands run, and what they meet when that changes. The first home is n1. */
@@ -54,6 +55,9 @@ class HomeTest {
     private Planted planted = Planted.NOTHING;
     private boolean isN2Deaf;
     private long runs;
+
+    /** At ONE, commands run in no epoch, so only the move itself keeps them in order. */
+    private Consistency level = Consistency.QUORUM;
 
     @SuppressWarnings("NullAway.Init") // Each test starts its own.
     private SimulatedCluster c;
@@ -131,8 +135,10 @@ class HomeTest {
         assertThat(homes()).containsOnly("n3");
     }
 
-    @Test
-    void incrementsThroughAllNodesGiveEachNumberOnceWhileTheHomeMoves() {
+    @ParameterizedTest
+    @EnumSource(names = {"QUORUM", "ONE"})
+    void incrementsThroughAllNodesGiveEachNumberOnceWhileTheHomeMoves(Consistency asked) {
+        level = asked;
         start(SimulatedCluster.Setup.of(3));
 
         List<Reply> replies = incrementsDuringMoves();
@@ -146,6 +152,7 @@ class HomeTest {
     @Test
     void aMoveWithoutADrainIsFound() {
         start(SimulatedCluster.Setup.of(3));
+        level = Consistency.ONE;
         planted = Planted.NO_DRAIN;
 
         List<Reply> replies = incrementsDuringMoves();
@@ -173,6 +180,7 @@ class HomeTest {
     @ValueSource(booleans = {false, true})
     void aNodeThatLacksAWriteDoesNotBecomeTheHomeUnlessTheClocksAreIgnored(boolean areIgnored) {
         start(SimulatedCluster.Setup.of(3));
+        level = Consistency.ONE;
         planted = areIgnored ? Planted.NO_CLOCKS : Planted.NOTHING;
         isN2Deaf = true;
         assertThat(run("n1", 0, "incr")).isEqualTo(Reply.of(1));
@@ -256,7 +264,7 @@ class HomeTest {
     @ValueSource(strings = {"n2", "n3"})
     void aNodeThatWasCutOffDoesNotTakeTheHomeWhenTheCutEnds(String alone) {
         start(SimulatedCluster.Setup.of(3));
-        c.cut(alone);
+        c.cut(alone, "n1", alone.equals("n2") ? "n3" : "n2");
         load(20, 0, 1, 1);
 
         c.heal();
@@ -266,9 +274,9 @@ class HomeTest {
     }
 
     @Test
-    void aNodeThatDoesNotReachAHealthyHomeLeavesItAlone() {
+    void aNodeThatDoesNotReachAHealthyHomeLeavesTheLayoutAlone() {
         start(SimulatedCluster.Setup.of(3));
-        c.disconnect("n1", "n2");
+        c.cut("n1", "n2");
 
         load(30, 6, 6, 0);
 
@@ -317,12 +325,7 @@ class HomeTest {
                         Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
         return node.replication()
                 .run(new RunCommands(
-                        List.of(command),
-                        Consistency.QUORUM,
-                        new CommandId(++runs, 0),
-                        holder,
-                        false,
-                        node.deadlineNanos()))
+                        List.of(command), level, new CommandId(++runs, 0), holder, false, node.deadlineNanos()))
                 .thenApply(result -> result.flatMap(List::getFirst))
                 .thenApply(result -> result instanceof Result.Done<Executed>(Executed done)
                         ? done.reply()

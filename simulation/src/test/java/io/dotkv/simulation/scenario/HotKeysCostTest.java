@@ -11,6 +11,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.ProgramEpochs;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.simulation.ScriptedNode;
@@ -112,7 +113,13 @@ class HotKeysCostTest {
             run(line.replace("#", Integer.toString(job)), HOLDER, staged);
         }
         cluster.done(node.replication()
-                .commit(new CommitCommands(staged, Consistency.QUORUM, HOLDER, 0, node.deadlineNanos())));
+                .commit(new CommitCommands(
+                        staged,
+                        Consistency.QUORUM,
+                        HOLDER,
+                        0,
+                        node.deadlineNanos(),
+                        new ProgramEpochs(CommitMode.TRANSACTION))));
     }
 
     /** The line has a verb, a key and further words. */

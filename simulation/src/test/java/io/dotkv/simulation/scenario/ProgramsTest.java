@@ -104,7 +104,10 @@ class ProgramsTest {
 
     @Test
     void theStagedWritesOfAReplicaThatDiesAreMadeAgainAtAnother() {
-        assertThat(incrementAllAnd(Bytes.EMPTY, () -> c.node("n3").kill())).isEqualTo(Reply.of(1));
+        // The transaction has lost its latches there, so it is finished, but not acknowledged.
+        assertThat(incrementAllAnd(Bytes.EMPTY, () -> c.node("n3").kill()))
+                .asString()
+                .contains("UNKNOWN");
         c.node("n3").start();
         c.pass(40 * SECOND);
 
@@ -124,6 +127,24 @@ class ProgramsTest {
         }
 
         assertThat(reply).asString().contains("UNKNOWN");
+    }
+
+    @Test
+    void aScriptWhoseLatchesHaveExpiredInAPauseOfItsNodeWritesNothing() {
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        CompletionStage<Reply> script = first.script(
+                KEYS,
+                keyspace -> each(keyspace, "get", KEYS)
+                        .thenCompose(_ -> resumed)
+                        .thenCompose(_ -> each(keyspace, "incr", KEYS)));
+        c.pass(300 * MILLI);
+        c.node("n1").pause(3 * SECOND);
+        c.pass(5 * SECOND);
+
+        resumed.complete(null);
+
+        assertThat(c.await(script)).asString().contains("its latches have expired");
+        assertThat(c.await(first.pipeline("get", KEYS))).containsOnly(Reply.NIL);
     }
 
     @Test

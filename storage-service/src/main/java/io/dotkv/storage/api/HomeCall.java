@@ -1,9 +1,10 @@
 package io.dotkv.storage.api;
 
+import io.dotkv.kernel.PartitionId;
 import java.util.List;
 
 /**
- * A call to the storage of a home. Such a call runs no command: it ends an atomic program, or helps to move the home.
+ * A call about a home. Such a call runs no command: it ends an atomic program, or helps to choose or move the home.
  *
  * @param <R> what the storage answers
  */
@@ -55,4 +56,26 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
      * the home.
      */
     record ReportLoad(long placement, long member, long commands, long deadlineNanos) implements HomeCall<Long> {}
+
+    /**
+     * Reads and changes what some replicas of a storage have promised about their homes.
+     *
+     * @param avoided the numbers of the members that the caller does not reach, or has found far behind. The storage
+     *     tells other callers of them for some seconds, so that all choose a home that all can use
+     * @param life that of the storage in the answer from which the requests follow. A storage that has restarted since
+     *     makes no promise, because it may have forgotten a later one
+     */
+    record Poll(long placement, List<EpochRequest> requests, List<Integer> avoided, long life, long deadlineNanos)
+            implements HomeCall<PollAnswer> {}
+
+    /**
+     * @param promises for each request, the promise after it
+     * @param avoided the members that any caller has named lately
+     * @param isStopping whether the storage has got a {@link PrepareStop}
+     * @param life tells the processes of a storage apart
+     */
+    record PollAnswer(List<HomePromise> promises, List<Integer> avoided, boolean isStopping, long life) {}
+
+    /** Tells a storage that its process is about to stop. The answer is the partitions whose home it still is. */
+    record PrepareStop(long placement, long deadlineNanos) implements HomeCall<List<PartitionId>> {}
 }

@@ -39,7 +39,9 @@ public record Refusal(Reason reason, long placement, String detail, Cause cause)
         /** {@code CHANGE_IMPOSSIBLE}: the strict group holds as many receipts as it may. */
         TOO_MANY_REQUEST_IDS,
         /** {@code CHANGE_IMPOSSIBLE}: another write of the key has the same request id. */
-        REQUEST_ID_REUSED
+        REQUEST_ID_REUSED,
+        /** {@code STALE_PLACEMENT}: the delta is of a home that was replaced. Sending it again does not help. */
+        EPOCH_ENDED
     }
 
     /** The kinds of refusal. */

@@ -118,16 +118,27 @@ public final class Requests {
      *
      * @param requestId the id of the mutation that made the delta, or {@link WriteId#WITHOUT_NAME} if nobody retries
      *     that mutation; empty for a repair
+     * @param epoch in which a command has made the delta. The replica refuses the delta if that epoch has ended
      */
-    public record Apply(long placement, Delta delta, String requestId, long deadlineNanos)
-            implements StorageCall.Timed<Confirmation> {}
+    public record Apply(long placement, Delta delta, String requestId, long deadlineNanos, HomeEpoch epoch)
+            implements StorageCall.Timed<Confirmation> {
+
+        public Apply(long placement, Delta delta, String requestId, long deadlineNanos) {
+            this(placement, delta, requestId, deadlineNanos, HomeEpoch.NONE);
+        }
+    }
 
     /**
      * Applies the writes of a program or a pipeline, all in one batch or none. The answer has the highest fence among
      * the partitions of the writes.
      */
-    public record ApplyAll(long placement, PackedWrites writes, long deadlineNanos)
-            implements StorageCall.Timed<Confirmation> {}
+    public record ApplyAll(long placement, PackedWrites writes, long deadlineNanos, HomeEpoch epoch)
+            implements StorageCall.Timed<Confirmation> {
+
+        public ApplyAll(long placement, PackedWrites writes, long deadlineNanos) {
+            this(placement, writes, deadlineNanos, HomeEpoch.NONE);
+        }
+    }
 
     /**
      * Reads a page of at most {@code limit} rows whose keys begin with {@code prefix}, in byte order of the key. Keys
@@ -397,16 +408,25 @@ public final class Requests {
             MAY_LACK_EXPIRY
         }
 
-        /** How a replica is to run the commands of a call. */
-        public record Mode(Retries retries, Durability durability, Set<Option> options) {
+        /**
+         * How a replica is to run the commands of a call.
+         *
+         * @param epoch the replica runs them only as the home of this epoch; with {@link HomeEpoch#NONE}, in any case
+         */
+        public record Mode(Retries retries, Durability durability, Set<Option> options, HomeEpoch epoch) {
+
             public Mode(Retries retries, Durability durability) {
-                this(retries, durability, Set.of());
+                this(retries, durability, Set.of(), HomeEpoch.NONE);
+            }
+
+            public Mode in(HomeEpoch other) {
+                return other.equals(epoch) ? this : new Mode(retries, durability, options, other);
             }
 
             public Mode with(Option option) {
                 EnumSet<Option> more = EnumSet.of(option);
                 more.addAll(options);
-                return new Mode(retries, durability, more);
+                return new Mode(retries, durability, more, epoch);
             }
 
             public Mode withIf(boolean holds, Option option) {

@@ -114,6 +114,8 @@ final class PackedApply implements Task {
     private @Nullable Refusal refusal(StorageState.Found found, Delta delta) throws DamagedRowException {
         if (found.replica().isAbandoned()) {
             return state.notVoting(found.replica().partition());
+        } else if (found.hasEnded(request.epoch())) {
+            return state.epochEnded();
         }
         Refusal refusal = ReplicaWrites.refusal(found, delta, request.placement(), request.deadlineNanos());
         return refusal != null || found.replica().replicatedWrites().admitsWhole(delta) ? refusal : state.retired();

@@ -157,7 +157,9 @@ public final class ReplicaWrites {
     /** Stages a delta, and returns the replica that has taken it. */
     public static Outcome<Replica> apply(StorageState.Found found, Requests.Apply request) throws DamagedRowException {
         Delta delta = request.delta();
-        Refusal refusal = refusal(found, delta, request.placement(), request.deadlineNanos());
+        Refusal refusal = found.hasEnded(request.epoch())
+                ? found.state().epochEnded()
+                : refusal(found, delta, request.placement(), request.deadlineNanos());
         if (refusal != null) {
             return Outcome.refused(refusal);
         }

@@ -7,6 +7,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.Assignment;
+import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Isolation;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Partitioning;
@@ -43,6 +44,13 @@ public final class StorageState {
 
     /** The replica that the request is for, the state under which it was found, and the shard that writes it. */
     public record Found(StorageState state, Replica replica, Shard shard) implements Lookup {
+        /** Whether the replica confirms no more deltas of an epoch. Each region has epochs of its own. */
+        public boolean hasEnded(HomeEpoch epoch) {
+            return !epoch.isNone()
+                    && replica.epochs().hasEnded(epoch)
+                    && !replica.maintenance().peers().isFar(epoch.home());
+        }
+
         /** Whether a change names events of this very process that it never issued. */
         public boolean isFromNowhere(DotSet context) {
             return state.actor != null && replica.localWrites().isFromNowhere(context, state.actor);
@@ -205,6 +213,11 @@ public final class StorageState {
 
     public Refusal homeMoves() {
         return refuse(Refusal.Reason.STALE_PLACEMENT, "the home of commands moves away from node " + assignment.node());
+    }
+
+    public Refusal epochEnded() {
+        return refuse(Refusal.Reason.STALE_PLACEMENT, "the home that has run the command was replaced")
+                .because(Refusal.Cause.EPOCH_ENDED);
     }
 
     public Refusal notHeld(PartitionId partition) {

@@ -50,6 +50,7 @@ import io.dotkv.storage.shard.ShardDriver;
 import io.dotkv.storage.strict.calls.PaxosCalls;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -210,7 +211,9 @@ public final class LocalStorage implements Storage {
     private CompletionStage<Outcome<AssignmentAck>> assume(Assignment assignment) {
         return readers.answer(() -> {
             try {
-                return assigned.assume(assignment);
+                Outcome<AssignmentAck> outcome = assigned.assume(assignment);
+                Optional.ofNullable(assigned.state()).ifPresent(commands::assigned);
+                return outcome;
             } catch (DamagedDataException e) {
                 // A replica cannot be opened; the next start rebuilds the files.
                 engineHealth.fail(e);

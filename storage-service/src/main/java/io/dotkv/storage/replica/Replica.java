@@ -78,6 +78,8 @@ public final class Replica {
     private final CommandRunner commands;
     private final ReadView readers;
     private final Rollback rollback;
+    private final RetriedCommands retries;
+    private final EpochAcceptor epochs = new EpochAcceptor();
     private volatile boolean abandoned;
     private volatile boolean forgotten;
     private volatile boolean clearable;
@@ -124,6 +126,7 @@ public final class Replica {
         this.localWrites = new LocalWrites(collections, settings.keyLimits());
         this.parts = new DurableParts(
                 rows, expiry, new DurableParts.RareParts(indexes, answers, rows.writeIds(), retired, life));
+        this.retries = new RetriedCommands(rows, history);
         this.rollback = new Rollback(rows, indexes, engine);
         this.readers = new ReadView(engine, store, present());
     }
@@ -252,6 +255,11 @@ public final class Replica {
         return fence.present();
     }
 
+    /** Any thread. */
+    public EpochAcceptor epochs() {
+        return epochs;
+    }
+
     public GroupProposer proposer() {
         return proposer;
     }
@@ -345,6 +353,10 @@ public final class Replica {
 
     public RollbackLog rollbackLog() {
         return rows.staging().rollbackLog();
+    }
+
+    public RetriedCommands retries() {
+        return retries;
     }
 
     public Rollback rollback() {

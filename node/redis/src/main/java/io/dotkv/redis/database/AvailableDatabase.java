@@ -117,7 +117,7 @@ final class AvailableDatabase implements Database {
 
     private CompletionStage<List<Executed>> sendAtOnce(
             Requester caller, List<Command> commands, long instantMillis, @Nullable String origin) {
-        return new CommandSender(databases, number, caller, 0)
+        return new CommandSender(databases, number, caller, 0, null)
                 .send(commands, instantMillis, null)
                 .thenApply(all -> {
                     for (int at = 0; at < all.size(); at++) {

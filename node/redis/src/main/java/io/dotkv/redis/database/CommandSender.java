@@ -11,11 +11,13 @@ import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.ProgramEpochs;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -28,8 +30,14 @@ import org.jspecify.annotations.Nullable;
  * reply.
  *
  * @param holder the number that identifies the program's latches; 0 outside of programs
+ * @param epochs null outside of programs
  */
-record CommandSender(Databases databases, int database, Requester caller, long holder) {
+record CommandSender(
+        Databases databases,
+        int database,
+        Requester caller,
+        long holder,
+        @Nullable ProgramEpochs epochs) {
 
     /**
      * Runs the requests in order, and gives their results. It may stop early, but runs at least the first request.
@@ -68,7 +76,12 @@ record CommandSender(Databases databases, int database, Requester caller, long h
     void commit(StagedWrites staged, long instantMillis, Consumer<Result<Integer>> onEnd) {
         caller.start(
                 new CommitCommands(
-                        staged, databases.settings().level(), holder, instantMillis, databases.deadlineNanos()),
+                        staged,
+                        databases.settings().level(),
+                        holder,
+                        instantMillis,
+                        databases.deadlineNanos(),
+                        Objects.requireNonNull(epochs)),
                 result -> onEnd.accept(
                         result instanceof Result.Failed<Integer> failed && !staged.isAtomic()
                                 ? new Result.Unknown<>(failed.failure())
@@ -85,7 +98,9 @@ record CommandSender(Databases databases, int database, Requester caller, long h
                 instantMillis,
                 staged,
                 false,
-                databases.deadlineNanos());
+                false,
+                databases.deadlineNanos(),
+                epochs);
     }
 
     /**

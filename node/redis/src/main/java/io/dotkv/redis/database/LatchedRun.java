@@ -16,6 +16,7 @@ import io.dotkv.redis.program.ProgramStep;
 import io.dotkv.redis.program.RunFacts;
 import io.dotkv.redis.program.RunTerms;
 import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.ProgramEpochs;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
@@ -35,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LatchedRun {
 
+    private final ProgramEpochs epochs;
+    private final boolean writes;
     private final CommandSender sender;
     private final Requester caller;
     private final Clock clock;
@@ -58,8 +61,10 @@ final class LatchedRun {
     private record Asked(ProgramStep step, CompletableFuture<List<Executed>> results) {}
 
     LatchedRun(Databases databases, int database, Requester caller, ProgramPath path, DeadlockHistory deadlocks) {
+        this.epochs = new ProgramEpochs(path.commit());
         this.sender =
-                new CommandSender(databases, database, caller, caller.newId().high() | 1);
+                new CommandSender(databases, database, caller, caller.newId().high() | 1, epochs);
+        this.writes = path.scope().writes();
         this.caller = caller;
         this.clock = databases.clock();
         this.beganNanos = clock.monotonicNanos();
@@ -112,7 +117,7 @@ final class LatchedRun {
     }
 
     synchronized boolean hasGivenWay() {
-        return run.hasGivenWay();
+        return run.hasGivenWay() || (epochs.isBroken() && (run.isUndoable() || !writes));
     }
 
     synchronized List<Key> keys() {
@@ -191,12 +196,16 @@ final class LatchedRun {
 
     private void carryOut(ProgramEffect effect) {
         switch (effect) {
-            case ProgramEffect.Send send ->
+            case ProgramEffect.Send send -> {
+                if (send.requests().getFirst() instanceof Command) {
+                    epochs.latching(clock.monotonicNanos());
+                }
                 sender.start(
                         send.requests(),
                         send.instantMillis(),
                         send.staged(),
                         some -> decide(nowNanos -> run.executed(some, nowNanos)));
+            }
             case ProgramEffect.Commit commit ->
                 sender.commit(
                         commit.staged(),
@@ -205,11 +214,7 @@ final class LatchedRun {
             case ProgramEffect.Announce announce -> announce(announce);
             case ProgramEffect.AcquireCommonLatch(LatchRequest acquire) ->
                 sender.start(List.of(acquire), 0, null, _ -> decide(run::commonLatchAcquired));
-            case ProgramEffect.Maintain(List<LatchRequest> requests) -> {
-                var _ = sender.sendAll(requests)
-                        .thenAccept(replies -> decideAt(
-                                clock.monotonicNanos() - beganNanos, nowNanos -> run.maintained(replies, nowNanos)));
-            }
+            case ProgramEffect.Maintain(List<LatchRequest> requests) -> maintain(requests);
             case ProgramEffect.Release(List<LatchRequest> requests) -> {
                 var _ = sender.sendAll(requests);
             }
@@ -217,6 +222,16 @@ final class LatchedRun {
             case ProgramEffect.Answer(List<Executed> results) -> endStep().complete(results);
             case ProgramEffect.Fail(Reply.Failed error) -> endStep().completeExceptionally(new CommandException(error));
         }
+    }
+
+    private void maintain(List<LatchRequest> requests) {
+        long sentNanos = clock.monotonicNanos();
+        var _ = sender.sendAll(requests).thenAccept(replies -> {
+            if (replies.stream().noneMatch(Reply.Failed.class::isInstance)) {
+                epochs.renewed(sentNanos, clock.monotonicNanos());
+            }
+            decideAt(clock.monotonicNanos() - beganNanos, nowNanos -> run.maintained(replies, nowNanos));
+        });
     }
 
     private void announce(ProgramEffect.Announce announce) {

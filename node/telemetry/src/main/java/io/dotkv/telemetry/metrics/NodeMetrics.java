@@ -7,6 +7,7 @@ import io.dotkv.cluster.api.ClusterTransport;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.gossip.api.GossipStatistics;
 import io.dotkv.proto.security.v1.Protection;
+import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.api.Evictions;
 import io.dotkv.replication.api.RegionLag;
 import io.dotkv.replication.api.ReplicationStatus;
@@ -126,6 +127,10 @@ public final class NodeMetrics implements AutoCloseable {
             Supplier<ReplicationStatus> status, Supplier<List<StreamStatus>> streams, Supplier<List<RegionLag>> lags) {
         ReplicationMetrics.define(metrics, status, streams);
         metrics.observe("regions", lags::get, ReplicationMetrics::regions);
+    }
+
+    public void observeHomes(Supplier<CommandHome.Changes> changes) {
+        metrics.observe("homes", changes::get, ReplicationMetrics::homes);
     }
 
     /** Observes the databases that have a limit or a policy. */

@@ -1,6 +1,7 @@
 package io.dotkv.telemetry.metrics;
 
 import com.google.common.collect.Maps;
+import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.api.RegionLag;
 import io.dotkv.replication.api.ReplicationStatus;
 import io.dotkv.replication.api.ReplicationStatus.PeerStatus;
@@ -101,5 +102,24 @@ final class ReplicationMetrics {
                         "",
                         "1 while the heartbeats of one region arrive in another.",
                         it -> it.isUp() ? 1 : 0);
+    }
+
+    static void homes(SnapshotMetrics<CommandHome.Changes> of) {
+        of.whole()
+                .counter(
+                        "dotkv.replication.handovers",
+                        "",
+                        "Partitions whose commands were handed over to another replica, as this node has seen.",
+                        CommandHome.Changes::handovers)
+                .counter(
+                        "dotkv.replication.takeovers",
+                        "",
+                        "Partitions whose commands another replica took over after a fault, as this node has seen.",
+                        CommandHome.Changes::takeovers)
+                .counter(
+                        "dotkv.replication.takeover_wait",
+                        "s",
+                        "Time for which this node has waited for takeovers, summed over their partitions.",
+                        it -> it.takeoverNanos() / 1e9);
     }
 }

@@ -44,6 +44,7 @@ public final class CommandCalls {
     private final CommandTask.Shared shared;
     private final BooleanSupplier hasRoom;
     private final Clock clock;
+    private final EpochCalls epochs;
     private final MemberLoads loads = new MemberLoads();
 
     public CommandCalls(
@@ -52,6 +53,12 @@ public final class CommandCalls {
                 new CommandTask.Shared(quarantine, new RecentExecutions(), caches, new HomeDrain(clock), programs);
         this.clock = clock;
         this.hasRoom = hasRoom;
+        this.epochs = new EpochCalls(clock, programs);
+    }
+
+    /** The storage has got a new assignment. */
+    public void assigned(StorageState state) {
+        epochs.assigned(state);
     }
 
     public <R> CompletionStage<Outcome<R>> call(StorageState state, HomeCall<R> call) {
@@ -62,6 +69,8 @@ public final class CommandCalls {
                 programs.replicated(it.program());
                 yield it.answeredBy(done(true));
             }
+            case HomeCall.Poll it -> it.answeredBy(epochs.poll(state, it).thenApply(Outcome::done));
+            case HomeCall.PrepareStop it -> it.answeredBy(done(epochs.prepareStop(state)));
             case HomeCall.ListUnreplicated it -> it.answeredBy(done(programs.unreplicated()));
             case HomeCall.ReportLoad it ->
                 it.answeredBy(done(loads.report(it.member(), it.commands(), clock.monotonicNanos())));
@@ -126,7 +135,8 @@ public final class CommandCalls {
                 case LatchRequest latch -> latchAtOnce(found, request.holder(), latch);
                 case ConfirmRequest _ -> null;
             };
-            if (reply == null) {
+            // A home that has resigned meanwhile may not have seen the latch that was just acquired.
+            if (reply == null || !EpochCalls.admits(found, request)) {
                 break;
             }
             bytes += Reply.weightBytes(reply);

@@ -122,6 +122,12 @@ final class CommandSteps {
         if (blocker != null) {
             return null;
         }
+        if (!request.mode().epoch().isNone()) {
+            replica.retries().settle(key, own, shard.clock());
+            if (request.mode().has(Requests.Execute.Option.HAS_ASKED)) {
+                replica.retries().retry(key);
+            }
+        }
         long heldNanos = request.holder() == 0 ? 0 : latches.heldNanos(key, nowNanos);
         boolean defers = request.mode().isDeferred() && (!runner.isStaged(key) || latches.isWritten(key));
         try {

@@ -73,9 +73,16 @@ final class CommandTask implements Task {
         this.shards = shardsOfCommands();
     }
 
-    /** The replica of a key, if the replica votes. For a local call it is enough that it votes in its own region. */
+    /**
+     * The replica of a key, if the replica votes and is the home of the call's epoch. For a local call it is enough
+     * that it votes in its own region.
+     */
     static StorageState.Lookup find(StorageState state, Requests.Execute request, Key key) {
-        return state.find(key, request.placement(), Vote.needed(request.mode().has(Requests.Execute.Option.LOCAL)));
+        StorageState.Lookup lookup =
+                state.find(key, request.placement(), Vote.needed(request.mode().has(Requests.Execute.Option.LOCAL)));
+        return lookup instanceof StorageState.Found found && !EpochCalls.admits(found, request)
+                ? new StorageState.NotTaken(state.homeMoves())
+                : lookup;
     }
 
     /**

@@ -46,11 +46,11 @@ final class HomeDrain {
     boolean refuses(StorageState state, Requests.Execute request) {
         return latest.get() != null
                 && !request.requests().stream().allMatch(LatchRequest::keepsOrReleases)
-                && refuses(
-                        state,
-                        request.placement(),
-                        request.holder(),
-                        request.requests().getFirst() instanceof Command first && Claim.isEndedBy(first));
+                && refuses(state, request.placement(), request.holder(), endsClaim(request));
+    }
+
+    static boolean endsClaim(Requests.Execute request) {
+        return request.requests().getFirst() instanceof Command first && Claim.isEndedBy(first);
     }
 
     boolean refuses(StorageState state, HomeCall.Commit commit) {
@@ -70,7 +70,7 @@ final class HomeDrain {
         return clock.monotonicNanos() - drain.untilNanos < 0;
     }
 
-    private static boolean hasLatch(StorageState state, long holder) {
+    static boolean hasLatch(StorageState state, long holder) {
         return holder != 0
                 && state.held().stream()
                         .anyMatch(replica -> replica.holds().latches().isAnyHeldBy(holder));
@@ -108,7 +108,7 @@ final class HomeDrain {
     }
 
     /** Completes with true when all that the shards have staged so far is durable. */
-    private static CompletionStage<Boolean> afterAllShards(StorageState state) {
+    static CompletionStage<Boolean> afterAllShards(StorageState state) {
         CompletionStage<Boolean> all = CompletableFuture.completedFuture(true);
         for (List<Replica> ofShard : state.byShard(state.held()).values()) {
             if (!ofShard.isEmpty()) {

@@ -58,6 +58,7 @@ public final class CommandCodec {
                 .setUndoable(request.mode().isUndoable())
                 .setTakesPayloadArguments(true)
                 .setTimeoutMicros(TimeLimits.microsLeft(request.deadlineNanos(), nowNanos));
+        EpochCodec.encode(request.mode().epoch(), message::setEpoch);
         request.requests().forEach(each -> message.addCommands(encode(each)));
         return message.build();
     }
@@ -72,7 +73,7 @@ public final class CommandCodec {
                 new CommandId(request.getIdHigh(), request.getIdLow()),
                 request.getHolder(),
                 AlgebraCodec.millis(request.getInstantMillis()),
-                modeOf(request),
+                modeOf(request).in(EpochCodec.decode(request.getEpoch())),
                 deadlineNanos);
     }
 

@@ -5,6 +5,7 @@ import io.dotkv.commands.Argument;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.ExecuteRequest;
 import io.dotkv.proto.storage.v1.ExecuteResponse;
@@ -31,6 +32,8 @@ public final class HomeCallCodec {
     private static final String REPLICATED = ".replicated";
     private static final String UNREPLICATED = ".unreplicated";
     private static final String DRAIN = ".drain";
+    private static final String POLL = ".poll";
+    private static final String PREPARE_STOP = ".preparestop";
     private static final String REPORT_LOAD = ".reportload";
     private static final Bytes HOLD_BACK = Bytes.utf8("hold");
 
@@ -88,6 +91,17 @@ public final class HomeCallCodec {
             case HomeCall.ListUnreplicated it ->
                 it.answeredBy(transport.send(
                         NO_KEY, request(it, UNREPLICATED, NO_KEY).build(), (reply, _) -> programsIn(reply)));
+            case HomeCall.Poll it ->
+                it.answeredBy(transport.send(
+                        NO_KEY,
+                        request(it, POLL, NO_KEY, EpochCodec.encode(it)).build(),
+                        (reply, _) -> EpochCodec.decodeAnswer(bytesIn(reply), it)));
+            case HomeCall.PrepareStop it ->
+                it.answeredBy(transport.send(
+                        NO_KEY,
+                        request(it, PREPARE_STOP, NO_KEY).build(),
+                        (reply, _) -> EpochCodec.readPartitions(
+                                new ByteReader(bytesIn(reply).array()))));
             case HomeCall.Drain it ->
                 it.answeredBy(
                         transport.send(NO_KEY, request(it, DRAIN, NO_KEY).build(), (reply, _) -> numberIn(reply) == 1));
@@ -117,9 +131,11 @@ public final class HomeCallCodec {
         if (!(reply instanceof Reply.Items listed)) {
             throw new MalformedException("the reply is no list");
         }
-        return AlgebraCodec.decodeAll(
-                listed.items(),
-                each -> PackedWrites.decode(each instanceof Reply.Bulk(Bytes writes) ? writes : Bytes.EMPTY));
+        return AlgebraCodec.decodeAll(listed.items(), each -> PackedWrites.decode(bytesIn(each)));
+    }
+
+    private static Bytes bytesIn(Reply reply) {
+        return reply instanceof Reply.Bulk(Bytes bytes) ? bytes : Bytes.EMPTY;
     }
 
     /** Decodes the call in a request and gives it to a storage, at the server. Null if it is no {@link HomeCall}. */
@@ -153,6 +169,14 @@ public final class HomeCallCodec {
                         programs -> Reply.array(programs.stream()
                                 .map(writes -> Reply.of(writes.encode()))
                                 .toList()));
+            case POLL ->
+                reply(
+                        storage.call(EpochCodec.decodePoll(word(command, 0), placement, deadlineNanos)),
+                        answer -> Reply.of(EpochCodec.encode(answer)));
+            case PREPARE_STOP ->
+                reply(
+                        storage.call(new HomeCall.PrepareStop(placement, deadlineNanos)),
+                        partitions -> Reply.of(EpochCodec.encode(partitions)));
             case DRAIN -> reply(storage.call(new HomeCall.Drain(placement, deadlineNanos)), Reply::of);
             case REPORT_LOAD ->
                 reply(

@@ -158,8 +158,9 @@ public final class StorageRequestCodec {
     }
 
     public static ApplyRequest encode(Requests.Apply request, long nowNanos) {
-        return ApplyRequest.newBuilder()
-                .setPlacement(request.placement())
+        ApplyRequest.Builder message = ApplyRequest.newBuilder();
+        EpochCodec.encode(request.epoch(), message::setEpoch);
+        return message.setPlacement(request.placement())
                 .setDelta(AlgebraCodec.encode(request.delta()))
                 .setRequestId(request.requestId())
                 .setTimeoutMicros(TimeLimits.microsLeft(request.deadlineNanos(), nowNanos))
@@ -171,12 +172,14 @@ public final class StorageRequestCodec {
                 placement(request.getPlacement()),
                 AlgebraCodec.decode(request.getDelta()),
                 requestId(request.getRequestId(), request.getRequestIdBytes()),
-                deadlineNanos);
+                deadlineNanos,
+                EpochCodec.decode(request.getEpoch()));
     }
 
     public static ApplyAllRequest encode(Requests.ApplyAll request, long nowNanos) {
-        return ApplyAllRequest.newBuilder()
-                .setPlacement(request.placement())
+        ApplyAllRequest.Builder message = ApplyAllRequest.newBuilder();
+        EpochCodec.encode(request.epoch(), message::setEpoch);
+        return message.setPlacement(request.placement())
                 .setWrites(AlgebraCodec.encode(request.writes().encode()))
                 .setTimeoutMicros(TimeLimits.microsLeft(request.deadlineNanos(), nowNanos))
                 .build();
@@ -186,7 +189,8 @@ public final class StorageRequestCodec {
         return new Requests.ApplyAll(
                 placement(request.getPlacement()),
                 PackedWrites.decode(AlgebraCodec.decode(request.getWrites())),
-                deadlineNanos);
+                deadlineNanos,
+                EpochCodec.decode(request.getEpoch()));
     }
 
     public static ScanRequest encode(Requests.Scan request) {

@@ -9,6 +9,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.AttemptEncoding;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.grpc.codec.StorageRequestCodec;
 import io.dotkv.storage.grpc.codec.TimeLimits;
@@ -21,7 +22,8 @@ import io.dotkv.wire.AlgebraCodec;
  * <pre>
  * read    byte 1, or 3 if it is local; varint placement, varint microseconds left, bytes key, held values
  * apply   byte 2, varint placement, varint microseconds left, bytes request id, delta;
- *         from format 6 on also byte 4, the same, and the facts of the attempt
+ *         from format 6 on also byte 4, the same, and the facts of the attempt;
+ *         from format 7 on, the first byte is 8 higher if an epoch follows at the end
  * answer  row
  * </pre>
  */
@@ -30,6 +32,7 @@ public final class PackedCodec {
     private static final int APPLY = 2;
     private static final int LOCAL_READ = 3;
     private static final int RANKED_APPLY = 4;
+    private static final int WITH_EPOCH = 8;
 
     /** With one leaf and three actors, beside the key and the request id. */
     private static final int USUAL_BYTES = 96;
@@ -52,13 +55,17 @@ public final class PackedCodec {
         RecordWriter record = new RecordWriter(
                 USUAL_BYTES + requestId.length() + apply.delta().key().bytes().length());
         AttemptFacts facts = apply.delta().attempt();
-        record.body.writeByte(facts == null ? APPLY : RANKED_APPLY);
+        record.body.writeByte(
+                (facts == null ? APPLY : RANKED_APPLY) | (apply.epoch().isNone() ? 0 : WITH_EPOCH));
         record.body.writeVarint(apply.placement());
         record.body.writeVarint(TimeLimits.microsLeft(apply.deadlineNanos(), nowNanos));
         record.body.writeBytes(requestId);
         record.write(apply.delta());
         if (facts != null) {
             AttemptEncoding.write(record.body, facts);
+        }
+        if (!apply.epoch().isNone()) {
+            apply.epoch().writeTo(record.body);
         }
         return record.finish(id);
     }
@@ -78,10 +85,11 @@ public final class PackedCodec {
                             new Requests.Read(
                                     placement, new Key(body.readBytes()), deadlineNanos, Row.EMPTY, kind == LOCAL_READ),
                             HeldValues.read(body));
-                case APPLY, RANKED_APPLY -> {
+                case APPLY, RANKED_APPLY, APPLY | WITH_EPOCH, RANKED_APPLY | WITH_EPOCH -> {
                     String requestId = requestId(body);
-                    Delta delta = record.delta().withAttempt(kind == APPLY ? null : AttemptEncoding.read(body));
-                    yield new PackedCall.OfApply(new Requests.Apply(placement, delta, requestId, deadlineNanos));
+                    Delta delta = record.delta().withAttempt((kind & APPLY) != 0 ? null : AttemptEncoding.read(body));
+                    HomeEpoch epoch = (kind & WITH_EPOCH) == 0 ? HomeEpoch.NONE : HomeEpoch.readFrom(body);
+                    yield new PackedCall.OfApply(new Requests.Apply(placement, delta, requestId, deadlineNanos, epoch));
                 }
                 default -> throw new MalformedException("a packed call is a read or an apply, not " + kind);
             };

@@ -16,10 +16,14 @@ import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.ExecuteRequest;
+import io.dotkv.storage.api.EpochRequest;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.HomeCall;
+import io.dotkv.storage.api.HomeEpoch;
+import io.dotkv.storage.api.HomePromise;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
@@ -29,6 +33,7 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -104,6 +109,53 @@ class CallsOnTheWireTest {
     }
 
     @Test
+    void pollsAndTheirAnswersCross() {
+        HomeEpoch first = new HomeEpoch(1, 3);
+        HomeEpoch second = first.next(200);
+        List<EpochRequest> requests = new ArrayList<>();
+        for (EpochRequest.Action action : EpochRequest.Action.values()) {
+            requests.add(new EpochRequest(new PartitionId(requests.size()), action, first, second));
+            requests.add(new EpochRequest(new PartitionId(requests.size()), action, first, second));
+        }
+        List<HomePromise> promises = new ArrayList<>();
+        for (HomePromise.Standing standing : HomePromise.Standing.values()) {
+            promises.addAll(Collections.nCopies(
+                    2, new HomePromise(standing, List.of(second, first), first, promises.isEmpty())));
+        }
+
+        cross(
+                new HomeCall.Poll(1, requests, List.of(2), -7, DEADLINE),
+                new HomeCall.PollAnswer(promises, List.of(2, 5), true, -8));
+        cross(new HomeCall.PrepareStop(1, DEADLINE), List.of(new PartitionId(0), new PartitionId(300)));
+    }
+
+    @Test
+    void eachFormOfACallKeepsItsEpoch() throws MalformedException {
+        HomeEpoch epoch = new HomeEpoch(300, 2);
+        Delta delta = new Delta(KEY, List.of(), DotSet.of(EVENT), List.of(EVENT));
+        Requests.Apply apply = new Requests.Apply(1, delta, "id", DEADLINE, epoch);
+        Requests.ApplyAll all =
+                new Requests.ApplyAll(1, new PackedWrites(List.of(new PackedWrites.Write(delta, ""))), DEADLINE, epoch);
+        Requests.Execute execute = new Requests.Execute(
+                1,
+                List.of(new ConfirmRequest(KEY, EVENT)),
+                new CommandId(1, 2),
+                0,
+                0,
+                new Requests.Execute.Mode(Requests.Execute.Retries.ANYWHERE, Requests.Execute.Durability.AT_ONCE)
+                        .in(epoch),
+                DEADLINE);
+
+        assertThat(StorageRequestCodec.decode(StorageRequestCodec.encode(apply, 0), DEADLINE))
+                .isEqualTo(apply);
+        assertThat(StorageRequestCodec.decode(StorageRequestCodec.encode(all, 0), DEADLINE)
+                        .epoch())
+                .isEqualTo(epoch);
+        assertThat(CommandCodec.decode(CommandCodec.encode(execute, 0), DEADLINE))
+                .isEqualTo(execute);
+    }
+
+    @Test
     void aCommitWithoutItsWordsIsMalformed() {
         ExecuteRequest.Builder request = ExecuteRequest.newBuilder().setPlacement(1);
         request.addCommandsBuilder().setVerb(".commit").setKey(ByteString.copyFromUtf8("k"));
@@ -141,7 +193,7 @@ class CallsOnTheWireTest {
     private static Object comparable(Object answer) {
         return answer instanceof List<?> programs
                 ? programs.stream()
-                        .map(writes -> ((PackedWrites) writes).encode())
+                        .map(each -> each instanceof PackedWrites writes ? writes.encode() : each)
                         .toList()
                 : answer;
     }

@@ -22,6 +22,7 @@ import io.dotkv.kernel.testkit.Seeds;
 import io.dotkv.proto.storage.v1.ExchangeRequest;
 import io.dotkv.proto.storage.v1.Packed;
 import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.grpc.codec.TimeLimits;
 import java.lang.management.ManagementFactory;
@@ -53,7 +54,11 @@ class PackedCodecTest {
             for (int count = 1 + random.nextInt(4); count > 0; count--) {
                 Delta delta = random.nextInt(3) == 0 ? delta(random).withHistory(delta(random)) : delta(random);
                 sent.add(new Requests.Apply(
-                        random.nextLong() >>> 1, delta, "é".repeat(random.nextInt(33)), DEADLINE_NANOS));
+                        random.nextLong() >>> 1,
+                        delta,
+                        "é".repeat(random.nextInt(33)),
+                        DEADLINE_NANOS,
+                        HomeEpoch.checked(random.nextInt(3), 2)));
                 records.add(PackedCodec.encode(random.nextLong() | 1, sent.getLast(), 0));
             }
 

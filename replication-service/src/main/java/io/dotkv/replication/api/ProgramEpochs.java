@@ -1,0 +1,107 @@
+package io.dotkv.replication.api;
+
+import com.google.common.collect.ImmutableList;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.api.HomeEpoch;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The epochs in which the commands of one program have run. Latches are lost in a takeover, so the program is isolated
+ * only while all these epochs count. Latches also expire if the program does not renew them in time, as during a pause
+ * of its node. That counts as an epoch that has ended. Any thread.
+ */
+public final class ProgramEpochs {
+
+    private static final long LATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(RunCommands.LATCH_MILLIS) * 9 / 10;
+
+    private final CommitMode mode;
+    private final BitSet partitions = new BitSet();
+    private volatile List<Use> uses = List.of();
+    private volatile boolean isBroken;
+    private volatile boolean mustFinish;
+    private boolean hasLatches;
+    private long renewedNanos;
+    private boolean haveLatchesExpired;
+
+    public ProgramEpochs(CommitMode mode) {
+        this.mode = mode;
+    }
+
+    /** A command has run in this partition and epoch. */
+    public record Use(PartitionId partition, HomeEpoch epoch) {}
+
+    /** Notes commands. Only the first epoch of a partition is kept, because a later one counts if the first does. */
+    public synchronized void add(List<Use> more) {
+        for (Use use : more) {
+            if (!partitions.get(use.partition.number())) {
+                partitions.set(use.partition.number());
+                append(use);
+            }
+        }
+    }
+
+    /** Notes that the program is about to send commands, which latch their keys. */
+    public synchronized void latching(long nowNanos) {
+        renewedNanos = hasLatches ? renewedNanos : nowNanos;
+        hasLatches = true;
+    }
+
+    /** Notes that the replicas have answered a renewal of all latches. */
+    public synchronized void renewed(long sentNanos, long nowNanos) {
+        haveLatchesExpired |= hasLatches && nowNanos - renewedNanos >= LATCH_NANOS;
+        renewedNanos = sentNanos - renewedNanos > 0 ? sentNanos : renewedNanos;
+    }
+
+    /** Before and after a command: if latches may have expired, adds an epoch that never counts. */
+    public synchronized void checkLatches(long nowNanos) {
+        haveLatchesExpired |= hasLatches && nowNanos - renewedNanos >= LATCH_NANOS;
+        if (haveLatchesExpired && !uses.isEmpty() && uses.stream().noneMatch(use -> use.epoch.isNone())) {
+            append(new Use(uses.getFirst().partition, HomeEpoch.NONE));
+        }
+    }
+
+    private void append(Use use) {
+        uses = ImmutableList.<Use>builderWithExpectedSize(uses.size() + 1)
+                .addAll(uses)
+                .add(use)
+                .build();
+    }
+
+    public List<Use> uses() {
+        return uses;
+    }
+
+    /** Notes that a command of the program has changed something. */
+    public void wrote() {
+        mustFinish = mode == CommitMode.TRANSACTION || mode == CommitMode.EACH_STEP;
+    }
+
+    /**
+     * Whether the program goes on after one of its epochs has ended, and only then reports an unknown outcome. So does
+     * a transaction that cannot be undone, because stopping would leave a part of it. A script stops, because its
+     * further writes could follow from outdated reads, such as an id that another client has got since.
+     */
+    public boolean mustFinish() {
+        return mustFinish;
+    }
+
+    /** The epoch with which the writes of a program at one home are sent. */
+    public HomeEpoch latest() {
+        HomeEpoch latest = HomeEpoch.NONE;
+        for (Use use : uses) {
+            latest = latest.max(use.epoch);
+        }
+        return latest;
+    }
+
+    /** Notes that the program was stopped before its commit, because one of its epochs has ended. */
+    public void broken() {
+        isBroken = true;
+    }
+
+    public boolean isBroken() {
+        return isBroken;
+    }
+}

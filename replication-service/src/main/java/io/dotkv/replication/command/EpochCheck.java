@@ -1,0 +1,42 @@
+package io.dotkv.replication.command;
+
+import io.dotkv.commands.Command;
+import io.dotkv.replication.api.ProgramEpochs;
+import io.dotkv.replication.api.ProgramEpochs.Use;
+import io.dotkv.replication.api.RunCommands;
+import io.dotkv.replication.epoch.EpochVerdict;
+import io.dotkv.replication.epoch.Homes;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Confirms the epochs on which the replies of one operation rely: those of its calls, and those of its program. */
+record EpochCheck(RunCommands operation, Homes homes) {
+
+    /** Adds the epochs of a call to those of the program, if there is one, and returns all that have to count. */
+    List<Use> with(List<Use> ofCall) {
+        ProgramEpochs program = operation.epochs();
+        if (program == null) {
+            return ofCall;
+        }
+        program.add(ofCall);
+        if (operation.requests().getFirst() instanceof Command) {
+            program.checkLatches(homes.nowNanos());
+        }
+        return program.uses();
+    }
+
+    /**
+     * Confirms epochs before a commit has begun, so that an atomic program can run again if they have ended.
+     *
+     * @param uses those of the call, and of its program
+     */
+    void confirm(List<Use> ofCall, List<Use> uses, Consumer<EpochVerdict> taker) {
+        ProgramEpochs program = operation.epochs();
+        homes.confirm(program != null && program.mustFinish() ? ofCall : uses, operation.deadlineNanos(), verdict -> {
+            if (verdict == EpochVerdict.ENDED && program != null) {
+                program.broken();
+            }
+            taker.accept(verdict);
+        });
+    }
+}

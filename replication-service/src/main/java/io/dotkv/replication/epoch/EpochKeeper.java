@@ -1,0 +1,259 @@
+package io.dotkv.replication.epoch;
+
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.Sets;
+import com.google.common.collect.Table;
+import com.google.common.collect.TreeBasedTable;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.api.ReplicationPorts;
+import io.dotkv.replication.route.Quorum;
+import io.dotkv.storage.api.EpochRequest;
+import io.dotkv.storage.api.HomeCall;
+import io.dotkv.storage.api.HomeCall.PollAnswer;
+import io.dotkv.storage.api.HomeEpoch;
+import io.dotkv.storage.api.HomePromise;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Works on the epochs of one group, in rounds, while commands need them. A round polls the replicas, which renews the
+ * leases. It then brings the homes the events that they need, and sends the requests of the {@link EpochPlan}s.
+ *
+ * <p>{@link #refresh} and {@link #await} on any thread, and all else on the scheduler of the layer.
+ */
+final class EpochKeeper {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EpochKeeper.class);
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** A change that no command waits for is followed for this many rounds. */
+    private static final int UNASKED_ROUNDS = 50;
+
+    private final HomeGroup group;
+    private final LeaseTable leases;
+    private final Clock clock;
+    private final Scheduler scheduler;
+    private final HomeObservations observations;
+    private final HomeChanges.OfGroup changes;
+    private final List<Runnable> waiting = new ArrayList<>();
+    private volatile boolean isRunning;
+    private volatile boolean isOutdated;
+    private boolean wasSlow;
+    private int roundsLeft;
+    private Scheduler.Cancellable renewal = () -> {};
+    private Progress progress = Progress.NONE;
+
+    private enum Progress {
+        NONE,
+        /** A step is due, but has not succeeded yet. */
+        PENDING,
+        MADE
+    }
+
+    EpochKeeper(HomeGroup group, LeaseTable leases, ReplicationPorts ports, HomeChanges changes) {
+        this.group = group;
+        this.leases = leases;
+        this.clock = ports.clock();
+        this.scheduler = ports.scheduler();
+        this.observations = new HomeObservations(group, clock.monotonicNanos());
+        this.changes = changes.of(group);
+    }
+
+    /** Begins a round, unless one is running. */
+    void refresh() {
+        if (!isRunning) {
+            await(() -> {});
+        }
+    }
+
+    /** Runs a task on the scheduler when the leases may have changed. */
+    void await(Runnable task) {
+        boolean begins;
+        synchronized (this) {
+            waiting.add(task);
+            begins = !isRunning;
+            isRunning = true;
+        }
+        if (begins) {
+            scheduler.execute(this::round);
+        }
+    }
+
+    /** The keepers of a newer topology take over. */
+    void outdate() {
+        isOutdated = true;
+        wake();
+    }
+
+    private void wake() {
+        List<Runnable> woken;
+        synchronized (this) {
+            woken = List.copyOf(waiting);
+            waiting.clear();
+        }
+        roundsLeft = woken.isEmpty() ? roundsLeft : UNASKED_ROUNDS;
+        woken.forEach(Runnable::run);
+    }
+
+    private void round() {
+        progress = Progress.NONE;
+        CompletionStage<?> work =
+                isOutdated ? CompletableFuture.completedFuture(false) : poll().thenCompose(this::step);
+        var _ = work.whenComplete((_, defect) -> {
+            renewal.cancel();
+            if (defect != null) {
+                LOG.error("The home of some partitions could not be determined.", defect);
+            }
+            wake();
+            boolean goesOn;
+            synchronized (this) {
+                goesOn = !waiting.isEmpty() || (progress != Progress.NONE && --roundsLeft > 0);
+                isRunning = goesOn;
+            }
+            if (goesOn) {
+                scheduler.schedule(this::round, progress == Progress.MADE ? 0 : PAUSE_NANOS);
+            }
+        });
+    }
+
+    private CompletionStage<LeasePoll.Ended> poll() {
+        return new LeasePoll(group, leases, clock, wasSlow, this::wake)
+                .run(scheduler, observations.toAvoid(false, clock.monotonicNanos()));
+    }
+
+    /** Keeps the leases running during a step, so that a slow pull holds up only its own partition. */
+    private void renewLater() {
+        renewal = scheduler.schedule(
+                () -> {
+                    if (!isOutdated) {
+                        renewLater();
+                        var _ = poll();
+                    }
+                },
+                EpochRequest.LEASE_NANOS / 2);
+    }
+
+    private CompletionStage<Void> step(LeasePoll.Ended poll) {
+        if (isOutdated) {
+            return CompletableFuture.completedFuture(null);
+        }
+        long nowNanos = clock.monotonicNanos();
+        wasSlow = poll.tookNanos() > EpochRequest.LEASE_NANOS / 2;
+        progress = poll.hasNewEpoch() ? Progress.MADE : Progress.NONE;
+        observations.polled(group.responding(), poll.tallies(), nowNanos);
+        changes.polled(poll.tallies(), poll.sentNanos(), nowNanos);
+        List<EpochPlan> plans = EpochPlan.ofAll(poll.tallies(), observations.circumstances(poll, nowNanos));
+        renewLater();
+        return observations.knowsWhoIsBehind(nowNanos) || plans.stream().noneMatch(EpochPlan::changesHome)
+                ? act(plans, poll.answers())
+                : compare(plans);
+    }
+
+    /** Before a home changes, finds the replicas that are far behind, or cannot take the events of the present home. */
+    private CompletionStage<Void> compare(List<EpochPlan> plans) {
+        return HomeCatchUp.findBehind(group, scheduler).thenCompose(behind -> {
+            Table<Integer, PartitionId, Quorum> trials = TreeBasedTable.create();
+            for (EpochPlan plan : plans) {
+                if (plan.step() == EpochPlan.Step.RESIGN && (behind >>> plan.home() & 1) == 0) {
+                    int present = plan.tally().electorate().homeOf(plan.tally().inForce());
+                    trials.put(plan.home(), plan.partition(), new Quorum(1L << present, 1));
+                }
+            }
+            return catchUp(trials).thenAccept(caughtUp -> {
+                observations.compared(behind | failed(trials, caughtUp), clock.monotonicNanos());
+                progress = Progress.MADE;
+            });
+        });
+    }
+
+    private long failed(Table<Integer, PartitionId, Quorum> tried, Set<PartitionId> caughtUp) {
+        return group.which(home -> !caughtUp.containsAll(tried.row(home).keySet()));
+    }
+
+    private CompletionStage<Void> act(List<EpochPlan> plans, Canvass<PollAnswer> polled) {
+        Table<Integer, PartitionId, Quorum> forCommands = TreeBasedTable.create();
+        Table<Integer, PartitionId, Quorum> forHandovers = TreeBasedTable.create();
+        for (EpochPlan plan : plans) {
+            HomeEpoch inForce = plan.tally().inForce();
+            if (leases.of(plan.partition()).needsCatchUp(plan.tally())
+                    && plan.tally().isServed(inForce)) {
+                forCommands.put(plan.tally().electorate().homeOf(inForce), plan.partition(), group.majority());
+            }
+            long predecessors = plan.predecessors();
+            if (predecessors != 0) {
+                forHandovers.put(plan.home(), plan.partition(), new Quorum(predecessors, Long.bitCount(predecessors)));
+            }
+        }
+        return catchUp(forCommands)
+                .thenCompose(caughtUp -> {
+                    observations.stillLacking(failed(forCommands, caughtUp), clock.monotonicNanos());
+                    for (EpochPlan plan : plans) {
+                        if (caughtUp.contains(plan.partition())) {
+                            leases.update(
+                                    plan.partition(), lease -> lease.isOf(plan.tally()) ? lease.caughtUp(true) : lease);
+                        }
+                    }
+                    wake();
+                    return catchUp(forHandovers);
+                })
+                .thenCompose(handedOver -> send(plans, handedOver, polled));
+    }
+
+    /** @param donors by home and partition */
+    private CompletionStage<Set<PartitionId>> catchUp(Table<Integer, PartitionId, Quorum> donors) {
+        CompletionStage<Set<PartitionId>> all = CompletableFuture.completedFuture(Set.of());
+        for (int home : donors.rowKeySet()) {
+            all = all.thenCombine(
+                    new HomeCatchUp(group, scheduler, home, new TreeMap<>(donors.row(home))).run(), Sets::union);
+        }
+        return all;
+    }
+
+    private CompletionStage<Void> send(List<EpochPlan> plans, Set<PartitionId> handedOver, Canvass<PollAnswer> polled) {
+        ListMultimap<Integer, EpochRequest> requests =
+                MultimapBuilder.treeKeys().arrayListValues().build();
+        for (EpochPlan plan : plans) {
+            for (int replica = 0; replica < group.replicas().size(); replica++) {
+                EpochRequest request =
+                        plan.requestTo(replica, observations.highest(), handedOver.contains(plan.partition()));
+                if (request != null) {
+                    requests.put(replica, request);
+                }
+            }
+            if (plan.step() == EpochPlan.Step.RESIGN) {
+                observations.drains(clock.monotonicNanos());
+            }
+        }
+        boolean changesHome = plans.stream().anyMatch(EpochPlan::changesHome);
+        progress = changesHome && progress == Progress.NONE ? Progress.PENDING : progress;
+        return new Canvass<PollAnswer>(
+                        group, scheduler, some -> group.majority().isReachedBy(some.answered()))
+                .call(
+                        group.which(requests::containsKey),
+                        replica -> new HomeCall.Poll(
+                                group.topology().placement(),
+                                List.copyOf(requests.get(replica)),
+                                observations.toAvoid(changesHome, clock.monotonicNanos()),
+                                polled.answerOf(replica).orElseThrow().life(),
+                                clock.monotonicNanos() + Canvass.PATIENCE_NANOS))
+                .thenAccept(answers -> requests.keySet()
+                        .forEach(replica -> answers.answerOf(replica).ifPresent(answer -> {
+                            EpochRequest first = requests.get(replica).getFirst();
+                            HomePromise after = answer.promises().getFirst();
+                            boolean isDone = first.next().isNone()
+                                    ? after.resigned().equals(first.expected())
+                                    : after.promised().equals(first.next());
+                            progress = isDone ? Progress.MADE : progress;
+                        })));
+    }
+}

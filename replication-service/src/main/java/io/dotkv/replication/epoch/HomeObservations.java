@@ -1,0 +1,130 @@
+package io.dotkv.replication.epoch;
+
+import io.dotkv.storage.api.EpochRequest;
+import io.dotkv.storage.api.HomeCall;
+import io.dotkv.storage.api.HomeEpoch;
+import io.dotkv.storage.api.HomePromise;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/**
+ * What a coordinator remembers of a group from one poll to the next, in order to choose a home that all can use, and
+ * not to hurry.  One thread at a time.
+ */
+final class HomeObservations {
+
+    /** A replica is avoided when it has not responded for this time, which is longer than it takes to reconnect. */
+    private static final long MISSED_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
+    private static final long PROPOSAL_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
+    private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long DRAIN_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(6);
+
+    private final HomeGroup group;
+    private final long[] missedSinceNanos;
+    private long missed;
+    private long polledNanos;
+    private long behind;
+    private long comparedNanos;
+    private long lacking;
+    private long lackingSinceNanos;
+    private HomeEpoch highest = HomeEpoch.NONE;
+    private long highestSinceNanos;
+    private long drainBeganNanos;
+
+    HomeObservations(HomeGroup group, long nowNanos) {
+        this.group = group;
+        this.missedSinceNanos = new long[group.replicas().size()];
+        this.polledNanos = nowNanos;
+        this.comparedNanos = nowNanos - REMEMBERED_NANOS;
+        this.highestSinceNanos = nowNanos;
+        this.drainBeganNanos = nowNanos - DRAIN_AGAIN_NANOS;
+    }
+
+    /** @param responding the set of the replicas that respond. A coordinator without a majority blames none of them */
+    void polled(long responding, List<PromiseTally> tallies, long nowNanos) {
+        long before = nowNanos - polledNanos < REMEMBERED_NANOS ? missed : 0;
+        polledNanos = nowNanos;
+        missed = group.majority().isReachedBy(responding) ? group.which(_ -> true) & ~responding : 0;
+        for (long news = missed & ~before; news != 0; news &= news - 1) {
+            missedSinceNanos[Long.numberOfTrailingZeros(news)] = nowNanos;
+        }
+        HomeEpoch found = tallies.stream().map(PromiseTally::highest).reduce(HomeEpoch.NONE, HomeEpoch::max);
+        if (found.isAfter(highest)) {
+            highest = found;
+            highestSinceNanos = nowNanos;
+            drainBeganNanos = nowNanos - DRAIN_AGAIN_NANOS;
+        }
+    }
+
+    HomeEpoch highest() {
+        return highest;
+    }
+
+    boolean knowsWhoIsBehind(long nowNanos) {
+        return nowNanos - comparedNanos < REMEMBERED_NANOS;
+    }
+
+    void compared(long foundBehind, long nowNanos) {
+        behind = foundBehind;
+        comparedNanos = nowNanos;
+    }
+
+    /** @param homes the set of the homes that have just failed to catch up, as a full one does */
+    void stillLacking(long homes, long nowNanos) {
+        lackingSinceNanos = homes == lacking ? lackingSinceNanos : nowNanos;
+        lacking = homes;
+    }
+
+    void drains(long nowNanos) {
+        drainBeganNanos = nowNanos - drainBeganNanos < DRAIN_AGAIN_NANOS ? drainBeganNanos : nowNanos;
+    }
+
+    /**
+     * The members that all coordinators should avoid.
+     *
+     * @param isTakeover whether a home is being replaced. It is then avoided at once, so that a node which hangs again
+     *     and again does not get the commands back each time
+     */
+    List<Integer> toAvoid(boolean isTakeover, long nowNanos) {
+        long lately = nowNanos - polledNanos < REMEMBERED_NANOS ? missed : 0;
+        long set = behindAt(nowNanos)
+                | (lately
+                        & group.which(
+                                replica -> isTakeover || polledNanos - missedSinceNanos[replica] >= MISSED_NANOS));
+        return IntStream.range(0, missedSinceNanos.length)
+                .filter(replica -> (set >>> replica & 1) != 0)
+                .mapToObj(group.members()::get)
+                .toList();
+    }
+
+    private long behindAt(long nowNanos) {
+        return (knowsWhoIsBehind(nowNanos) ? behind : 0) | (nowNanos - lackingSinceNanos >= STUCK_NANOS ? lacking : 0);
+    }
+
+    EpochPlan.Circumstances circumstances(LeasePoll.Ended poll, long nowNanos) {
+        long stopping = 0;
+        long partial = 0;
+        long avoided = 0;
+        for (int replica = 0; replica < missedSinceNanos.length; replica++) {
+            HomeCall.PollAnswer answer = poll.answers().answerOf(replica).orElse(null);
+            if (answer != null) {
+                stopping |= answer.isStopping() ? 1L << replica : 0;
+                partial |= answer.promises().stream()
+                                .anyMatch(promise -> promise.standing() == HomePromise.Standing.CATCHING_UP)
+                        ? 1L << replica
+                        : 0;
+                avoided |= group.which(
+                        other -> answer.avoided().contains(group.members().get(other)));
+            }
+        }
+        long drainedNanos = nowNanos - drainBeganNanos;
+        return new EpochPlan.Circumstances(
+                new HomeRanking(stopping, partial, behindAt(nowNanos), avoided),
+                nowNanos - highestSinceNanos < PROPOSAL_NANOS,
+                poll.tookNanos() < EpochRequest.LEASE_NANOS,
+                stopping != 0 || drainedNanos < EpochRequest.DRAIN_NANOS || drainedNanos >= DRAIN_AGAIN_NANOS);
+    }
+}

@@ -1,0 +1,36 @@
+package io.dotkv.replication.epoch;
+
+import io.dotkv.kernel.PartitionId;
+import java.util.Collections;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.UnaryOperator;
+
+/** The {@link HomeLease} of each partition, which outlasts changes of the topology. Any thread. */
+final class LeaseTable {
+
+    private final AtomicReferenceArray<HomeLease> leases;
+    private final AtomicLong polls = new AtomicLong();
+
+    LeaseTable(int partitions) {
+        this.leases = new AtomicReferenceArray<>(
+                Collections.nCopies(partitions, HomeLease.NONE).toArray(HomeLease[]::new));
+    }
+
+    HomeLease of(PartitionId partition) {
+        return leases.get(partition.number());
+    }
+
+    HomeLease update(PartitionId partition, UnaryOperator<HomeLease> change) {
+        return leases.updateAndGet(partition.number(), change);
+    }
+
+    /** The number of a poll that is about to begin. */
+    long nextPoll() {
+        return polls.incrementAndGet();
+    }
+
+    long lastPoll() {
+        return polls.get();
+    }
+}

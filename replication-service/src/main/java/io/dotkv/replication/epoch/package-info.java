@@ -1,0 +1,13 @@
+/**
+ * Gives each partition one home at a time. The replicas only store promises. Each coordinator that has commands polls
+ * them, and takes whichever step is due, so any node can finish a change that another has begun.
+ *
+ * <p>{@code PromiseTally} counts the answers to a poll. From it, {@code HomeLease} concludes where commands may run and
+ * whether their replies may be given, and {@code EpochPlan} the next step. These three are the core. {@code
+ * EpochKeeper} is its shell for the partitions of one {@code HomeGroup}, and {@link io.dotkv.replication.epoch.Homes}
+ * is what commands ask.
+ */
+@NullMarked
+package io.dotkv.replication.epoch;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,477 @@
+package io.dotkv.simulation.scenario;
+
+import static io.dotkv.simulation.SimulatedCluster.MILLI;
+import static io.dotkv.simulation.SimulatedCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Lists;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.replication.api.CommandHome;
+import io.dotkv.replication.api.CommitMode;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.ProgramEpochs;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
+import io.dotkv.simulation.ScriptedNode;
+import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.TamperedStorage;
+import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.EpochRequest;
+import io.dotkv.storage.api.HomeCall;
+import io.dotkv.storage.api.HomeEpoch;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PartitionClock;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Storage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A partition has one home at a time. With three nodes, the first home is n1. */
+@Tag("simulation")
+class FenceTest {
+
+    /** A rule that is broken, which the test of that rule has to notice. */
+    enum Planted {
+        NOTHING,
+        /** The nodes take each other for those of a release without epochs. */
+        NO_EPOCHS,
+        /** Replicas grant leases, but do not keep them. */
+        NO_LEASES,
+        /** All replicas seem to have the same events. */
+        NO_CATCH_UP,
+        /** A home runs the commands of any epoch, and does not settle retries first. */
+        NO_GATE
+    }
+
+    private Planted planted = Planted.NOTHING;
+    private String deaf = "";
+    private int polls;
+    private long runs;
+    private long longestNanos;
+    private final List<Requests.Apply> deltas = new ArrayList<>();
+    private final List<Reply> replies = new ArrayList<>();
+    private final Set<String> drawing = new TreeSet<>();
+
+    @SuppressWarnings("NullAway.Init") // Each test starts its own.
+    private SimulatedCluster c;
+
+    private void start(SimulatedCluster.Setup setup, Planted fault) {
+        planted = fault;
+        c = SimulatedCluster.of(setup.with(new FaultHooks() {
+            @Override
+            public Storage client(NodeId caller, NodeId node, Storage real) {
+                return tampered(node.name(), real);
+            }
+        }));
+        c.commanded("k");
+        c.pass(35 * SECOND);
+    }
+
+    private void start(int nodes) {
+        start(SimulatedCluster.Setup.of(nodes), Planted.NOTHING);
+    }
+
+    private Storage tampered(String node, Storage real) {
+        Storage inner = new TamperedStorage(real)
+                .on(HomeCall.Poll.class, call -> {
+                    polls++;
+                    return real.call(planted == Planted.NO_LEASES ? withoutLeases(call) : call);
+                })
+                .on(
+                        Requests.Clocks.class,
+                        call -> real.call(call)
+                                .thenApply(outcome -> outcome.map(clocks -> planted == Planted.NO_CATCH_UP
+                                        ? Lists.transform(
+                                                clocks,
+                                                each -> new PartitionClock(
+                                                        each.partition(),
+                                                        DotSet.EMPTY,
+                                                        each.replica(),
+                                                        true,
+                                                        List.of()))
+                                        : clocks)))
+                .on(
+                        Requests.Execute.class,
+                        call -> real.call(
+                                planted == Planted.NO_GATE
+                                        ? new Requests.Execute(
+                                                call.placement(),
+                                                call.requests(),
+                                                call.id(),
+                                                call.holder(),
+                                                0,
+                                                call.mode().in(HomeEpoch.NONE),
+                                                call.deadlineNanos())
+                                        : call))
+                .on(
+                        Requests.Absorb.class,
+                        call -> node.equals(deaf)
+                                ? CompletableFuture.completedFuture(Outcome.done(0))
+                                : real.call(call))
+                .on(Requests.Apply.class, call -> {
+                    deltas.add(call);
+                    return node.equals(deaf)
+                            ? CompletableFuture.completedFuture(Outcome.unknown("it was lost"))
+                            : real.call(call);
+                });
+        return new TamperedStorage(inner) {
+            @Override
+            public int format() {
+                return planted == Planted.NO_EPOCHS ? Feature.OLDEST_FORMAT : super.format();
+            }
+        };
+    }
+
+    private static HomeCall.Poll withoutLeases(HomeCall.Poll call) {
+        return new HomeCall.Poll(
+                call.placement(),
+                Lists.transform(
+                        call.requests(),
+                        each -> each.action() == EpochRequest.Action.LEASE
+                                ? new EpochRequest(each.partition(), each.action(), HomeEpoch.NONE)
+                                : each),
+                call.avoided(),
+                call.life(),
+                call.deadlineNanos());
+    }
+
+    @AfterEach
+    void nothingIsViolated() {
+        planted = Planted.NOTHING;
+        deaf = "";
+        drawing.clear();
+        c.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,NOTHING", "5,NOTHING", "3,NO_EPOCHS"})
+    void aPartialCutGivesNoNumberTwiceAndAllNodesGoOn(int nodes, Planted fault) {
+        start(SimulatedCluster.Setup.of(nodes), fault);
+        String home = homeOfKey();
+        drawThroughAllBut("");
+
+        c.cut(
+                home,
+                c.holdersOf("k").stream()
+                        .filter(each -> !each.equals(home))
+                        .findFirst()
+                        .orElseThrow());
+        c.pass(15 * SECOND);
+
+        assertThat(hasDuplicates()).isEqualTo(fault != Planted.NOTHING);
+        assertThat(longestNanos).isLessThan(3 * SECOND);
+        assertThat(c.node(home).replication().home().changes().handovers())
+                .isLessThanOrEqualTo(2 * SimulatedCluster.PARTITIONS);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "NO_LEASES"})
+    void aNodeThatAloneMissesTheHomeDoesNotReplaceItWhileOthersRelyOnIt(Planted fault) {
+        start(SimulatedCluster.Setup.of(3), fault);
+        run("n1", "set 1");
+        c.cut("n1", "n2");
+        c.pass(6 * SECOND);
+        run("n1", "get");
+        c.pass(10 * MILLI);
+        deaf = "n1";
+
+        assertThat(run("n2", "set 2")).isEqualTo(Reply.OK);
+
+        assertThat(run("n1", "get")).isEqualTo(Reply.text(fault == Planted.NOTHING ? "2" : "1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void aHomeThatHangsIsReplacedAndGivesNoNumberTwiceWhenItWakes(int nodes) {
+        start(nodes);
+        drawThroughAllBut("");
+
+        for (int pause = 0; pause < 3; pause++) {
+            c.node(homeOfKey()).pause(3 * SECOND);
+            c.pass(5 * SECOND);
+        }
+
+        assertThat(hasDuplicates()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,stop,300", "5,stop,300", "3,kill,1000", "5,kill,1000", "3,hang,2000", "5,hang,2000"})
+    void theClientsOfOtherNodesOnlyWait(int nodes, String fault, int millis) {
+        start(nodes);
+        ScriptedNode home = c.node(homeOfKey());
+        drawThroughAllBut(home.name());
+
+        switch (fault) {
+            case "stop" -> home.stop();
+            case "kill" -> home.kill();
+            default -> home.pause(4 * SECOND);
+        }
+        c.pass(5 * SECOND);
+        if (!fault.equals("hang")) {
+            home.start();
+        }
+        c.pass(13 * SECOND);
+
+        assertThat(replies).hasOnlyElementsOfType(Reply.Int.class).doesNotHaveDuplicates();
+        assertThat(longestNanos).isLessThan(millis * MILLI);
+        CommandHome.Changes changes =
+                c.node(drawing.iterator().next()).replication().home().changes();
+        assertThat(changes.takeovers() == 0).isEqualTo(fault.equals("stop"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "NO_GATE"})
+    void aHomeThatHasResignedAnswersNoNodeThatStillHasALease(Planted fault) {
+        start(SimulatedCluster.Setup.of(3), fault);
+        run("n3", "set 1");
+        c.node("n1").machine().stop();
+        c.passUntil(() -> c.node("n1").replication().home().changes().handovers() > 0);
+        deaf = "n1";
+
+        assertThat(run("n2", "set 2")).isEqualTo(Reply.OK);
+
+        assertThat(run("n3", "get")).isEqualTo(Reply.text(fault == Planted.NOTHING ? "2" : "1"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "NO_CATCH_UP"})
+    void aReplicaThatCannotTakeWhatItLacksRunsNoCommand(Planted fault) {
+        start(3);
+        deaf = "n2";
+        assertThat(run("n1", "incr")).isEqualTo(Reply.of(1));
+        planted = fault;
+
+        c.node("n1").kill();
+        var _ = run("n3", "get");
+
+        assertThat(run("n3", "get")).isEqualTo(fault == Planted.NOTHING ? Reply.text("1") : Reply.NIL);
+    }
+
+    @Test
+    void aPreferredReplicaThatCannotTakeWhatItLacksDoesNotGetTheCommandsBack() {
+        start(5);
+        deaf = homeOfKey();
+        c.node(deaf).pause(3 * SECOND);
+        drawThroughAllBut(deaf);
+        c.pass(3 * SECOND);
+        longestNanos = 0;
+
+        c.pass(15 * SECOND);
+
+        assertThat(longestNanos).isLessThan(300 * MILLI);
+    }
+
+    @Test
+    void aReplicaConfirmsNoDeltaOfAHomeThatWasReplaced() {
+        start(3);
+        run("n1", "incr");
+        Requests.Apply old = deltas.getLast();
+        c.node("n1").kill();
+        run("n2", "incr");
+
+        Outcome<Confirmation> outcome = c.await(c.node("n3")
+                .machine()
+                .storage()
+                .call(new Requests.Apply(
+                        old.placement(),
+                        old.delta(),
+                        old.requestId(),
+                        c.node("n3").deadlineNanos(),
+                        old.epoch())));
+
+        assertThat(outcome.trouble()).contains("was replaced");
+    }
+
+    @Test
+    void aRestartedReplicaDoesNotBringAnEndedEpochBack() {
+        start(3);
+        run("n1", "incr");
+        c.cut("n1", "n2", "n3");
+        c.pass(2 * SECOND);
+        assertThat(run("n2", "incr")).isEqualTo(Reply.of(2));
+        c.node("n3").restart(_ -> {});
+        c.pass(3 * SECOND);
+        c.node("n2").kill();
+        deaf = "n1";
+        c.heal();
+        c.pass(3 * SECOND);
+
+        assertThat(List.of(run("n1", "get"), run("n1", "get")))
+                .doesNotContain(Reply.text("1"))
+                .endsWith(Reply.text("2"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "NO_GATE"})
+    void theFirstAttemptOfARepeatedIncrementIsNeverSeenBesideTheSecond(Planted fault) {
+        start(SimulatedCluster.Setup.of(3), fault);
+        run("n2", "incr");
+        c.cutOneWay("n1", "n2");
+        c.cutOneWay("n1", "n3");
+        assertThat(run("n2", "incr")).isEqualTo(Reply.of(2));
+        drawThroughAllBut("n1");
+
+        c.heal();
+        c.pass(4 * SECOND);
+
+        assertThat(hasDuplicates()).isEqualTo(fault != Planted.NOTHING);
+    }
+
+    @Test
+    void aScriptDoesNotWriteByWhatItHasReadAtAHomeThatWasReplaced() {
+        start(5);
+        String home = homeOfKey();
+        String other = home.equals("n1") ? "n2" : "n1";
+        run(other, "del");
+        ProgramEpochs epochs = new ProgramEpochs(CommitMode.SCRIPT);
+        assertThat(c.await(begin(other, "get", epochs))).isEqualTo(Reply.NIL);
+        c.node(home).kill();
+        assertThat(run(other, "set theirs nx")).isEqualTo(Reply.OK);
+
+        assertThat(c.await(begin(other, "set mine", epochs))).asString().contains("NotApplied", "was replaced");
+        assertThat(epochs.isBroken()).isTrue();
+        assertThat(run(other, "get")).isEqualTo(Reply.text("theirs"));
+    }
+
+    @Test
+    void joiningNodesCauseNoErrorAndNoNumberTwice() {
+        start(SimulatedCluster.Setup.of(3).withLateNodes(2), Planted.NOTHING);
+        List.of("n1", "n2", "n3").forEach(this::drawThrough);
+
+        c.node("n4").start();
+        c.node("n5").start();
+        c.pass(5 * SECOND);
+        c.awaitMoves();
+        c.pass(SECOND);
+
+        assertThat(c.holdersOf("k")).containsAnyOf("n4", "n5");
+        assertThat(replies).hasOnlyElementsOfType(Reply.Int.class).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aRegionThatIsCutOffReplacesItsHome() {
+        start(SimulatedCluster.Setup.ofRegions("eu=3,us=3"), Planted.NOTHING);
+        run("us2", "incr");
+        c.region("us").cutOff();
+        c.node("us1").kill();
+
+        assertThat(run("us3", "incr")).isEqualTo(Reply.of(2));
+    }
+
+    @Test
+    void aBusyNodePollsEachReplicaFourTimesASecondAndAnIdleOneNever() {
+        start(3);
+        assertThat(polls).isZero();
+        drawThrough("n1");
+        c.pass(SECOND);
+
+        polls = 0;
+        c.pass(5 * SECOND);
+        assertThat(polls).isBetween(1, 3 * 4 * 5);
+
+        drawing.clear();
+        c.pass(SECOND);
+        polls = 0;
+        c.pass(5 * SECOND);
+        assertThat(polls).isZero();
+    }
+
+    /** The node that issues the dot of the next write. */
+    private String homeOfKey() {
+        replies.add(run("n1", "incr"));
+        int number = deltas.reversed().stream()
+                .filter(each -> !each.requestId().isEmpty())
+                .findFirst()
+                .orElseThrow()
+                .delta()
+                .events()
+                .getFirst()
+                .actor()
+                .node();
+        return c.layout().named(new int[] {number}).getFirst().name();
+    }
+
+    private void drawThroughAllBut(String left) {
+        c.nodes().stream()
+                .map(ScriptedNode::name)
+                .filter(name -> !name.equals(left))
+                .forEach(this::drawThrough);
+        c.pass(SECOND);
+    }
+
+    private void drawThrough(String node) {
+        drawing.add(node);
+        draw(node);
+    }
+
+    private void draw(String node) {
+        if (drawing.contains(node)) {
+            long beganNanos = c.nowNanos();
+            var _ = begin(node, "incr", null).thenAccept(reply -> {
+                replies.add(reply);
+                longestNanos = Math.max(longestNanos, c.nowNanos() - beganNanos);
+                c.node(node).machine().endpoint().scheduler().schedule(() -> draw(node), 15 * MILLI);
+            });
+        }
+    }
+
+    private boolean hasDuplicates() {
+        List<Reply> numbers =
+                replies.stream().filter(Reply.Int.class::isInstance).toList();
+        assertThat(numbers).hasSizeGreaterThan(50);
+        return numbers.stream().distinct().count() < numbers.size();
+    }
+
+    private Reply run(String node, String line) {
+        return c.await(begin(node, line, null));
+    }
+
+    /** A line has a verb, and the words after the key. */
+    private CompletionStage<Reply> begin(String node, String line, @Nullable ProgramEpochs epochs) {
+        String[] words = line.split(" ", -1);
+        Command command = Command.of(
+                Verbs.named(words[0]),
+                Key.of("k"),
+                Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
+        return c.node(node)
+                .replication()
+                .run(new RunCommands(
+                        List.of(command),
+                        Consistency.DEFAULT,
+                        new CommandId(++runs, 0),
+                        epochs == null ? 0 : 7,
+                        0,
+                        null,
+                        false,
+                        false,
+                        c.node(node).deadlineNanos(),
+                        epochs))
+                .thenApply(result -> result.flatMap(List::getFirst))
+                .thenApply(result -> result instanceof Result.Done<Executed>(Executed done)
+                        ? done.reply()
+                        : new Reply.Failed(result.toString()));
+    }
+}

@@ -1,0 +1,137 @@
+package io.dotkv.storage.collection.calls;
+
+import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.storage.api.EpochRequest;
+import io.dotkv.storage.api.HomeCall;
+import io.dotkv.storage.api.HomeEpoch;
+import io.dotkv.storage.api.HomePromise;
+import io.dotkv.storage.api.HomePromise.Standing;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.assigned.StorageState;
+import io.dotkv.storage.program.StagedPrograms;
+import io.dotkv.storage.replica.Replica;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** Passes the requests of coordinators about epochs to the {@link EpochAcceptor} of each replica. Any thread. */
+final class EpochCalls {
+
+    private static final long AVOIDED_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final int MAX_AVOIDED = 1_024;
+
+    private final Clock clock;
+    private final long life;
+    private final StagedPrograms programs;
+
+    /** When each member was last named as one to avoid. */
+    private final SortedMap<Integer, Long> avoidedNanos = new TreeMap<>();
+
+    private volatile boolean isStopping;
+
+    EpochCalls(Clock clock, StagedPrograms programs) {
+        this.clock = clock;
+        this.life = 31 * clock.wallMillis() + clock.monotonicNanos();
+        this.programs = programs;
+    }
+
+    /** Whether a replica runs a call, as far as the call's epoch is concerned. */
+    static boolean admits(StorageState.Found found, Requests.Execute call) {
+        HomeEpoch epoch = call.mode().epoch();
+        Actor own = found.state().actor();
+        if (epoch.isNone() || own == null) {
+            return epoch.isNone();
+        }
+        return switch (found.replica()
+                .epochs()
+                .gateFor(epoch, own.node(), found.shard().clock())) {
+            case OPEN -> true;
+            case DRAINING -> HomeDrain.endsClaim(call) || HomeDrain.hasLatch(found.state(), call.holder());
+            case CLOSED -> false;
+        };
+    }
+
+    void assigned(StorageState state) {
+        state.held().forEach(replica -> replica.epochs().placed(replica.placement(), clock.monotonicNanos()));
+    }
+
+    List<PartitionId> prepareStop(StorageState state) {
+        isStopping = true;
+        Actor own = state.actor();
+        return state.held().stream()
+                .filter(replica -> own != null && replica.epochs().promised().home() == own.node())
+                .map(Replica::partition)
+                .toList();
+    }
+
+    /** One poll runs at a time, so that of two proposals for the same partitions one wins them all. */
+    synchronized CompletionStage<HomeCall.PollAnswer> poll(StorageState state, HomeCall.Poll poll) {
+        long nowNanos = clock.monotonicNanos();
+        avoidedNanos.values().removeIf(named -> nowNanos - named > AVOIDED_NANOS);
+        poll.avoided().stream()
+                .limit(MAX_AVOIDED - avoidedNanos.size())
+                .forEach(member -> avoidedNanos.put(member, nowNanos));
+        SequencedMap<Replica, HomeEpoch> resigning = new LinkedHashMap<>();
+        for (EpochRequest request : poll.requests()) {
+            Replica replica = state.replicaOf(request.partition());
+            // A storage that lacks the caller's layout does not know whether leases of another placement are running.
+            boolean isUnsafe = request.action() == EpochRequest.Action.PROMISE
+                    && (poll.placement() > state.placement() || poll.life() != life);
+            if (replica != null && poll.placement() >= replica.placement() && !isUnsafe) {
+                replica.epochs().placed(replica.placement(), nowNanos);
+                replica.epochs().take(request, isStopping, nowNanos);
+                if (request.action() == EpochRequest.Action.RESIGN) {
+                    resigning.put(replica, request.expected());
+                }
+            }
+        }
+        return resigning.isEmpty() || !areIdle(resigning.sequencedKeySet())
+                ? CompletableFuture.completedFuture(answer(state, poll))
+                : resign(state, resigning).thenApply(_ -> answer(state, poll));
+    }
+
+    private CompletionStage<?> resign(StorageState state, SequencedMap<Replica, HomeEpoch> resigning) {
+        resigning.sequencedKeySet().removeIf(replica -> !replica.epochs().close());
+        return HomeDrain.afterAllShards(state).thenAccept(isDurable -> closed(resigning, isDurable));
+    }
+
+    private synchronized void closed(SequencedMap<Replica, HomeEpoch> resigning, boolean isDurable) {
+        // A command that had passed the gate before it closed may have taken a latch.
+        if (isDurable && areIdle(resigning.sequencedKeySet())) {
+            resigning.forEach((replica, epoch) -> replica.epochs().resign(epoch));
+        } else {
+            resigning.forEach((replica, _) -> replica.epochs().reopen());
+        }
+    }
+
+    private boolean areIdle(Collection<Replica> replicas) {
+        return replicas.stream()
+                .allMatch(replica -> replica.holds().areNone() && programs.undecidedAt(replica) == null);
+    }
+
+    private synchronized HomeCall.PollAnswer answer(StorageState state, HomeCall.Poll poll) {
+        long nowNanos = clock.monotonicNanos();
+        List<HomePromise> promises = new ArrayList<>(poll.requests().size());
+        for (EpochRequest request : poll.requests()) {
+            Replica replica = state.replicaOf(request.partition());
+            if (replica == null || replica.isAbandoned()) {
+                promises.add(HomePromise.ABSENT);
+            } else if (poll.placement() < replica.placement()) {
+                promises.add(HomePromise.UNKNOWN);
+            } else {
+                boolean isReady = state.actor() != null && replica.reading().votesLocally();
+                promises.add(replica.epochs().report(isReady ? Standing.READY : Standing.CATCHING_UP, nowNanos));
+            }
+        }
+        return new HomeCall.PollAnswer(promises, List.copyOf(avoidedNanos.keySet()), isStopping, life);
+    }
+}
