@@ -59,9 +59,14 @@ final class EngineFiles {
         }
     }
 
-    /** @param fitting stands between the event files and the engine behind them */
-    Engine open(Scheduler background, int shards, UnaryOperator<Engine> fitting) {
-        return EngineStack.openDespiteDamage(() -> openOnce(background, shards, fitting));
+    /**
+     * @param isDamaged whether the files were damaged on purpose. Only then may an opening find damage, and be repeated
+     * @param fitting stands between the event files and the engine behind them
+     */
+    Engine open(Scheduler background, int shards, boolean isDamaged, UnaryOperator<Engine> fitting) {
+        return isDamaged
+                ? EngineStack.openDespiteDamage(() -> openOnce(background, shards, fitting))
+                : openOnce(background, shards, fitting);
     }
 
     private Engine openOnce(Scheduler background, int shards, UnaryOperator<Engine> fitting) {

@@ -67,7 +67,8 @@ public final class FileData implements EngineData {
     }
 
     private Engine start(Scheduler background) {
-        return files.open(background, setup.shards, behind -> setup.fittings.behindJournal(setup.node, behind));
+        return files.open(
+                background, setup.shards, isDamaged, behind -> setup.fittings.behindJournal(setup.node, behind));
     }
 
     private void endProcess() {
@@ -163,7 +164,7 @@ public final class FileData implements EngineData {
 
     @Override
     public Optional<StorageRecord> record() {
-        try (Engine opened = files.copy().open(new SimulatedTime(0), setup.shards, behind -> behind)) {
+        try (Engine opened = files.copy().open(new SimulatedTime(0), setup.shards, isDamaged, behind -> behind)) {
             return StorageRecord.find(opened);
         }
     }
