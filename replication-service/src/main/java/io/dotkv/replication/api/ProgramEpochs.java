@@ -16,6 +16,9 @@ public final class ProgramEpochs {
 
     private static final long LATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(RunCommands.LATCH_MILLIS) * 9 / 10;
 
+    /** The renewal of more latches takes so long that its times do not tell whether any has expired. */
+    private static final int MAX_TIMED_LATCHES = 2_048;
+
     private final CommitMode mode;
     private final BitSet partitions = new BitSet();
     private volatile List<Use> uses = List.of();
@@ -24,6 +27,7 @@ public final class ProgramEpochs {
     private boolean hasLatches;
     private long renewedNanos;
     private boolean haveLatchesExpired;
+    private boolean hasManyLatches;
 
     public ProgramEpochs(CommitMode mode) {
         this.mode = mode;
@@ -48,6 +52,10 @@ public final class ProgramEpochs {
         hasLatches = true;
     }
 
+    public synchronized void renewing(int latches) {
+        hasManyLatches |= latches > MAX_TIMED_LATCHES;
+    }
+
     /** Notes that the replicas have answered a renewal of all latches. */
     public synchronized void renewed(long sentNanos, long nowNanos) {
         haveLatchesExpired |= hasLatches && nowNanos - renewedNanos >= LATCH_NANOS;
@@ -57,7 +65,10 @@ public final class ProgramEpochs {
     /** Before and after a command: if latches may have expired, adds an epoch that never counts. */
     public synchronized void checkLatches(long nowNanos) {
         haveLatchesExpired |= hasLatches && nowNanos - renewedNanos >= LATCH_NANOS;
-        if (haveLatchesExpired && !uses.isEmpty() && uses.stream().noneMatch(use -> use.epoch.isNone())) {
+        if (haveLatchesExpired
+                && !hasManyLatches
+                && !uses.isEmpty()
+                && uses.stream().noneMatch(use -> use.epoch.isNone())) {
             append(new Use(uses.getFirst().partition, HomeEpoch.NONE));
         }
     }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells commands where they may run, and whether their replies may be given. While a lease runs, both answers come from
- * memory. A node without commands sends no polls. Any thread, except for {@link #viewed}.
+ * memory. A node without commands and caches sends no polls. Any thread, except for {@link #viewed}.
  */
 public final class Homes {
 

@@ -6,6 +6,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.testkit.PlantedSeeds;
@@ -42,6 +43,7 @@ class PlantedRedisFaultsTest {
 
     static Stream<Planted> faults() {
         return Stream.of(
+                new Planted("commands run in no epoch", "OneHomeAtATime", withoutEpochs(), RunOptions.Workload.TICKETS),
                 new Planted(
                         "conditions are ignored",
                         "StrictCommandsAreLinearizable",
@@ -152,6 +154,21 @@ class PlantedRedisFaultsTest {
                         "KeysEndAsAWhole",
                         "pexpire",
                         right -> Command.of(Verbs.named("exists"), right.key())));
+    }
+
+    /** The nodes take each other for those of a release without epochs. */
+    private static FaultHooks withoutEpochs() {
+        return new FaultHooks() {
+            @Override
+            public Storage client(NodeId caller, NodeId node, Storage real) {
+                return new TamperedStorage(real) {
+                    @Override
+                    public int format() {
+                        return Feature.OLDEST_FORMAT;
+                    }
+                };
+            }
+        };
     }
 
     private static Planted inRegional(String fault, String check, String verb, UnaryOperator<Command> instead) {

@@ -226,6 +226,7 @@ final class LatchedRun {
 
     private void maintain(List<LatchRequest> requests) {
         long sentNanos = clock.monotonicNanos();
+        epochs.renewing(requests.size());
         var _ = sender.sendAll(requests).thenAccept(replies -> {
             if (replies.stream().noneMatch(Reply.Failed.class::isInstance)) {
                 epochs.renewed(sentNanos, clock.monotonicNanos());
