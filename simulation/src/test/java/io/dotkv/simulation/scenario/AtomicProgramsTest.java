@@ -554,6 +554,26 @@ class AtomicProgramsTest {
         KEYS.forEach(key -> c.assertEverywhere(key));
     }
 
+    /** As the BZPOPMIN of a BullMQ worker does, among the scripts of a busy queue. */
+    @Test
+    void aCommandGetsItsTurnBetweenScriptsThatFollowEachOther() {
+        c = SimulatedCluster.of(
+                SimulatedCluster.Setup.of(3).with(StorageSettings.defaults(StorageSettings.Durability.SYNC, 1)));
+        KEYS.forEach(c::commanded);
+        c.pass(35 * SECOND);
+        takeLease("n1");
+        Client client = new Client("n1");
+        List<CompletionStage<Reply>> scripts = Stream.generate(
+                        () -> client.script(KEYS, keyspace -> call(keyspace, each("incr KEY"))))
+                .limit(40)
+                .toList();
+        c.await(scripts.getFirst());
+
+        assertThat(run("n1", List.of("incr h")).getFirst()).isIn(Reply.of(2), Reply.of(3), Reply.of(4));
+        scripts.forEach(c::await);
+        c.close();
+    }
+
     @Test
     void ofTwoWritersInADeadlockOneIsUndoneAndRunsAgain() {
         start(SimulatedCluster.Setup.of(3));

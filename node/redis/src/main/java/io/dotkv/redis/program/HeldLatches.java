@@ -230,7 +230,12 @@ final class HeldLatches {
         return List.copyOf(keys);
     }
 
-    /** Releases all latches. A renewal that is under way ends first, so that at most one call maintains them. */
+    /**
+     * Releases all latches. A renewal that is under way ends first, so that at most one call maintains them.
+     *
+     * <p>The first latch is released last. The next program waits for that one, and would otherwise take all latches
+     * before the commands that wait for the others have had their turn.
+     */
     List<ProgramEffect> release(Reply.Failed why) {
         whyReleased = Objects.requireNonNullElse(whyReleased, why);
         limitNanos = NEVER;
@@ -239,7 +244,8 @@ final class HeldLatches {
         isReleaseDue = underWay != Maintenance.NONE;
         return isReleaseDue || groups.size() + keys.size() == 0
                 ? List.of()
-                : List.of(new ProgramEffect.Release(onAll(Action.RELEASE, Bytes.EMPTY)));
+                : List.of(new ProgramEffect.Release(
+                        onAll(Action.RELEASE, Bytes.EMPTY).reversed()));
     }
 
     long alarmNanos() {

@@ -77,7 +77,7 @@ class ProgramRunTest {
 
         assertThat(finish(Reply.OK)).containsExactly("commit incr a, incr b");
         assertThat(committed()).containsExactly("announce incr a, message, incr b with 2 copies");
-        assertThat(lines(run.announced(nowNanos))).containsExactly("release RELEASE a, RELEASE b", "answer");
+        assertThat(lines(run.announced(nowNanos))).containsExactly("release RELEASE b, RELEASE a", "answer");
         assertThat(run.alarmNanos()).isEqualTo(ProgramRun.NEVER);
     }
 
@@ -146,7 +146,7 @@ class ProgramRunTest {
         finish(Reply.OK);
         committed();
 
-        assertThat(read(Reply.of(0))).containsExactly("release RELEASE a, RELEASE b", "fail UNKNOWN");
+        assertThat(read(Reply.of(0))).containsExactly("release RELEASE b, RELEASE a", "fail UNKNOWN");
     }
 
     @Test
@@ -178,7 +178,7 @@ class ProgramRunTest {
 
         assertThat(call("incr b")).containsExactly("send ACQUIRE b");
         assertThat(pass(40)).containsExactly("maintain RENEW a, RENEW b");
-        assertThat(ownNoteReturns()).containsExactly("release RELEASE a, RELEASE b");
+        assertThat(ownNoteReturns()).containsExactly("release RELEASE b, RELEASE a");
         assertThat(read(LATCHED)).containsExactly("fail TRYAGAIN");
         assertThat(run.hasGivenWay()).isTrue();
         assertThat(run.keys()).containsExactly(Key.of("b"));
@@ -192,7 +192,7 @@ class ProgramRunTest {
         call("get b");
         pass(40);
 
-        assertThat(ownNoteReturns()).containsExactly("entangled", "release RELEASE a, RELEASE b");
+        assertThat(ownNoteReturns()).containsExactly("entangled", "release RELEASE b, RELEASE a");
         assertThat(read(Reply.NIL)).containsExactly("fail UNKNOWN");
         assertThat(run.hasGivenWay()).isFalse();
         assertThat(finish(LOST)).containsExactly("commit incr a");
