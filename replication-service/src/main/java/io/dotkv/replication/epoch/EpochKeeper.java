@@ -48,7 +48,10 @@ final class EpochKeeper {
     private final List<Runnable> waiting = new ArrayList<>();
     private volatile boolean isRunning;
     private volatile boolean isOutdated;
-    private boolean wasSlow;
+
+    /** How long the last poll has taken. Slow rounds pause longer, so that they add little to an overload. */
+    private long pollNanos;
+
     private int roundsLeft;
     private Scheduler.Cancellable renewal = () -> {};
     private Progress progress = Progress.NONE;
@@ -121,13 +124,15 @@ final class EpochKeeper {
                 isRunning = goesOn;
             }
             if (goesOn) {
-                scheduler.schedule(this::round, progress == Progress.MADE ? 0 : PAUSE_NANOS);
+                scheduler.schedule(
+                        this::round,
+                        progress == Progress.MADE ? 0 : Math.clamp(pollNanos, PAUSE_NANOS, 5 * PAUSE_NANOS));
             }
         });
     }
 
     private CompletionStage<LeasePoll.Ended> poll() {
-        return new LeasePoll(group, leases, clock, wasSlow, this::wake)
+        return new LeasePoll(group, leases, clock, pollNanos > EpochRequest.LEASE_NANOS / 2, this::wake)
                 .run(scheduler, observations.toAvoid(false, clock.monotonicNanos()));
     }
 
@@ -148,7 +153,7 @@ final class EpochKeeper {
             return CompletableFuture.completedFuture(null);
         }
         long nowNanos = clock.monotonicNanos();
-        wasSlow = poll.tookNanos() > EpochRequest.LEASE_NANOS / 2;
+        pollNanos = poll.tookNanos();
         progress = poll.hasNewEpoch() ? Progress.MADE : Progress.NONE;
         observations.polled(group.responding(), poll.tallies(), nowNanos);
         changes.polled(poll.tallies(), poll.sentNanos(), nowNanos);

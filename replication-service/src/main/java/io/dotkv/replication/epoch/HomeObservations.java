@@ -17,7 +17,9 @@ final class HomeObservations {
     /** A replica is avoided when it has not responded for this time, which is longer than it takes to reconnect. */
     private static final long MISSED_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
+    /** The time that the proposal of another coordinator gets to reach all replicas, in addition to two round trips. */
     private static final long PROPOSAL_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
+
     private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long DRAIN_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(6);
@@ -123,7 +125,7 @@ final class HomeObservations {
         long drainedNanos = nowNanos - drainBeganNanos;
         return new EpochPlan.Circumstances(
                 new HomeRanking(stopping, partial, behindAt(nowNanos), avoided),
-                nowNanos - highestSinceNanos < PROPOSAL_NANOS,
+                nowNanos - highestSinceNanos < PROPOSAL_NANOS + 2 * poll.tookNanos(),
                 poll.tookNanos() < EpochRequest.LEASE_NANOS,
                 stopping != 0 || drainedNanos < EpochRequest.DRAIN_NANOS || drainedNanos >= DRAIN_AGAIN_NANOS);
     }

@@ -180,9 +180,13 @@ final class CommandTask implements Task {
         int work = 0;
         while (done.size() < request.requests().size() && bytes < ANSWER_BYTES && work < Requests.Execute.STEPS) {
             KeyRequest command = request.requests().get(done.size());
-            if (!(find(state, request, command.key()) instanceof StorageState.Found found)
+            StorageState.Lookup lookup = find(state, request, command.key());
+            if (!(lookup instanceof StorageState.Found found)
                     || !(command instanceof LatchRequest || shards.contains(found.shard()))) {
-                refusal = state.stale(request.placement());
+                refusal = lookup instanceof StorageState.NotTaken(Refusal why)
+                                && why.reason() == Refusal.Reason.STALE_PLACEMENT
+                        ? why
+                        : state.stale(request.placement());
                 break;
             }
             int before = done.size();
