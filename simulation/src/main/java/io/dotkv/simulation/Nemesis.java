@@ -106,7 +106,7 @@ final class Nemesis {
         }
     }
 
-    private static void moveHome(SimulatedNode node) {
+    static void moveHome(SimulatedNode node) {
         if (node.isUp()) {
             LocalHome home = node.replication().home();
             node.endpoint().scheduler().execute(() -> {

@@ -16,6 +16,7 @@ import io.dotkv.simulation.workload.ExpiryClient;
 import io.dotkv.simulation.workload.FeedConsumer;
 import io.dotkv.simulation.workload.JobClients;
 import io.dotkv.simulation.workload.LocalRedisClients;
+import io.dotkv.simulation.workload.OrderClients;
 import io.dotkv.simulation.workload.RedisClients;
 import io.dotkv.simulation.workload.RegionalClients;
 import io.dotkv.simulation.workload.StrictClients;
@@ -44,10 +45,12 @@ public final class Run {
     private final List<CheckedClients> others;
     private final AtomicLong tasks;
     private final WorldDriver driver;
+    private final boolean hasSingleFaults;
 
     private Run(long seed, RunOptions options, AtomicLong tasks) {
         this.seed = seed;
         this.tasks = tasks;
+        this.hasSingleFaults = options.workload() == RunOptions.Workload.ORDER;
         RandomSource random = new SeededRandom(seed);
         this.shape = RunProfile.draw(random.fork(), options);
         this.world = new World(seed, random, shape, options);
@@ -69,6 +72,8 @@ public final class Run {
                         shape.losses() > 0,
                         shape.regions().loss().isPresent()));
             case TICKETS -> List.of(new TicketClients(clientPorts()));
+            case ORDER ->
+                List.of(new OrderClients(clientPorts(), options.regions() || shape.nodes() == shape.replicas()));
             case REGIONAL -> List.of(new RegionalClients(clientPorts()));
             case FEEDS ->
                 List.of(
@@ -186,7 +191,11 @@ public final class Run {
     }
 
     private void disturb() {
-        new Nemesis(world).begin();
+        if (hasSingleFaults) {
+            new SingleFaults(world).begin();
+        } else {
+            new Nemesis(world).begin();
+        }
         Optional<RegionLossOperator> loss = shape.regions().loss().map(lost -> new RegionLossOperator(world, lost));
         loss.ifPresent(RegionLossOperator::begin);
         driver.pass(shape.faultNanos());

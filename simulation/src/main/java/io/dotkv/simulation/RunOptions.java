@@ -41,7 +41,9 @@ public record RunOptions(
         /** Programs whose clients work on the same keys in all regions at once. */
         REGIONAL,
         /** Redis clients that draw numbers and race for locks. */
-        TICKETS;
+        TICKETS,
+        /** Redis clients whose commands must be linearizable, while one node at a time has a fault. */
+        ORDER;
 
         boolean hasCommands() {
             return this != BASIC && this != STRICT && this != FEEDS;

@@ -108,6 +108,9 @@ public record RunProfile(
                 typedRequests,
                 layout,
                 RegionProfile.NONE);
+        if (options.workload() == RunOptions.Workload.ORDER) {
+            return SingleFaults.profileFrom(drawn, random, options);
+        }
         return options.regions() ? RegionalRuns.from(drawn, random, options) : drawn;
     }
 
@@ -178,7 +181,8 @@ public record RunProfile(
         // Pipelines and jobs make tens of thousands of writes. With a message for each, a copy would outlast the run.
         boolean hasManyRows = options.workload() == RunOptions.Workload.DATABASES
                 || options.workload() == RunOptions.Workload.JOBS
-                || options.workload() == RunOptions.Workload.TICKETS;
+                || options.workload() == RunOptions.Workload.TICKETS
+                || options.workload() == RunOptions.Workload.ORDER;
         int smallPullBytes = hasManyRows ? 1 << 10 : 1;
         return new StorageSettings(
                 new StorageSettings.Threads(shards, 4),

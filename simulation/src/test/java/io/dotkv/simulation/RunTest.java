@@ -57,7 +57,7 @@ class RunTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"REDIS", "DATABASES", "JOBS", "REGIONAL", "TICKETS"})
+    @EnumSource(names = {"REDIS", "DATABASES", "JOBS", "REGIONAL", "TICKETS", "ORDER"})
     void everythingHoldsWithClientsOfTheRedisPort(RunOptions.Workload workload) {
         RunOptions options = RunOptions.defaults().withDataLoss().with(workload);
         for (long seed = 5; seed <= Soak.size(5, 40); seed++) {

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * Carries out a {@link CommitCommands} of {@linkplain CommitMode#ATOMIC atomic} writes. The replica that has staged the
@@ -112,6 +113,7 @@ final class AtomicCommit extends RunningCoordination<Runnable> {
                 ProgramId.of(first.delta()),
                 writes.size(),
                 spread.needsSecondReplica(topology),
+                spread.epoch(),
                 commit.deadlineNanos());
         origin.callHome(call, outcome -> {
             topology.saw(outcome);
@@ -142,17 +144,39 @@ final class AtomicCommit extends RunningCoordination<Runnable> {
                 topology,
                 origin.node(),
                 fence,
-                () -> {
-                    if (spread.needsSecondReplica(topology)) {
-                        origin.callHome(
-                                new HomeCall.Replicated(
-                                        topology.placement(), ProgramId.of(first.delta()), commit.deadlineNanos()),
-                                _ -> {});
-                    }
-                },
+                spread.needsSecondReplica(topology)
+                        ? new HoldingHome(origin, topology.placement())
+                        : PackedSpread.Holder.NONE,
                 copies -> targets.homes()
                         .confirmWrite(
                                 copies, commit.epochs().uses(), commit.deadlineNanos(), () -> SUBJECT, this::answer));
+    }
+
+    private final class HoldingHome implements PackedSpread.Holder {
+        private final ReplicaClient home;
+        private final long placement;
+
+        HoldingHome(ReplicaClient home, long placement) {
+            this.home = home;
+            this.placement = placement;
+        }
+
+        @Override
+        public void replicated() {
+            home.callHome(
+                    new HomeCall.Replicated(placement, ProgramId.of(first.delta()), commit.deadlineNanos()), _ -> {});
+        }
+
+        @Override
+        public void beforeSplit(Consumer<Boolean> taker) {
+            if (spread.epoch().isNone()) {
+                taker.accept(true);
+            } else {
+                home.callHome(
+                        new HomeCall.Decide(placement, ProgramId.of(first.delta()), false, commit.deadlineNanos()),
+                        isFinal -> taker.accept(isFinal.equals(Outcome.done(true))));
+            }
+        }
     }
 
     private void askAgainOr(Failure otherwise) {

@@ -1,5 +1,6 @@
 package io.dotkv.replication.command;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
@@ -27,8 +28,10 @@ import io.dotkv.storage.api.Requests.Execute.Mode;
 import io.dotkv.storage.api.Requests.Execute.Option;
 import io.dotkv.storage.api.Requests.Execute.Retries;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -74,6 +77,11 @@ final class CommandCoordination {
      * later commands on its key must not overtake it.
      */
     private final List<Key> keysOfLong = new ArrayList<>(0);
+
+    /** The commands that have changed nothing, but whose replies count only if the changes of their call do. */
+    private final List<Dependent> dependents = new ArrayList<>(0);
+
+    private record Dependent(int index, int callFrom, int callEnd) {}
 
     private final long heldUntilNanos;
     private final long beginsUntilNanos;
@@ -182,6 +190,9 @@ final class CommandCoordination {
                     results.add(take(call.from() + at, call.node(), executions.get(at), delivery, effects));
                 }
                 route.ran(executions.size());
+                if (executions.size() > 1 && !call.mode().epoch().isNone()) {
+                    noteDependents(call.from(), executions);
+                }
                 if (delivery == CommandPath.Delivery.PACKED) {
                     packSpreads(effects);
                 }
@@ -191,6 +202,32 @@ final class CommandCoordination {
             case Outcome.Unknown<List<Execution>> _ -> lost(call);
         };
         return then == CommandRoute.Next.AFTER_PAUSE && !beginsNoMore ? List.of(pause()) : step(effects, nowNanos);
+    }
+
+    private void noteDependents(int from, List<Execution> executions) {
+        Set<Key> changed = new HashSet<>();
+        for (int at = 0; at < executions.size(); at++) {
+            Key key = commands.get(from + at).key();
+            if (executions.get(at).delta() != null) {
+                changed.add(key);
+            } else if (executions.get(at).unconfirmed() != null || changed.contains(key)) {
+                dependents.add(new Dependent(from + at, from, from + executions.size()));
+            }
+        }
+    }
+
+    private void failDependents() {
+        for (Dependent each : dependents) {
+            if (commands.get(each.index) instanceof Command
+                    && Iterables.any(results.subList(each.callFrom, each.callEnd), Result.Unknown.class::isInstance)) {
+                results.set(
+                        each.index,
+                        new Result.NotApplied<>(new Failure(
+                                Failure.Reason.REFUSED_BY_REPLICAS,
+                                subjectOf(sequence.original(each.index)) + " was not done (" + SeenWrites.TROUBLE
+                                        + ").")));
+            }
+        }
     }
 
     /**
@@ -584,6 +621,7 @@ final class CommandCoordination {
     private List<CommandEffect> answerIfComplete(List<CommandEffect> effects) {
         if (beginsNoMore && spreading == 0 && !isAnswered) {
             isAnswered = true;
+            failDependents();
             effects.add(new CommandEffect.Answer(List.copyOf(results)));
         }
         return effects;

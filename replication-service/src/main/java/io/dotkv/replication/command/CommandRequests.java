@@ -93,8 +93,7 @@ public final class CommandRequests {
         boolean maySkipAdmission =
                 operation.holder() != 0 && !port.admission().isClosed() && !strays.areHeldBy(operation.holder());
         return switch (CommandPath.of(operation, targets, maySkipAdmission)) {
-            case CommandPath.Direct(HomeEpoch epoch) ->
-                DirectStep.start(operation, epoch, targets, port.timers(), runner);
+            case CommandPath.Direct(HomeEpoch epoch) -> DirectStep.start(operation, epoch, targets, port, runner);
             case CommandPath.Sequence(int required) -> runner.run(new CommandSequence(operation, required));
             case CommandPath.Split(var shards) -> new SplitPipeline(operation, shards, runner, port.clock()).start();
             case CommandPath.LatchesInOrder _ -> acquireInOrder(operation, targets);

@@ -7,8 +7,8 @@ import io.dotkv.replication.api.ProgramEpochs;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
+import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.coordinate.Timers;
-import io.dotkv.replication.epoch.EpochVerdict;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Execution;
@@ -34,24 +34,28 @@ import java.util.concurrent.CompletionStage;
 final class DirectStep extends Timers.Alarm {
     private final RunCommands operation;
     private final ReplicaClient own;
-    private final Timers timers;
+    private final RequestPorts port;
     private final SequenceRunner otherwise;
     private final CompletableFuture<Result<List<Result<Executed>>>> result = new CompletableFuture<>();
     private boolean hasEnded;
     private boolean hasAlarm;
 
-    private DirectStep(RunCommands operation, ReplicaClient own, Timers timers, SequenceRunner otherwise) {
+    private DirectStep(RunCommands operation, ReplicaClient own, RequestPorts port, SequenceRunner otherwise) {
         this.operation = operation;
         this.own = own;
-        this.timers = timers;
+        this.port = port;
         this.otherwise = otherwise;
     }
 
     static CompletionStage<Result<List<Result<Executed>>>> start(
-            RunCommands operation, HomeEpoch epoch, TopologyTargets targets, Timers timers, SequenceRunner otherwise) {
+            RunCommands operation,
+            HomeEpoch epoch,
+            TopologyTargets targets,
+            RequestPorts port,
+            SequenceRunner otherwise) {
         Topology topology = targets.topology();
         DirectStep step =
-                new DirectStep(operation, topology.homeOrder(operation.level()).getFirst(), timers, otherwise);
+                new DirectStep(operation, topology.homeOrder(operation.level()).getFirst(), port, otherwise);
         step.own.execute(
                 new Requests.Execute(
                         topology.placement(),
@@ -74,7 +78,7 @@ final class DirectStep extends Timers.Alarm {
     private synchronized void watchDeadline() {
         hasAlarm = !hasEnded;
         if (hasAlarm) {
-            timers.set(this, operation.deadlineNanos());
+            port.timers().set(this, operation.deadlineNanos());
         }
     }
 
@@ -83,7 +87,7 @@ final class DirectStep extends Timers.Alarm {
         boolean isFirst = !hasEnded;
         hasEnded = true;
         if (hasAlarm) {
-            timers.stop(this);
+            port.timers().stop(this);
         }
         return isFirst;
     }
@@ -95,10 +99,12 @@ final class DirectStep extends Timers.Alarm {
         }
         EpochCheck check = new EpochCheck(operation, targets.homes());
         List<ProgramEpochs.Use> ofCall = targets.usesOf(operation.requests().subList(0, executions.size()), epoch);
-        check.confirm(
+        check.confirmAfter(
+                SeenWrites.await(
+                        SeenWrites.of(operation.requests(), executions), own, targets, port, operation.deadlineNanos()),
                 ofCall,
                 check.with(ofCall),
-                verdict -> answered(verdict == EpochVerdict.COUNTS ? outcome : Outcome.unknown(verdict.trouble())));
+                trouble -> answered(trouble == null ? outcome : Outcome.unknown(trouble)));
     }
 
     private void answered(Outcome<List<Execution>> outcome) {

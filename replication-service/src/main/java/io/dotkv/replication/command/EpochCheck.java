@@ -7,7 +7,9 @@ import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.epoch.EpochVerdict;
 import io.dotkv.replication.epoch.Homes;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Confirms the epochs on which the replies of one operation rely: those of its calls, and those of its program. */
 record EpochCheck(RunCommands operation, Homes homes) {
@@ -29,14 +31,27 @@ record EpochCheck(RunCommands operation, Homes homes) {
      * Confirms epochs before a commit has begun, so that an atomic program can run again if they have ended.
      *
      * @param uses those of the call, and of its program
+     * @param taker gets null, or why the replies must not be given
      */
-    void confirm(List<Use> ofCall, List<Use> uses, Consumer<EpochVerdict> taker) {
+    void confirm(List<Use> ofCall, List<Use> uses, Consumer<@Nullable String> taker) {
         ProgramEpochs program = operation.epochs();
         homes.confirm(program != null && program.mustFinish() ? ofCall : uses, operation.deadlineNanos(), verdict -> {
             if (verdict == EpochVerdict.ENDED && program != null) {
                 program.broken();
             }
-            taker.accept(verdict);
+            taker.accept(verdict == EpochVerdict.COUNTS ? null : verdict.trouble());
+        });
+    }
+
+    /** Confirms epochs when a majority has the {@link SeenWrites} of a call. */
+    void confirmAfter(
+            CompletionStage<Boolean> seen, List<Use> ofCall, List<Use> uses, Consumer<@Nullable String> taker) {
+        var _ = seen.thenAccept(isAtMajority -> {
+            if (isAtMajority) {
+                confirm(ofCall, uses, taker);
+            } else {
+                taker.accept(SeenWrites.TROUBLE);
+            }
         });
     }
 }

@@ -24,7 +24,6 @@ import io.dotkv.replication.coordinate.PendingSpread;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.coordinate.RunningCoordination;
 import io.dotkv.replication.coordinate.SpreadRequest;
-import io.dotkv.replication.epoch.EpochVerdict;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
@@ -73,10 +72,8 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     private volatile @Nullable EarlySpread early;
     private final EpochCheck epochs;
 
-    /** The epochs on which the last answered call relies. Its spreads begin before the next call does. */
-    private volatile List<Use> answeredUses = List.of();
-
-    private volatile HomeEpoch answeredEpoch = HomeEpoch.NONE;
+    /** The spreads of this call begin before the next call does. */
+    private volatile @Nullable AnsweredCall lastAnswered;
 
     /**
      * The epochs of the writes whose answers were lost, by the replica that has got them. That replica answers a retry
@@ -217,12 +214,12 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             execute(call);
             return;
         }
-        epochs.confirm(List.of(), epochs.with(List.of()), verdict -> {
-            if (verdict == EpochVerdict.COUNTS) {
+        epochs.confirm(List.of(), epochs.with(List.of()), trouble -> {
+            if (trouble == null) {
                 execute(call);
             } else {
                 ended(() -> coordination.unconfirmed(
-                        List.of(), verdict.trouble(), port.clock().monotonicNanos()));
+                        List.of(), trouble, port.clock().monotonicNanos()));
             }
         });
     }
@@ -290,7 +287,10 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         return coordination.executed(call, outcome, port.clock().monotonicNanos());
     }
 
-    /** Takes the answer to a call once it is known whether its epochs count. */
+    /**
+     * Takes the answer to a call once it is known whether its epochs count, and whether a majority has what it has
+     * seen. Changes are sent on without that second wait, so that the writes of a busy key share their round trips.
+     */
     private void confirm(CommandEffect.Execute call, List<? extends KeyRequest> ran, List<Execution> executions) {
         boolean hasChanged = Iterables.any(executions, each -> each.delta() != null);
         List<Use> ofCall = targets.usesOf(ran, call.mode().epoch());
@@ -303,46 +303,40 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         if (hasChanged && program != null) {
             program.wrote();
         }
-        // A latch tells nothing about data, and the changes of a commit are sent on in any case.
-        epochs.confirm(ofCall, Iterables.any(ran, Command.class::isInstance) ? uses : List.of(), verdict -> {
-            answeredUses = uses;
-            answeredEpoch = call.mode().epoch();
-            ended(() -> verdict == EpochVerdict.COUNTS
-                    ? coordination.executed(
-                            call, Outcome.done(executions), port.clock().monotonicNanos())
-                    : coordination.unconfirmed(
-                            executions, verdict.trouble(), port.clock().monotonicNanos()));
-        });
+        CompletionStage<Boolean> seen = SeenWrites.await(
+                SeenWrites.of(ran, executions),
+                targets.topology().replica(call.node()),
+                targets,
+                port,
+                operation.deadlineNanos());
+        Consumer<@Nullable String> taker = trouble -> {
+            lastAnswered = new AnsweredCall(call, executions, targets, uses, seen);
+            long nowNanos = port.clock().monotonicNanos();
+            ended(() -> trouble == null
+                    ? coordination.executed(call, Outcome.done(executions), nowNanos)
+                    : coordination.unconfirmed(executions, trouble, nowNanos));
+        };
+        if (!Iterables.any(ran, Command.class::isInstance)) {
+            // A latch tells nothing about data, and the changes of a commit are sent on in any case.
+            taker.accept(null);
+        } else if (hasChanged && !sequence.isDeferred()) {
+            epochs.confirm(ofCall, uses, taker);
+        } else {
+            epochs.confirmAfter(seen, ofCall, uses, taker);
+        }
     }
 
-    /**
-     * The epoch in which the last answered call has changed a key, or in which the change that it confirms or repeats
-     * was made.
-     */
     private HomeEpoch epochOf(int index) {
-        if (!answeredEpoch.isNone()) {
-            return answeredEpoch;
-        }
-        PartitionId partition =
-                targets.partitionOf(operation.requests().get(index).key());
-        for (Use use : answeredUses) {
-            if (use.partition().equals(partition)) {
-                return use.epoch();
-            }
-        }
-        return HomeEpoch.NONE;
+        return Objects.requireNonNull(lastAnswered)
+                .epochOf(operation.requests().get(index).key());
     }
 
-    /** Takes the end of a spread of the last answered call, once it is known whether its epochs still count. */
-    private Consumer<Result<Integer>> confirming(Function<Result<Integer>, List<CommandEffect>> event) {
-        List<Use> uses = answeredUses;
-        return copies -> targets.homes()
-                .confirmWrite(
-                        copies,
-                        uses,
-                        operation.deadlineNanos(),
-                        () -> "The command",
-                        confirmed -> ended(() -> event.apply(confirmed)));
+    /** Takes the end of a spread of the last answered call. */
+    private Consumer<Result<Integer>> confirming(
+            List<CommandEffect.Spread> changes, Function<Result<Integer>, List<CommandEffect>> event) {
+        AnsweredCall answered = Objects.requireNonNull(lastAnswered);
+        return copies -> answered.spread(
+                changes, copies, operation.deadlineNanos(), confirmed -> ended(() -> event.apply(confirmed)));
     }
 
     private void spreadEarly(CommandEffect.Execute call, Execution staged) {
@@ -435,7 +429,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     }
 
     private void spread(CommandEffect.Spread change) {
-        Consumer<Result<Integer>> counted = confirming(copies -> coordination.spread(change, copies));
+        Consumer<Result<Integer>> counted = confirming(List.of(change), copies -> coordination.spread(change, copies));
         Consumer<Result<Copies>> onEnd =
                 copies -> counted.accept(copies.map(each -> each.replicas().size()));
         EarlySpread sending = early;
@@ -471,7 +465,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                         targets.topology(),
                         first.origin(),
                         fence,
-                        () -> {},
-                        confirming(copies -> coordination.spread(all, copies)));
+                        PackedSpread.Holder.NONE,
+                        confirming(all.changes(), copies -> coordination.spread(all, copies)));
     }
 }

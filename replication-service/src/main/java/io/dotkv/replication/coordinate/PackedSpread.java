@@ -38,6 +38,20 @@ public record PackedSpread(
         RunningCoordination<?> owner) {
     private static final long MAX_PACKED_BYTES = 2 * StagedWrites.MAX_ATOMIC_BYTES;
 
+    /** The replica that holds the writes back until a second one has all of them. */
+    public interface Holder {
+        /** For writes that are not held back. */
+        Holder NONE = new Holder() {};
+
+        /** The replicas of the home have reached the level. */
+        default void replicated() {}
+
+        /** Finds out whether the writes may be sent one by one, because the layout has lost its home. */
+        default void beforeSplit(Consumer<Boolean> taker) {
+            taker.accept(true);
+        }
+    }
+
     /**
      * The level that the packed calls must reach. Without regions, {@code LOCAL_QUORUM} means a quorum in this node's
      * zone. That quorum is counted later for each single write, so the packed calls need only {@code ONE}.
@@ -65,11 +79,10 @@ public record PackedSpread(
     /**
      * @param topology a topology that was known before any replica confirmed the writes, because the fences of the
      *     confirmations are compared with its version of the agreed state
-     * @param onPacked is told when the replicas of the home have reached the level
+     * @param home is told of the progress
      * @param onEnd is told once, on any thread. The value is the least number of replicas that have confirmed a write
      */
-    public void start(
-            Topology topology, NodeId origin, long fence, Runnable onPacked, Consumer<Result<Integer>> onEnd) {
+    public void start(Topology topology, NodeId origin, long fence, Holder home, Consumer<Result<Integer>> onEnd) {
         if (!isPackedUnder(topology)) {
             spreadEach(writes.all(), topology, single -> single.startDurable(origin, fence), onEnd);
             return;
@@ -78,7 +91,7 @@ public record PackedSpread(
                     Topology newest =
                             Objects.requireNonNull(owner.port.topology().get());
                     if (result instanceof Result.Done<Copies>(Copies copies)) {
-                        onPacked.run();
+                        home.replicated();
                         List<PackedWrites.Write> further = writes.all().stream()
                                 .filter(write -> hasFurtherReplicas(write, round.topology()))
                                 .toList();
@@ -91,7 +104,13 @@ public record PackedSpread(
                                         ? count
                                         : Math.min(count, copies.replicas().size()))));
                     } else if (!isPackedUnder(newest)) {
-                        spreadEach(writes.all(), topology, single -> single.startDurable(origin, fence), onEnd);
+                        home.beforeSplit(maySplit -> {
+                            if (maySplit) {
+                                spreadEach(writes.all(), topology, single -> single.startDurable(origin, fence), onEnd);
+                            } else {
+                                onEnd.accept(result.map(_ -> 0));
+                            }
+                        });
                     } else {
                         onEnd.accept(result.map(_ -> 0));
                     }

@@ -192,7 +192,10 @@ final class EpochKeeper {
             HomeEpoch inForce = plan.tally().inForce();
             if (leases.of(plan.partition()).needsCatchUp(plan.tally())
                     && plan.tally().isServed(inForce)) {
-                forCommands.put(plan.tally().electorate().homeOf(inForce), plan.partition(), group.majority());
+                forCommands.put(
+                        plan.tally().electorate().homeOf(inForce),
+                        plan.partition(),
+                        plan.tally().donors());
             }
             long predecessors = plan.predecessors();
             if (predecessors != 0) {

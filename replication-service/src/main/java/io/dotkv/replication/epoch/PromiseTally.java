@@ -1,5 +1,6 @@
 package io.dotkv.replication.epoch;
 
+import io.dotkv.replication.route.Quorum;
 import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.HomePromise;
 import java.util.List;
@@ -112,6 +113,11 @@ final class PromiseTally {
     /** Whether the home of an epoch is alive, but has not answered. A home is never replaced for being slow. */
     boolean isAwaited(HomeEpoch epoch) {
         return ofHome(epoch).standing() == HomePromise.Standing.UNKNOWN;
+    }
+
+    /** The replicas whose events a new home needs. One without a promise could still take a delta of the last home. */
+    Quorum donors() {
+        return new Quorum(electorate.majority().group() & promisers(inForce), electorate.readers() / 2 + 1);
     }
 
     private long promisers(HomeEpoch epoch) {

@@ -17,6 +17,7 @@ import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.route.TopologyTracker;
 import io.dotkv.replication.route.UnreachableStorage;
+import io.dotkv.storage.api.CommittedProgram;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.Outcome;
@@ -34,14 +35,14 @@ class ProgramResendTest {
     private static final long SECOND = 1_000_000_000L;
 
     private final SimulatedTime time = new SimulatedTime(1);
-    private final List<PackedWrites> unreplicated = new ArrayList<>();
+    private final List<CommittedProgram> unreplicated = new ArrayList<>();
 
     @Test
     void aLargeProgramIsReleasedAlthoughEachReplicaNeedsTenSecondsForIt() {
         Dot dot = new Dot(new Actor(1, 1), 1);
         Leaf leaf = new Leaf(dot, Bytes.EMPTY, HybridTime.ofMillis(1), Bytes.wrap(new byte[4 << 20]));
         Delta delta = new Delta(Key.of("k"), List.of(leaf), DotSet.of(List.of(dot)), List.of(dot));
-        unreplicated.add(new PackedWrites(List.of(new PackedWrites.Write(delta, ""))));
+        unreplicated.add(CommittedProgram.ofFinal(new PackedWrites(List.of(new PackedWrites.Write(delta, "")))));
         Topology topology = new TopologyTracker(
                         Optional.of(new SlowReplica(new NodeId("a"))),
                         (_, member) -> Optional.of(new SlowReplica(member.node())),

@@ -73,7 +73,8 @@ public final class SimulateCommand extends ConsoleCommand {
                             + "Redis databases, with streams, eviction and fields that expire. jobs: also job "
                             + "queues, with transactions, scripts and blocking moves. regional: also Redis "
                             + "programs that use the same keys in all regions. tickets: also Redis clients "
-                            + "that draw numbers and race for locks. Default: basic.")
+                            + "that draw numbers and race for locks. order: also Redis clients whose commands "
+                            + "must be linearizable, with only one fault at a time. Default: basic.")
     private RunOptions.Workload workload = RunOptions.Workload.BASIC;
 
     @Option(

@@ -26,6 +26,7 @@ public final class NodeProcess implements SimulatedNetwork.Endpoint {
     private final SimulatedClock clock;
     private final Scheduler scheduler;
     private boolean alive = true;
+    private long pausedSinceNanos;
     private long pausedUntilNanos;
     private @Nullable Services services;
 
@@ -82,7 +83,12 @@ public final class NodeProcess implements SimulatedNetwork.Endpoint {
     /** Nothing of it runs for so many nanoseconds. */
     public void pause(long nanos) {
         process.pause(nanos);
+        pausedSinceNanos = wasPausedWithin(0) ? pausedSinceNanos : clock.monotonicNanos();
         pausedUntilNanos = Math.max(pausedUntilNanos, clock.monotonicNanos() + nanos);
+    }
+
+    boolean hasBeenPausedFor(long nanos) {
+        return wasPausedWithin(0) && clock.monotonicNanos() - pausedSinceNanos >= nanos;
     }
 
     /** Whether a pause has ended in the last so many nanoseconds, or has not ended. */

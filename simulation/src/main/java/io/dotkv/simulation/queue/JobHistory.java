@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -55,8 +55,10 @@ public final class JobHistory implements CommandHistory {
     /** The jobs that workers have got, and are going to finish. */
     private final Queue<TrackedJob> held = new ArrayDeque<>();
 
-    /** @param isWhole whether each program is whole or absent in the end; it is asked then */
-    public JobHistory(Settings settings, History history, BooleanSupplier isWhole) {
+    /**
+     * @param isWhole whether each program that was sent from a time on is whole or absent in the end; it is asked then
+     */
+    public JobHistory(Settings settings, History history, LongPredicate isWhole) {
         this.settings = settings;
         this.history = history;
         this.queue = new JobQueue(settings.prefix);
@@ -86,6 +88,7 @@ public final class JobHistory implements CommandHistory {
             history.commanded(Key.of(queue.hashOf(job.name)));
             history.commanded(Key.of(queue.lockOf(job.name)));
             job.adding.sent();
+            job.sentNanos = history.nowNanos();
             lines.add("HSET " + queue.hashOf(job.name) + " " + JobQueue.DATA + " " + job.name);
         }
         lines.add("LPUSH " + queue.waiting() + " "

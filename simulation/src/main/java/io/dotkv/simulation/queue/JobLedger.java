@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,13 +24,13 @@ final class JobLedger {
 
     private final String prefix;
     private final boolean isAtomic;
-    private final BooleanSupplier isWhole;
+    private final LongPredicate isWhole;
     private final Excuses excuses;
     private final Map<String, TrackedJob> jobs = new LinkedHashMap<>();
     private @Nullable String violation;
 
-    JobLedger(JobQueue queue, boolean isAtomic, BooleanSupplier isWhole, Excuses excuses) {
-        this.isWhole = () -> isAtomic || isWhole.getAsBoolean();
+    JobLedger(JobQueue queue, boolean isAtomic, LongPredicate isWhole, Excuses excuses) {
+        this.isWhole = sentNanos -> isAtomic || isWhole.test(sentNanos);
         this.prefix = queue.prefix();
         this.isAtomic = isAtomic;
         this.excuses = excuses;
@@ -69,7 +69,7 @@ final class JobLedger {
                     job.name,
                     "is done, but nobody has finished it: " + seen);
             require(
-                    !isWhole.getAsBoolean()
+                    !isWhole.test(job.sentNanos)
                             || ((!isAtomic || seen.copies() <= 1)
                                     && (seen.hasData() == seen.isKept() || job.isPopped())
                                     && seen.hasResult() == seen.isDone()),
@@ -89,7 +89,7 @@ final class JobLedger {
         if (job.adding.wasAcknowledgedBefore(beganNanos)) {
             require(seen.hasData(), job.name, "has lost its data: " + seen);
             boolean isKept = seen.isKept() || job.isPopped();
-            if (!isKept && !isWhole.getAsBoolean() && job.mayBeFinishedInPart) {
+            if (!isKept && !isWhole.test(job.sentNanos) && job.mayBeFinishedInPart) {
                 excuses.use(Excuse.PARTIAL_TRANSACTION, prefix + job.name);
             } else {
                 require(isKept, job.name, "is lost: " + seen);

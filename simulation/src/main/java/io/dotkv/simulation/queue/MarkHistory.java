@@ -14,7 +14,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,27 +26,29 @@ import org.jspecify.annotations.Nullable;
 public final class MarkHistory implements CommandHistory {
     private final JobQueue sets;
     private final History history;
-    private final BooleanSupplier areProgramsWhole;
-    private final BooleanSupplier leavePipelinesPrefixes;
+    private final LongPredicate areProgramsWhole;
+    private final LongPredicate leavePipelinesPrefixes;
     private final List<Mark> marks = new ArrayList<>();
     private @Nullable String violation;
 
     private static final class Mark {
         final String member;
         final boolean isOfPipeline;
+        final long sentNanos;
         PipelineAnswer.Ending ending = PipelineAnswer.Ending.UNKNOWN;
 
         /** A node goes on with a pipeline after it has answered a request with an error. */
         boolean hasFault;
 
-        Mark(String member, boolean isOfPipeline) {
+        Mark(String member, boolean isOfPipeline, long sentNanos) {
+            this.sentNanos = sentNanos;
             this.member = member;
             this.isOfPipeline = isOfPipeline;
         }
     }
 
-    /** Both conditions are asked at the end. */
-    public MarkHistory(History history, BooleanSupplier areProgramsWhole, BooleanSupplier leavePipelinesPrefixes) {
+    /** Both conditions are asked at the end, with the time at which an attempt was sent. */
+    public MarkHistory(History history, LongPredicate areProgramsWhole, LongPredicate leavePipelinesPrefixes) {
         this.sets = new JobQueue("marks:");
         this.history = history;
         this.areProgramsWhole = areProgramsWhole;
@@ -57,7 +59,7 @@ public final class MarkHistory implements CommandHistory {
     @Override
     public Pipeline next(RandomSource random) {
         int kind = random.nextInt(3);
-        Mark mark = new Mark("m" + marks.size(), kind == 0);
+        Mark mark = new Mark("m" + marks.size(), kind == 0, history.nowNanos());
         marks.add(mark);
         List<String> lines = switch (kind) {
             case 0 -> sets.marking(mark.member);
@@ -88,7 +90,7 @@ public final class MarkHistory implements CommandHistory {
         } else if (mark.isOfPipeline) {
             require(
                     mark.hasFault
-                            || !leavePipelinesPrefixes.getAsBoolean()
+                            || !leavePipelinesPrefixes.test(mark.sentNanos)
                             || !isIn.subList(0, count).contains(false),
                     mark,
                     "is of a pipeline that has left no prefix",
@@ -96,7 +98,7 @@ public final class MarkHistory implements CommandHistory {
         } else if (mark.ending == PipelineAnswer.Ending.NOT_APPLIED) {
             require(count == 0, mark, "was refused", isIn);
         } else if (count % isIn.size() != 0) {
-            require(!areProgramsWhole.getAsBoolean(), mark, "shows a part of a program", isIn);
+            require(!areProgramsWhole.test(mark.sentNanos), mark, "shows a part of a program", isIn);
             history.excuses().use(Excuse.PARTIAL_TRANSACTION, mark.member);
         }
     }

@@ -36,6 +36,9 @@ final class TrackedJob {
     final Step adding = new Step();
     final Step finishing = new Step();
 
+    /** When the transaction that adds it was sent. */
+    long sentNanos;
+
     /** How often a worker has got it. */
     int takes;
     /** When the first reply of a {@code BRPOP} with it has left its node. The job is in no list afterwards. */

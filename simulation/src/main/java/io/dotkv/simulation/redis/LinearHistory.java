@@ -2,7 +2,9 @@ package io.dotkv.simulation.redis;
 
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.simulation.history.History;
 import io.dotkv.simulation.linearizability.Linearizability;
 import io.dotkv.simulation.linearizability.LinearizabilityResult;
 import io.dotkv.simulation.linearizability.ObservedOperation;
@@ -11,12 +13,13 @@ import io.dotkv.simulation.redis.SingleRedis.Call;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
  * Commands that must behave as on {@linkplain SingleRedis one Redis}: no number twice, one winner of a lock, no element
- * popped twice, atomic transactions. Database 1 promises that always, and database 0 without faults.
+ * popped twice, atomic transactions. Database 1 promises that always, and database 0 with one fault at a time.
  *
  * <p>The check takes exponential time in the number of writes that overlap, and one with an unknown outcome overlaps
  * all later ones. So the clients turn to new keys after some calls, and while too many writes of a key are open.
@@ -34,6 +37,9 @@ public final class LinearHistory implements CommandHistory {
     private final LongSupplier nowNanos;
     private final List<ObservedOperation<String, Call, List<String>>> operations = new ArrayList<>();
     private final Multiset<String> open = TreeMultiset.create();
+    private List<Action> actions = ACTIONS;
+    private Consumer<String> onKey = _ -> {};
+    private int callsOfTag = CALLS_OF_TAG;
     private int tag;
     private int calls;
 
@@ -42,10 +48,25 @@ public final class LinearHistory implements CommandHistory {
         this.nowNanos = nowNanos;
     }
 
+    /** A history of database 0, whose clients keep their keys until {@link #turnToNewKeys}. */
+    public static LinearHistory duringFaults(History run, boolean withTransactions) {
+        LinearHistory history = new LinearHistory(0, run::nowNanos);
+        history.actions = ACTIONS.stream()
+                .filter(action -> withTransactions || !action.isTransaction())
+                .toList();
+        history.onKey = key -> List.of("", "1", "2").forEach(suffix -> run.commanded(Key.of(key + suffix)));
+        history.callsOfTag = Integer.MAX_VALUE;
+        return history;
+    }
+
+    public void turnToNewKeys() {
+        tag++;
+    }
+
     @Override
     public Pipeline next(RandomSource random) {
-        Action action = ACTIONS.get(random.nextInt(ACTIONS.size()));
-        if (++calls % CALLS_OF_TAG == 0 || open.count(action.keyIn("t" + tag)) >= MOST_OPEN) {
+        Action action = actions.get(random.nextInt(actions.size()));
+        if (++calls % callsOfTag == 0 || open.count(action.keyIn("t" + tag)) >= MOST_OPEN) {
             tag++;
         }
         int count = random.nextInt(3) == 0 ? 1 + random.nextInt(MANY) : 1;
@@ -71,6 +92,7 @@ public final class LinearHistory implements CommandHistory {
         int writes = call.action().reads() ? 0 : 1;
         long sinceNanos = nowNanos.getAsLong();
         open.add(key, writes);
+        onKey.accept(key);
         return new Pipeline(database, call.lines(inTag), answer -> {
             if (answer.ending() == PipelineAnswer.Ending.UNKNOWN && writes > 0) {
                 operations.add(ObservedOperation.unknown(key, call, sinceNanos));

@@ -42,6 +42,10 @@ final class SingleRedis implements SequentialModel<List<String>, SingleRedis.Cal
             return "{" + tag + "}" + object;
         }
 
+        boolean isTransaction() {
+            return requests.contains("MULTI");
+        }
+
         boolean reads() {
             return name().startsWith("READ");
         }

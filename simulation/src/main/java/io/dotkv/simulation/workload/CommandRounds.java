@@ -191,8 +191,8 @@ final class CommandRounds {
         return CompletableFuture.allOf(stages.toArray(CompletableFuture<?>[]::new));
     }
 
-    /** See {@link RedisSessions#alwaysHadHome}. */
-    boolean alwaysHadHome() {
-        return sessions.alwaysHadHome();
+    /** See {@link RedisSessions#hadHomeSince}. */
+    boolean hadHomeSince(long nanos) {
+        return sessions.hadHomeSince(nanos);
     }
 }

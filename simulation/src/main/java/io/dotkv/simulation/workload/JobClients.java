@@ -7,7 +7,7 @@ import io.dotkv.simulation.redis.CommandHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 
 /**
  * Clients of job queues. During the faults, two queues in database 0 must lose no job: one whose keys have a {@code
@@ -28,7 +28,7 @@ public final class JobClients implements CheckedClients {
     private final List<CommandHistory> available;
     private final CommandHistory strict;
     private final CommandHistory marks;
-    private final BooleanSupplier areProgramsWhole;
+    private final LongPredicate areProgramsWhole;
     private final List<CompletableFuture<?>> clients = new ArrayList<>();
     private boolean isOver;
 
@@ -39,8 +39,9 @@ public final class JobClients implements CheckedClients {
     public JobClients(ClientPorts ports, boolean losesDisks, boolean losesRegion) {
         this.ports = ports;
         this.rounds = new CommandRounds(ports);
-        this.areProgramsWhole = () -> rounds.alwaysHadHome() && !losesRegion;
-        this.marks = new MarkHistory(ports.history(), areProgramsWhole, () -> rounds.alwaysHadHome() && !losesDisks);
+        this.areProgramsWhole = sentNanos -> rounds.hadHomeSince(sentNanos) && !losesRegion;
+        this.marks = new MarkHistory(
+                ports.history(), areProgramsWhole, sentNanos -> rounds.hadHomeSince(sentNanos) && !losesDisks);
         // Workers block only on a short queue, so most runs add few jobs at once.
         int mostAtOnce = ports.random().nextInt(4) == 0 ? MANY : 2;
         this.available = List.of(queue(0, "{mail}", false, mostAtOnce), queue(0, "mail:", false, mostAtOnce));

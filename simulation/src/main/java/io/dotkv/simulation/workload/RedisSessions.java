@@ -49,7 +49,7 @@ final class RedisSessions {
     private final Map<NodeId, Port> byNode = new TreeMap<>();
 
     private Predicate<NodeId> isUsed = _ -> true;
-    private boolean alwaysHadHome = true;
+    private long lackedHomeNanos = -1;
 
     private record Port(NodeProcess process, Sessions sessions, ProgramHost host) {}
 
@@ -62,21 +62,21 @@ final class RedisSessions {
         isUsed = nodes::contains;
     }
 
-    /** Whether each node of the formed cluster has known a home whenever a pipeline began or ended. */
-    boolean alwaysHadHome() {
-        return alwaysHadHome;
+    /** Whether each node of the formed cluster has known a home whenever a pipeline began or ended since then. */
+    boolean hadHomeSince(long nanos) {
+        return lackedHomeNanos < nanos;
     }
 
     private void lookForHome() {
         for (SimulatedNode node : ports.nodes()) {
-            if (alwaysHadHome
-                    && node.isUp()
+            if (node.isUp()
                     && node.isMember()
-                    && node.replication().layoutVersion() > 0) {
-                alwaysHadHome = node.replication()
-                        .home()
-                        .current(ports.place().levelAt(node))
-                        .isPresent();
+                    && node.replication().layoutVersion() > 0
+                    && node.replication()
+                            .home()
+                            .current(ports.place().levelAt(node))
+                            .isEmpty()) {
+                lackedHomeNanos = ports.nowNanos();
             }
         }
     }

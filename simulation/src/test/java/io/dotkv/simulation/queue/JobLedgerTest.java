@@ -37,7 +37,7 @@ class JobLedgerTest {
             false, home unknown,          0 0 0 j1 nil nil,       a part of a program
             """)
     void aJobIsJudgedByWhatItsClientsWereTold(boolean isAtomic, String events, String answer, String verdict) {
-        JobLedger ledger = new JobLedger(new JobQueue("q:"), isAtomic, () -> events.contains("home"), excuses);
+        JobLedger ledger = new JobLedger(new JobQueue("q:"), isAtomic, _ -> events.contains("home"), excuses);
         List<TrackedJob> jobs = List.of(ledger.newJob());
         List.of(events.split(" ", -1)).forEach(event -> tell(jobs.getFirst(), event));
         QueueSnapshot snapshot =

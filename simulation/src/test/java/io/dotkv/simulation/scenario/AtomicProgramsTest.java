@@ -38,6 +38,7 @@ import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.SimulatedDisk;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.HomeCall;
+import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.PullMessage;
@@ -65,7 +66,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scripts and pipelines where commands have a home, which is n1. Each of the four partitions has its own shard. */
 @Tag("simulation")
@@ -82,6 +82,8 @@ class AtomicProgramsTest {
         NO_ROLLBACK_LOG,
         /** The home does not hold a program back until a second replica has it. */
         NO_HOLDING_BACK,
+        /** A committed program is never undone. */
+        FINAL_AT_ONCE,
         /** A replica gets the writes of a program one by one. */
         NOT_PACKED,
         /** The joined deltas of a program no longer name the values that they replace. */
@@ -92,6 +94,7 @@ class AtomicProgramsTest {
 
     private Planted planted = Planted.NOTHING;
     private boolean losesPackedCalls;
+    private final List<Requests.ApplyAll> lostCalls = new ArrayList<>();
     private boolean homeLacksElements;
 
     /** How many more syncs reach a disk. */
@@ -190,6 +193,7 @@ class AtomicProgramsTest {
                                 call.program(),
                                 call.writes(),
                                 call.holdsBack() && planted != Planted.NO_HOLDING_BACK,
+                                planted == Planted.FINAL_AT_ONCE ? HomeEpoch.NONE : call.epoch(),
                                 call.deadlineNanos())));
     }
 
@@ -238,6 +242,9 @@ class AtomicProgramsTest {
                     .map(delta -> new PackedWrites.Write(delta, ""))
                     .toList();
             return real.call(new Requests.ApplyAll(call.placement(), new PackedWrites(bare), call.deadlineNanos()));
+        }
+        if (losesPackedCalls) {
+            lostCalls.add(call);
         }
         return losesPackedCalls ? CompletableFuture.completedFuture(Outcome.unknown("it was lost")) : real.call(call);
     }
@@ -318,7 +325,7 @@ class AtomicProgramsTest {
     }
 
     @Test
-    void aPipelineOfAnotherNodeIsOneCallToTheHomeAndOneToTheThirdReplica() {
+    void aPipelineOfAnotherNodeIsOneCallToEachOtherReplicaAndOneReportToTheHome() {
         start(SimulatedCluster.Setup.of(3));
         takeLease("n2");
         Client client = new Client("n2");
@@ -330,7 +337,7 @@ class AtomicProgramsTest {
         c.pass(5 * MILLI);
 
         assertThat(replies.subList(1 + KEYS.size(), replies.size())).containsOnly(Reply.text("1"));
-        assertThat(remoteCalls).isEqualTo(2);
+        assertThat(remoteCalls).isEqualTo(3);
         assertThat(syncs).isEqualTo(3);
     }
 
@@ -429,8 +436,8 @@ class AtomicProgramsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"n1", "n2"})
-    void largeCollectionsAreAsBeforeWhenTheCoordinatorOfTheirScriptDies(String coordinator) {
+    @CsvSource({"n1, false", "n2, false", "n1, true"})
+    void largeCollectionsAreAsBeforeWhenTheCoordinatorOfTheirScriptDies(String coordinator, boolean isCommitted) {
         start(SimulatedCluster.Setup.of(3));
         String many = IntStream.range(0, 300).mapToObj(Integer::toString).collect(Collectors.joining(" "));
         run(
@@ -455,7 +462,7 @@ class AtomicProgramsTest {
                 "xrange f - +",
                 "exists g");
         List<Reply> before = run("n1", reads);
-        var _ = paused(
+        Paused script = paused(
                 coordinator,
                 List.of(
                         "lpop a 20",
@@ -469,7 +476,15 @@ class AtomicProgramsTest {
                         "incr e",
                         "xadd f 2-1 x z",
                         "sadd g " + many));
+        if (isCommitted) {
+            losesPackedCalls = true;
+            script.commit();
+        }
         c.node(coordinator).kill();
+        if (isCommitted) {
+            takeLease("n2");
+            losesPackedCalls = false;
+        }
         c.node(coordinator).start();
         c.pass(10 * SECOND);
         c.settle();
@@ -503,6 +518,91 @@ class AtomicProgramsTest {
 
         assertThat(Set.copyOf(run("n2", each("get KEY"))).equals(Set.of(Reply.text("0"))))
                 .isEqualTo(fault == Planted.NOTHING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"kill, NOTHING", "cut, NOTHING", "kill, FINAL_AT_ONCE", "cut, FINAL_AT_ONCE"})
+    void aScriptThatOnlyAReplacedHomeHasIsVoid(String failure, Planted fault) {
+        start(SimulatedCluster.Setup.of(3));
+        planted = fault;
+        leaveAScriptAtTheHome(failure);
+
+        c.heal();
+        c.node("n1").start();
+        c.pass(15 * SECOND);
+        c.node("n1").restart(_ -> {});
+        c.settle();
+
+        String kept = fault == Planted.NOTHING ? "old" : "new";
+        c.assertEverywhere("b", kept);
+        assertThat(run("n1", List.of("get a"))).containsExactly(Reply.text(fault == Planted.NOTHING ? "1" : "2"));
+        assertThat(c.node("n1").has("c")).isEmpty();
+        c.close();
+    }
+
+    /** The next home draws the same number, and deletes a value that the script has deleted too. */
+    private void leaveAScriptAtTheHome(String failure) {
+        run("n1", List.of("set b old", "set c old"));
+        losesPackedCalls = true;
+        paused("n1", List.of("incr a", "set b new", "del c")).commit();
+        if (failure.equals("kill")) {
+            c.node("n1").kill();
+        } else {
+            c.cut("n1", "n2", "n3");
+        }
+        assertThat(run("n2", List.of("incr a"))).containsExactly(Reply.of(1));
+        losesPackedCalls = false;
+        run("n2", List.of("del c"));
+    }
+
+    @Test
+    void aLateCopyOfAVoidScriptIsNotTakenByARestartedReplica() {
+        start(SimulatedCluster.Setup.of(3));
+        leaveAScriptAtTheHome("cut");
+        c.heal();
+        c.settle();
+        c.node("n3").restart(_ -> {});
+        c.settle();
+
+        Requests.ApplyAll late = lostCalls.getFirst();
+        for (ScriptedNode node : c.nodes()) {
+            var _ = c.await(node.machine()
+                    .storage()
+                    .call(new Requests.ApplyAll(late.placement(), late.writes(), node.deadlineNanos(), late.epoch())));
+        }
+
+        c.assertEverywhere("b", "old");
+    }
+
+    @Test
+    void aScriptStaysWholeIfAReplicaCannotSayThatItLacksIt() {
+        start(SimulatedCluster.Setup.of(3));
+        leaveAScriptAtTheHome("kill");
+        c.node("n3").kill();
+        c.node("n1").start();
+        c.pass(8 * SECOND);
+
+        assertThat(run("n2", List.of("get a", "get b"))).containsExactly(Reply.text("2"), Reply.text("new"));
+    }
+
+    /** The crash leaves the record of the script, and the only replica that has confirmed the script loses it. */
+    @Test
+    void anAcknowledgedScriptIsNotVoidAfterALostDisk() {
+        start(SimulatedCluster.Setup.of(3).withDataLoss());
+        takeLease("n1");
+        c.cut("n3", "n1", "n2");
+        assertThat(paused("n1", each("set KEY new")).finish()).isEqualTo(Reply.OK);
+        c.node("n1").kill();
+        c.node("n2").kill();
+        c.node("n2").machine().disk().lose();
+        c.heal();
+        c.node("n2").start();
+        c.pass(5 * SECOND);
+        takeLease("n3");
+        c.node("n1").start();
+        c.settle();
+
+        KEYS.forEach(key -> c.assertEverywhere(key, "new"));
     }
 
     @Test
@@ -658,6 +758,12 @@ class AtomicProgramsTest {
                                 hasCalled = true;
                                 return computed;
                             }));
+        }
+
+        /** Returns when the home has committed the script, and its first call to a replica is lost. */
+        void commit() {
+            computed.complete(Reply.OK);
+            c.passUntil(() -> !lostCalls.isEmpty());
         }
 
         Reply finish() {

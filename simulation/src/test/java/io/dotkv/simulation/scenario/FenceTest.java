@@ -60,6 +60,8 @@ class FenceTest {
         NO_EPOCHS,
         /** Replicas grant leases, but do not keep them. */
         NO_LEASES,
+        /** A reply does not wait for the writes that its command has seen. */
+        NO_WAIT_FOR_SEEN,
         /** All replicas seem to have the same events. */
         NO_CATCH_UP,
         /** A home runs the commands of any epoch, and does not settle retries first. */
@@ -68,6 +70,7 @@ class FenceTest {
 
     private Planted planted = Planted.NOTHING;
     private String deaf = "";
+    private boolean losesDeltas;
     private int polls;
     private long runs;
     private long longestNanos;
@@ -96,6 +99,11 @@ class FenceTest {
 
     private Storage tampered(String node, Storage real) {
         Storage inner = new TamperedStorage(real)
+                .on(
+                        HomeCall.AwaitConfirmed.class,
+                        call -> planted == Planted.NO_WAIT_FOR_SEEN
+                                ? CompletableFuture.completedFuture(Outcome.done(true))
+                                : real.call(call))
                 .on(HomeCall.Poll.class, call -> {
                     polls++;
                     return real.call(planted == Planted.NO_LEASES ? withoutLeases(call) : call);
@@ -128,12 +136,12 @@ class FenceTest {
                                         : call))
                 .on(
                         Requests.Absorb.class,
-                        call -> node.equals(deaf)
+                        call -> node.equals(deaf) || losesDeltas
                                 ? CompletableFuture.completedFuture(Outcome.done(0))
                                 : real.call(call))
                 .on(Requests.Apply.class, call -> {
                     deltas.add(call);
-                    return node.equals(deaf)
+                    return node.equals(deaf) || losesDeltas
                             ? CompletableFuture.completedFuture(Outcome.unknown("it was lost"))
                             : real.call(call);
                 });
@@ -235,7 +243,8 @@ class FenceTest {
         }
         c.pass(13 * SECOND);
 
-        assertThat(replies).hasOnlyElementsOfType(Reply.Int.class).doesNotHaveDuplicates();
+        assertThat(replies).filteredOn(Reply.Failed.class::isInstance).isEmpty();
+        assertThat(hasDuplicates()).isFalse();
         assertThat(longestNanos).isLessThan(millis * MILLI);
         CommandHome.Changes changes =
                 c.node(drawing.iterator().next()).replication().home().changes();
@@ -303,6 +312,57 @@ class FenceTest {
                         old.epoch())));
 
         assertThat(outcome.trouble()).contains("was replaced");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"get, NOTHING", "set 2 nx, NOTHING", "get, NO_WAIT_FOR_SEEN", "set 2 nx, NO_WAIT_FOR_SEEN"})
+    void noReplyShowsAWriteThatOnlyTheHomeHas(String line, Planted fault) {
+        start(SimulatedCluster.Setup.of(3), fault);
+        leaveAtTheHome("n1", "set 1");
+        CompletionStage<Reply> reply = begin("n2", line, null);
+        c.pass(50 * MILLI);
+        c.node("n1").kill();
+        losesDeltas = false;
+
+        assertThat(c.await(reply).equals(line.equals("get") ? Reply.NIL : Reply.OK))
+                .isEqualTo(fault == Planted.NOTHING);
+    }
+
+    @Test
+    void aWriteWhoseCoordinatorHasFailedHoldsUpItsKeyOnlyUntilItIsPulled() {
+        start(3);
+        leaveAtTheHome("n3", "set 1");
+        c.node("n3").kill();
+        losesDeltas = false;
+        long beganNanos = c.nowNanos();
+
+        assertThat(run("n2", "get")).isEqualTo(Reply.text("1"));
+        assertThat(c.node("n2").has("k")).containsExactly("1");
+        assertThat(c.nowNanos() - beganNanos).isLessThan(SECOND);
+    }
+
+    /** The delta of the second increment has the sum of both, but not the write id of the first. */
+    @Test
+    void anIncrementIsNotRepeatedIfALaterOneHasBroughtItsAmount() {
+        start(3);
+        run("n3", "get");
+        run("n2", "get");
+        c.cutOneWay("n1", "n2");
+        CompletionStage<Reply> first = begin("n2", "incr", null);
+        c.pass(20 * MILLI);
+        assertThat(run("n3", "incr")).isEqualTo(Reply.of(2));
+        c.node("n1").kill();
+
+        assertThat(c.await(first)).asString().contains("Unknown");
+        assertThat(run("n3", "incr")).isEqualTo(Reply.of(3));
+    }
+
+    private void leaveAtTheHome(String coordinator, String line) {
+        run("n2", "get");
+        run(coordinator, "get");
+        losesDeltas = true;
+        var _ = begin(coordinator, line, null);
+        c.pass(20 * MILLI);
     }
 
     @Test

@@ -45,6 +45,11 @@ class PlantedRedisFaultsTest {
         return Stream.of(
                 new Planted("commands run in no epoch", "OneHomeAtATime", withoutEpochs(), RunOptions.Workload.TICKETS),
                 new Planted(
+                        "a fault makes two homes",
+                        "CommandsAreLinearizable",
+                        withoutEpochs(),
+                        RunOptions.Workload.ORDER),
+                new Planted(
                         "conditions are ignored",
                         "StrictCommandsAreLinearizable",
                         WorkloadFaults.proposals(

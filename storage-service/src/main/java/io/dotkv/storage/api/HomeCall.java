@@ -4,7 +4,8 @@ import io.dotkv.kernel.PartitionId;
 import java.util.List;
 
 /**
- * A call about a home. Such a call runs no command: it ends an atomic program, or helps to choose or move the home.
+ * A call about a home. Such a call runs no command: it ends an atomic program, tells which writes a majority has, or
+ * helps to choose or move the home.
  *
  * @param <R> what the storage answers
  */
@@ -22,8 +23,17 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
      *     writes and pulls of the changed rows wait, and feeds do not show the writes. A pull carries one partition at
      *     a time, and could give another replica only a part of the program. True if the level needs a second replica,
      *     and the coordinator can send it all writes in one call
+     * @param epoch that of the program, if any. Writes that are held back are then {@linkplain CommittedProgram
+     *     tentative}, and may be sent only together and with this epoch
      */
-    record Commit(long placement, long holder, ProgramId program, int writes, boolean holdsBack, long deadlineNanos)
+    record Commit(
+            long placement,
+            long holder,
+            ProgramId program,
+            int writes,
+            boolean holdsBack,
+            HomeEpoch epoch,
+            long deadlineNanos)
             implements HomeCall<Verdict> {}
 
     /** The answer to a {@link Commit}. */
@@ -42,7 +52,29 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
      * Asks for the writes of committed programs that are still held back, because their coordinators have not brought
      * them to a second replica in time. The caller then sends them itself. One answer may list only some programs.
      */
-    record ListUnreplicated(long placement, long deadlineNanos) implements HomeCall<List<PackedWrites>> {}
+    record ListUnreplicated(long placement, long deadlineNanos) implements HomeCall<List<CommittedProgram>> {}
+
+    /**
+     * Makes a tentative program final, or undoes it. The answer is whether the program is durably final, so that its
+     * writes may be sent in any way.
+     *
+     * @param isVoid whether the caller has found that no other replica has the program, or will ever take it
+     */
+    record Decide(long placement, ProgramId program, boolean isVoid, long deadlineNanos) implements HomeCall<Boolean> {}
+
+    /**
+     * Tells the home that a majority has these writes of commands. The answer is always true.
+     *
+     * @param withEarlier whether that also holds for all earlier writes of their keys
+     */
+    record Confirmed(long placement, List<KeyDot> writes, boolean withEarlier, long deadlineNanos)
+            implements HomeCall<Boolean> {}
+
+    /**
+     * Waits until these writes, and all earlier writes of their keys, are {@link Confirmed}. The answer is false if the
+     * home has stopped waiting for that.
+     */
+    record AwaitConfirmed(long placement, List<KeyDot> writes, long deadlineNanos) implements HomeCall<Boolean> {}
 
     /**
      * Has the storage refuse new commands for a moment, so that the home can move. The answer is whether all programs

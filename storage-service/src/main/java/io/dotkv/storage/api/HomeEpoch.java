@@ -3,6 +3,7 @@ package io.dotkv.storage.api;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
+import java.util.List;
 
 /**
  * A period in which one node, the <i>home</i>, runs the commands of a partition in a region. An epoch is in force while
@@ -26,6 +27,11 @@ public record HomeEpoch(long counter, int home) implements Comparable<HomeEpoch>
 
     public boolean isAfter(HomeEpoch other) {
         return compareTo(other) > 0;
+    }
+
+    /** @param held the epochs that a replica has promised or inherited, the latest first */
+    public boolean isEndedBy(List<HomeEpoch> held) {
+        return !held.isEmpty() && held.getFirst().isAfter(this) && !held.contains(this);
     }
 
     public HomeEpoch max(HomeEpoch other) {

@@ -2,6 +2,7 @@ package io.dotkv.storage.assigned;
 
 import com.google.common.collect.Lists;
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
@@ -24,6 +25,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,7 +84,8 @@ final class PackedApply implements Task {
     @Override
     public @Nullable Replica stage() {
         try {
-            return mayStage() ? stageAll() : null;
+            boolean isOwn = isOwn();
+            return !mayStage(isOwn) ? null : isOwn ? places.getFirst().replica() : stageAll();
         } catch (DamagedRowException e) {
             shared.quarantine.note(e.key());
             answer.complete(Outcome.refused(state.damaged(e)));
@@ -92,8 +95,19 @@ final class PackedApply implements Task {
         return places.getFirst().replica();
     }
 
+    /** Whether this process has made the writes. They are not applied again, because they may have been undone. */
+    private boolean isOwn() {
+        return !request.epoch().isNone()
+                && IntStream.range(0, places.size()).allMatch(index -> {
+                    Dot event =
+                            request.writes().all().get(index).delta().events().getFirst();
+                    return event.actor().equals(state.actor())
+                            && places.get(index).replica().has(event);
+                });
+    }
+
     /** Whether all writes can be staged now. If not, this method has refused the task or made it wait for a holder. */
-    private boolean mayStage() throws DamagedRowException {
+    private boolean mayStage(boolean isOwn) throws DamagedRowException {
         for (int index = 0; index < places.size(); index++) {
             Delta delta = request.writes().all().get(index).delta();
             Refusal refusal = refusal(places.get(index), delta);
@@ -103,7 +117,7 @@ final class PackedApply implements Task {
             if (refusal != null) {
                 answer.complete(Outcome.refused(refusal));
                 return false;
-            } else if (blocker != null) {
+            } else if (blocker != null && !isOwn) {
                 blocker.await(this::submit);
                 return false;
             }
@@ -116,6 +130,10 @@ final class PackedApply implements Task {
             return state.notVoting(found.replica().partition());
         } else if (found.hasEnded(request.epoch())) {
             return state.epochEnded();
+        } else if (!request.epoch().isNone()
+                && found.replica().epochs().promised().isNone()) {
+            return state.refuseHere(
+                    Refusal.Reason.STALE_PLACEMENT, "it does not know yet whether the home was replaced");
         }
         Refusal refusal = ReplicaWrites.refusal(found, delta, request.placement(), request.deadlineNanos());
         return refusal != null || found.replica().replicatedWrites().admitsWhole(delta) ? refusal : state.retired();

@@ -250,7 +250,7 @@ public final class ReplicaWrites {
                 return null;
             }
             if (rows.whole().isPresent()) {
-                return found.replica().rollbackLog().hasOpenPrograms() ? programs.undecidedAt(found.replica()) : null;
+                return programs.undecidedAt(found.replica(), state::partitionOf);
             }
             return rows.deltas().stream()
                     .map(delta -> blocker(found, delta.key()))

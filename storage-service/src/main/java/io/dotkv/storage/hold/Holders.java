@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>a <i>latch</i> of another script or transaction;
  *   <li>a <i>claim</i> of a blocking pop on some elements;
- *   <li>an <i>undecided</i> atomic program, which has written the key and may still be undone;
- *   <li>an <i>unreplicated</i> atomic program, which is committed, but which no second replica is known to have.
+ *   <li>an <i>undecided</i> atomic program, which has written the key and may still be undone, because it is not
+ *       committed or only tentative;
+ *   <li>an <i>unreplicated</i> atomic program, which is final, but which no second replica is known to have.
  * </ul>
  *
  * <p>In the table, the rows in capitals are the constants of {@link Access}. An <i>undoable write</i> is a writing

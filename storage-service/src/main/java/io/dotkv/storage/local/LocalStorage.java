@@ -128,12 +128,14 @@ public final class LocalStorage implements Storage {
         this.mutations = new MutateTask.Shared(quarantine, programs.holders());
         this.loss = new PossibleLoss(engine);
         ReplicaOpener opener = new ReplicaOpener(engine, settings, environment.random(), identities.isAccepted(), loss);
+
         this.assigned = new AssignedReplicas(
                 identities,
                 new StartupCheck(engine, identities, settings, environment, engineHealth),
                 opener,
                 shards,
                 loss);
+        opener.onOpen(replica -> replica.rollbackLog().alsoCover(programs::isUndecided, () -> hasUndecided(replica)));
         this.writes = new ReplicaWrites(quarantine, environment.clock(), programs);
         this.copies = new CopyGate(environment.clock(), environment.workers().timer());
         this.hints = new HintStore(engine, engineHealth, settings.maxHintBytes());
@@ -322,6 +324,11 @@ public final class LocalStorage implements Storage {
     public CompletionStage<Outcome<Integer>> pull(
             Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
         return answer(state -> snapshotReads.pull(state, request, exportCheck(state), copies.sending(request, taker)));
+    }
+
+    private boolean hasUndecided(Replica replica) {
+        StorageState state = assigned.state();
+        return state == null || programs.undecidedAt(replica, state::partitionOf) != null;
     }
 
     private ExportCheck exportCheck(StorageState state) {

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,8 @@ final class ReplicaOpener {
     /** One for each shard. */
     private final List<HotRowTable> tables;
 
+    private Consumer<Replica> onOpen = _ -> {};
+
     /**
      * @param isAccepted whether somebody has said that the data is the newest there is
      * @param loss is told of partitions that were left out of rebuilt files
@@ -55,6 +58,11 @@ final class ReplicaOpener {
         this.isAccepted = isAccepted;
         this.loss = loss;
         this.released = new ReleasedReplicas(engine);
+    }
+
+    /** Sets a listener that gets each held replica before it is used. */
+    void onOpen(Consumer<Replica> listener) {
+        onOpen = listener;
     }
 
     /** Those that the storage holds no longer. */
@@ -168,6 +176,7 @@ final class ReplicaOpener {
         Replica opened = new ReplicaStart(
                         newLife(), losesVote || isNew, isAccepted && !isNew, donors(partition), settings)
                 .open(partition.partition(), partition.placement(), engine, batch, tableOf(partition.partition()));
+        onOpen.accept(opened);
         if (opened.catchUp().mark().isLeftOut()) {
             loss.leftOut(partition.partition(), assignment);
         } else if (opened.catchUp().mark().hasLostJournal()) {

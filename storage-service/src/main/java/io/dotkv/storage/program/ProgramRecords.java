@@ -2,7 +2,7 @@ package io.dotkv.storage.program;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.CommittedProgram;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * key    2 bytes partition 65,535, byte 252, 4 bytes slot
- * value  {@link PackedWrites}
+ * value  {@link CommittedProgram}; empty for a program that was undone
  * </pre>
  *
  * <p>Any thread.
@@ -38,7 +39,7 @@ final class ProgramRecords {
     private final BitSet taken = new BitSet();
     private final ArrayDeque<Integer> obsolete = new ArrayDeque<>();
 
-    record Stored(int slot, PackedWrites writes) {
+    record Stored(int slot, CommittedProgram program) {
         byte[] key() {
             return keyOf(slot);
         }
@@ -67,7 +68,11 @@ final class ProgramRecords {
                 int slot = ByteBuffer.wrap(records.key()).getInt(START.length);
                 taken.set(slot);
                 try {
-                    found.add(new Stored(slot, PackedWrites.decode(Bytes.wrap(records.value()))));
+                    if (records.value().length == 0) {
+                        obsolete.add(slot);
+                    } else {
+                        found.add(new Stored(slot, CommittedProgram.decode(Bytes.wrap(records.value()))));
+                    }
                 } catch (MalformedException e) {
                     LOG.warn("The record of a script or transaction is damaged: {}", e.getMessage());
                     obsolete.add(slot);
@@ -79,11 +84,26 @@ final class ProgramRecords {
         return found;
     }
 
-    /** Gives writes a slot. The caller stores them in the batch that commits their program. */
-    synchronized Stored place(PackedWrites writes) {
+    /** Gives a program a slot. The caller stores it in the batch of its commit. */
+    synchronized Stored place(CommittedProgram program) {
         int slot = obsolete.isEmpty() ? taken.nextClearBit(0) : obsolete.pop();
         taken.set(slot);
-        return new Stored(slot, writes);
+        return new Stored(slot, program);
+    }
+
+    /** Stores a tentative program as a final one, and waits for the disk. Null if that has failed. */
+    @Nullable
+    Stored makeFinal(Stored tentative) {
+        Stored record = new Stored(tentative.slot, CommittedProgram.ofFinal(tentative.program.writes()));
+        Engine.Batch batch = new Engine.Batch();
+        batch.put(record.key(), record.program.encode().array());
+        try {
+            engine.write(batch, true);
+            return record;
+        } catch (EngineException e) {
+            engineHealth.fail(e);
+            return null;
+        }
     }
 
     synchronized void release(Stored record) {

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * storage to <i>hold back</i> the writes until the coordinator has brought all of them to a second replica in one call.
  * Otherwise a pull, which carries one partition at a time, could give another replica only a part of the program.
  *
- * <p>Legal transitions: {@code OPEN → ENDING}; {@code ENDING → UNDONE}, {@code UNREPLICATED} or {@code REPLICATED};
- * {@code UNREPLICATED → REPLICATED}.
+ * <p>Legal transitions: {@code OPEN → ENDING}; {@code ENDING → UNDONE}, {@code TENTATIVE}, {@code UNREPLICATED} or
+ * {@code REPLICATED}; {@code TENTATIVE → ENDING} or {@code REPLICATED}; {@code UNREPLICATED → REPLICATED}.
  *
  * <p>Any thread.
  */
@@ -41,8 +41,10 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
 
     enum State {
         OPEN,
-        /** The program is being committed or undone. */
+        /** The program is being committed, made final or undone. */
         ENDING,
+        /** Like {@link #UNREPLICATED}, but the program is undone if its epoch ends before a second replica has it. */
+        TENTATIVE,
         /** The program is committed, and its writes are held back, because no second replica is known to have them. */
         UNREPLICATED,
         /**
@@ -73,7 +75,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     @Override
     public boolean isUndecided() {
         State now = state;
-        return now == State.OPEN || now == State.ENDING;
+        return now == State.OPEN || now == State.ENDING || now == State.TENTATIVE;
     }
 
     boolean isOver() {
@@ -126,13 +128,18 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
         return hasId(commit.program()) && commit.writes() == writes.size();
     }
 
-    private boolean hasId(ProgramId id) {
+    synchronized boolean hasId(ProgramId id) {
         return !writes.isEmpty() && id.equals(ProgramId.of(writes.getFirst().delta()));
     }
 
-    /** Whether this is the program with that id, and waits for a second replica. */
-    synchronized boolean isUnreplicated(ProgramId id) {
-        return state == State.UNREPLICATED && hasId(id);
+    /** Whether the program is committed, and waits for a second replica. */
+    boolean isHeldBack() {
+        State now = state;
+        return now == State.TENTATIVE || now == State.UNREPLICATED;
+    }
+
+    synchronized boolean hasWritten(Key key) {
+        return keys.contains(key);
     }
 
     synchronized ProgramRecords.@Nullable Stored record() {

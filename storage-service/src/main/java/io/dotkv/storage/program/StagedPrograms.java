@@ -4,9 +4,11 @@ import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.storage.api.CommittedProgram;
 import io.dotkv.storage.api.HomeCall;
-import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.ProgramId;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
@@ -20,17 +22,22 @@ import io.dotkv.storage.shard.JointRounds;
 import io.dotkv.storage.shard.Shard;
 import io.dotkv.storage.shard.Task;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,10 +108,13 @@ public final class StagedPrograms implements Holders.Programs {
     public void start() {
         for (ProgramRecords.Stored record : records.load()) {
             StagedProgram program = new StagedProgram(0);
-            record.writes().all().forEach(write -> note(program, write.delta().key(), write.delta(), 0));
+            record.program()
+                    .writes()
+                    .all()
+                    .forEach(write -> note(program, write.delta().key(), write.delta(), 0));
             program.storedAs(record);
             program.shown();
-            program.move(State.OPEN, State.UNREPLICATED);
+            program.move(State.OPEN, afterCommit(record));
             program.idle(COORDINATOR_TICKS);
             recovered.add(program);
             add(program);
@@ -115,9 +125,12 @@ public final class StagedPrograms implements Holders.Programs {
      * Any program that may still be undone at a replica, or null. A full answer to a pull has to wait for it, because
      * such an answer can change any row in a range of keys.
      */
-    public @Nullable StagedProgram undecidedAt(Replica replica) {
+    public @Nullable StagedProgram undecidedAt(Replica replica, Function<Key, PartitionId> partitionOf) {
         return listed().stream()
-                .filter(program -> program.isUndecided() && program.replicas().containsKey(replica))
+                .filter(program -> program.isUndecided()
+                        && (program.holder() == 0
+                                ? program.keys().stream().map(partitionOf).anyMatch(replica.partition()::equals)
+                                : program.replicas().containsKey(replica)))
                 .findFirst()
                 .orElse(null);
     }
@@ -125,7 +138,22 @@ public final class StagedPrograms implements Holders.Programs {
     @Override
     public @Nullable StagedProgram writerOf(Key row) {
         StagedProgram program = byKey.isEmpty() ? null : byKey.get(RollbackLog.ownerOf(row));
+        if (!recovered.isEmpty()) {
+            for (StagedProgram each : recovered) {
+                if (!each.isOver()
+                        && (program == null || each.isUndecided())
+                        && each.hasWritten(RollbackLog.ownerOf(row))) {
+                    program = each;
+                }
+            }
+        }
         return program == null || program.isOver() ? null : program;
+    }
+
+    /** Whether a program that may still be undone has written any row of this row's key. */
+    public boolean isUndecided(Key row) {
+        StagedProgram program = writerOf(row);
+        return program != null && program.isUndecided();
     }
 
     @Override
@@ -171,6 +199,7 @@ public final class StagedPrograms implements Holders.Programs {
         boolean isFirst = program.heldBytes() == 0;
         program.uses(replica, shard);
         note(program, key, delta, undoBytes);
+        byKey.put(key, program);
         if (isFirst) {
             openByHolder.put(program.holder(), program);
             add(program);
@@ -181,7 +210,6 @@ public final class StagedPrograms implements Holders.Programs {
         long bytes = undoBytes + (delta == null ? 0 : delta.weightBytes());
         program.wrote(key, delta, bytes);
         heldBytes.addAndGet(bytes);
-        byKey.put(key, program);
     }
 
     private synchronized void add(StagedProgram program) {
@@ -233,12 +261,15 @@ public final class StagedPrograms implements Holders.Programs {
             return false;
         }
         program.shown();
-        Shard first = endAtEach(program, replica -> replica.rollbackLog().end(program))
+        SequencedMap<Key, Row> before = new LinkedHashMap<>();
+        Shard first = endAtEach(
+                        program, replica -> before.putAll(replica.rollbackLog().end(program)))
                 .getValue();
         if (commit.holdsBack()) {
-            ProgramRecords.Stored record = records.place(program.writes());
+            ProgramRecords.Stored record =
+                    records.place(new CommittedProgram(program.writes(), commit.epoch(), commit.placement(), before));
             program.storedAs(record);
-            first.alsoPut(record.key(), record.writes().encode().array());
+            first.alsoPut(record.key(), record.program().encode().array());
         }
         return true;
     }
@@ -255,7 +286,13 @@ public final class StagedPrograms implements Holders.Programs {
 
     /** Notes that the batch with the commit is durable. */
     public void committed(StagedProgram program) {
-        moved(program, State.ENDING, program.record() == null ? State.REPLICATED : State.UNREPLICATED);
+        moved(program, State.ENDING, afterCommit(program.record()));
+    }
+
+    private static State afterCommit(ProgramRecords.@Nullable Stored record) {
+        return record == null
+                ? State.REPLICATED
+                : record.program().isTentative() ? State.TENTATIVE : State.UNREPLICATED;
     }
 
     private void moved(StagedProgram program, State from, State to) {
@@ -269,6 +306,7 @@ public final class StagedPrograms implements Holders.Programs {
 
     private void forget(StagedProgram program) {
         program.keys().forEach(key -> byKey.remove(key, program));
+        recovered.remove(program);
         heldBytes.addAndGet(-program.heldBytes());
         ProgramRecords.Stored record = program.record();
         synchronized (this) {
@@ -281,41 +319,62 @@ public final class StagedPrograms implements Holders.Programs {
 
     /** Frees the keys of a committed program, because a second replica has it. */
     public void replicated(ProgramId id) {
-        StagedProgram program = recovered.isEmpty() ? null : takeRecovered(id);
-        program = program == null ? byKey.get(id.key()) : program;
-        if (program != null && program.isUnreplicated(id)) {
+        StagedProgram program = find(id);
+        if (program != null) {
+            moved(program, State.TENTATIVE, State.REPLICATED);
             moved(program, State.UNREPLICATED, State.REPLICATED);
         }
     }
 
-    /**
-     * Takes out the recovered program with this id. If it shares a key with another recovered program, that key stays
-     * held by the other program.
-     */
-    private synchronized @Nullable StagedProgram takeRecovered(ProgramId id) {
-        StagedProgram meant = recovered.stream()
-                .filter(program -> program.isUnreplicated(id))
-                .findFirst()
-                .orElse(null);
-        if (meant != null) {
-            recovered.remove(meant);
-            recovered.forEach(other -> other.keys().forEach(key -> byKey.replace(key, meant, other)));
+    private @Nullable StagedProgram find(ProgramId id) {
+        StagedProgram program = byKey.get(id.key());
+        return program != null && program.hasId(id)
+                ? program
+                : recovered.stream().filter(each -> each.hasId(id)).findFirst().orElse(null);
+    }
+
+    public CompletionStage<Boolean> decide(
+            HomeCall.Decide call, Function<Key, Optional<Replica>> replicaOf, Function<Replica, Shard> shardOf) {
+        StagedProgram program = find(call.program());
+        if (program == null || !program.move(State.TENTATIVE, State.ENDING)) {
+            return CompletableFuture.completedFuture(program != null && program.state() == State.UNREPLICATED);
         }
-        return meant;
+        ProgramRecords.Stored record = Objects.requireNonNull(program.record());
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        rounds.insist(new VoidTask(record, call.isVoid(), replicaOf, shardOf, () -> makeFinal(program, record), ended));
+        return ended.thenApply(isUndone -> {
+            if (isUndone) {
+                undone(program);
+            }
+            return program.state() == State.UNREPLICATED || program.state() == State.REPLICATED;
+        });
+    }
+
+    private void makeFinal(StagedProgram program, ProgramRecords.Stored tentative) {
+        ProgramRecords.Stored record = records.makeFinal(tentative);
+        if (record != null) {
+            program.storedAs(record);
+            moved(program, State.ENDING, State.UNREPLICATED);
+        }
+    }
+
+    private void undone(StagedProgram program) {
+        undone.incrementAndGet();
+        moved(program, State.ENDING, State.UNDONE);
     }
 
     /**
-     * The writes of committed programs that their coordinators have not brought to a second replica in time. The list
+     * The committed programs that their coordinators have not brought to a second replica in time. The list
      * is limited, so the listed programs move to the end, and the next call begins with the others.
      */
-    public synchronized List<PackedWrites> unreplicated() {
-        List<PackedWrites> found = new ArrayList<>(0);
+    public synchronized List<CommittedProgram> unreplicated() {
+        List<CommittedProgram> found = new ArrayList<>(0);
         long bytes = 0;
         for (StagedProgram program : List.copyOf(all)) {
-            boolean isDue = program.state() == State.UNREPLICATED && program.idleTicks() >= COORDINATOR_TICKS;
+            boolean isDue = program.isHeldBack() && program.idleTicks() >= COORDINATOR_TICKS;
             if (isDue && found.size() < MAX_LISTED && bytes < SMALL_BYTES) {
-                found.add(Objects.requireNonNull(program.record()).writes());
-                bytes += found.getLast().weightBytes();
+                found.add(Objects.requireNonNull(program.record()).program().withoutRows());
+                bytes += found.getLast().writes().weightBytes();
                 all.remove(program);
                 all.add(program);
             }
@@ -378,8 +437,7 @@ public final class StagedPrograms implements Holders.Programs {
 
         @Override
         public void durable() {
-            undone.incrementAndGet();
-            moved(program, State.ENDING, State.UNDONE);
+            undone(program);
         }
 
         @Override

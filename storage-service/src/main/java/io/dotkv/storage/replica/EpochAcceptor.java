@@ -105,8 +105,13 @@ public final class EpochAcceptor {
 
     /** Whether a later promise has ended the epoch, so that its deltas are not confirmed. */
     public boolean hasEnded(HomeEpoch epoch) {
+        return epoch.isEndedBy(epochs);
+    }
+
+    /** The oldest epoch whose commands still count. */
+    public HomeEpoch oldest() {
         List<HomeEpoch> held = epochs;
-        return !held.isEmpty() && held.getFirst().isAfter(epoch) && !held.contains(epoch);
+        return held.isEmpty() ? HomeEpoch.NONE : held.getLast();
     }
 
     public HomeEpoch promised() {

@@ -80,6 +80,7 @@ public final class Replica {
     private final Rollback rollback;
     private final RetriedCommands retries;
     private final EpochAcceptor epochs = new EpochAcceptor();
+    private final UnconfirmedWrites unconfirmed = new UnconfirmedWrites();
     private volatile boolean abandoned;
     private volatile boolean forgotten;
     private volatile boolean clearable;
@@ -142,6 +143,10 @@ public final class Replica {
             engine.write(batch, true);
             written();
         }
+    }
+
+    public UnconfirmedWrites unconfirmed() {
+        return unconfirmed;
     }
 
     public Holds holds() {

@@ -3,7 +3,11 @@ package io.dotkv.storage.replica;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.types.Cancels;
+import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.feed.HistoryWriter;
 import io.dotkv.storage.hold.Holders;
@@ -47,6 +51,25 @@ public final class RetriedCommands {
         retried.putLast(key, new Retried(rows.clock(), OptionalLong.empty()));
         if (retried.size() > MAX_KEYS) {
             retried.pollFirstEntry();
+        }
+    }
+
+    /**
+     * Refuses to repeat an increment whose first attempt may count here unnoticed. A share has the sum of all earlier
+     * increments of its actor, also of those whose deltas and write ids have not arrived. The head of a large
+     * collection stands for the shares in its element rows.
+     */
+    public void requireNoHiddenIncrement(Row row, Actor own) {
+        DotSet whole = rows.clock().base();
+        for (Leaf leaf : row.leaves()) {
+            if ((Cancels.isShare(leaf) || LargeCollections.headOf(leaf) != null)
+                    && !leaf.dot().actor().equals(own)
+                    && !whole.contains(leaf.dot())) {
+                throw new NotServedException(
+                        Refusal.Reason.CONDITION_FAILED,
+                        Refusal.Cause.ALREADY_APPLIED,
+                        "an earlier attempt may count already");
+            }
         }
     }
 

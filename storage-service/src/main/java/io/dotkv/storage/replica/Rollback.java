@@ -13,7 +13,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the changes of programs back that were not committed. No other replica has any of them.
+ * Takes the changes of programs back that were not committed, or are void. No other replica has any of them.
  *
  * <p>In a running process the events of the program stay in the clock, and have no effect. After a crash they leave the
  * clock. The disk may have lost the commit, and then pulls must bring these events back with their effects.
@@ -34,6 +34,25 @@ public final class Rollback {
     /** Stages the rows of a program as they were before it. */
     public void undo(RollbackLog.Writer program) {
         rows.staging().rollbackLog().end(program).forEach(this::restore);
+    }
+
+    /** Whether a row is readable, and has only leaves that it had before a program or has got from these events. */
+    public boolean mayRestore(Key key, Row before, DotSet events) {
+        Row present = readable(key);
+        return present != null && before.dots().union(events).containsAll(present.dots());
+    }
+
+    /**
+     * Stages a row as it was before a committed program. It keeps what {@link #recover} may have added to its context
+     * since.
+     */
+    public void undo(Key key, Row before) {
+        Row present = readable(key);
+        restore(
+                key,
+                present == null
+                        ? before
+                        : covering(before, present.context().minus(rows.clock().base())));
     }
 
     /**

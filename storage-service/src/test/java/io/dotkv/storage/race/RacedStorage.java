@@ -20,6 +20,7 @@ import io.dotkv.storage.StorageRig;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.HomeCall;
+import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.ProgramId;
@@ -171,7 +172,8 @@ final class RacedStorage {
 
     /** Commits the two writes of the one program. */
     CompletionStage<Outcome<HomeCall.Verdict>> commit(Delta first, boolean holdsBack) {
-        return storage.call(new HomeCall.Commit(1, HOLDER, ProgramId.of(first), 2, holdsBack, Long.MAX_VALUE));
+        return storage.call(
+                new HomeCall.Commit(1, HOLDER, ProgramId.of(first), 2, holdsBack, HomeEpoch.NONE, Long.MAX_VALUE));
     }
 
     CompletionStage<Outcome<Boolean>> replicated(Delta first) {

@@ -13,6 +13,7 @@ import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.HomeCall;
+import io.dotkv.storage.api.KeyDot;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
@@ -24,10 +25,12 @@ import io.dotkv.storage.hold.Holders;
 import io.dotkv.storage.hold.Holds;
 import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Quarantine;
+import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.NotServedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -69,6 +72,20 @@ public final class CommandCalls {
                 programs.replicated(it.program());
                 yield it.answeredBy(done(true));
             }
+            case HomeCall.Decide it ->
+                it.answeredBy(programs.decide(
+                                it,
+                                key -> replicaOf(state, key),
+                                replica -> state.found(replica).shard())
+                        .thenApply(Outcome::done));
+            case HomeCall.Confirmed it -> {
+                it.writes()
+                        .forEach(write -> replicaOf(state, write.key())
+                                .ifPresent(replica -> replica.unconfirmed().confirm(write, it.withEarlier())));
+                yield it.answeredBy(done(true));
+            }
+            case HomeCall.AwaitConfirmed it ->
+                it.answeredBy(await(state, it.writes()).thenApply(Outcome::done));
             case HomeCall.Poll it -> it.answeredBy(epochs.poll(state, it).thenApply(Outcome::done));
             case HomeCall.PrepareStop it -> it.answeredBy(done(epochs.prepareStop(state)));
             case HomeCall.ListUnreplicated it -> it.answeredBy(done(programs.unreplicated()));
@@ -80,6 +97,23 @@ public final class CommandCalls {
             case HomeCall.Drain it ->
                 it.answeredBy(shared.drain().drain(state, it.placement()).thenApply(Outcome::done));
         };
+    }
+
+    private static Optional<Replica> replicaOf(StorageState state, Key key) {
+        return Optional.ofNullable(state.replicaOf(state.partitionOf(key)));
+    }
+
+    /** The writes of an earlier process are forgotten, so nothing is known of them. */
+    private static CompletionStage<Boolean> await(StorageState state, List<KeyDot> writes) {
+        CompletionStage<Boolean> all = CompletableFuture.completedFuture(true);
+        for (KeyDot write : writes) {
+            Optional<Replica> replica = replicaOf(state, write.key());
+            if (replica.isEmpty() || !write.dot().actor().equals(state.actor())) {
+                return CompletableFuture.completedFuture(false);
+            }
+            all = all.thenCombine(replica.get().unconfirmed().await(write), Boolean::logicalAnd);
+        }
+        return all;
     }
 
     private static <T> CompletionStage<Outcome<T>> done(T answer) {
@@ -140,7 +174,10 @@ public final class CommandCalls {
                 break;
             }
             bytes += Reply.weightBytes(reply);
-            done.add(Execution.unchanged(reply));
+            boolean isFenced =
+                    next instanceof Command && !request.mode().epoch().isNone();
+            done.add(Execution.unchanged(reply)
+                    .after(isFenced ? found.replica().unconfirmed().before(next.key(), request.id()) : null));
             if (next instanceof Command command) {
                 shared.caches().ran(command, id, done.getLast());
             }

@@ -179,6 +179,11 @@ final class CommandSteps {
             awaitsBatch = true;
             return earlier;
         }
+        if (!request.mode().epoch().isNone()
+                && request.mode().has(Requests.Execute.Option.HAS_ASKED)
+                && !command.isRepeatableInScript()) {
+            replica.retries().requireNoHiddenIncrement(runner.row(command.key()), own);
+        }
         long wallMillis = shard.clock().wallMillis();
         shard.allowPauses(replica);
         CommandRunner.Attempt attempt = new CommandRunner.Attempt(
@@ -193,6 +198,13 @@ final class CommandSteps {
         Execution execution =
                 isUndoable(command) ? runUndoably(found, prepared, attempt) : runInCache(runner, prepared, attempt);
         execution = execution.replying(replica.holds().claims().corrected(command, execution.reply()));
+        if (!request.mode().epoch().isNone()) {
+            // A deferred write is not listed, because the latch of its program hides it.
+            Dot seen = execution.delta() == null || request.mode().isDeferred()
+                    ? replica.unconfirmed().before(command.key(), request.id())
+                    : replica.unconfirmed().add(execution.delta(), request.id());
+            execution = seen != null && command.readsOldValue() ? execution.after(seen) : execution;
+        }
         if (execution.delta() != null && request.mode().keepsReplies()) {
             shared.recent().add(id, command, new RecentExecutions.Remembered(execution, digest));
         }

@@ -38,6 +38,12 @@ final class EpochCalls {
 
     private volatile boolean isStopping;
 
+    /**
+     * Whether the deltas that were taken before the last promise are in the clocks. A poll tells of that promise only
+     * afterwards, so that a clock which is read later has all that the ended epoch will ever bring here.
+     */
+    private CompletableFuture<Boolean> isFlushed = CompletableFuture.completedFuture(true);
+
     EpochCalls(Clock clock, StagedPrograms programs) {
         this.clock = clock;
         this.life = 31 * clock.wallMillis() + clock.monotonicNanos();
@@ -81,6 +87,7 @@ final class EpochCalls {
                 .limit(MAX_AVOIDED - avoidedNanos.size())
                 .forEach(member -> avoidedNanos.put(member, nowNanos));
         SequencedMap<Replica, HomeEpoch> resigning = new LinkedHashMap<>();
+        boolean needsFlush = !isFlushed.getNow(true);
         for (EpochRequest request : poll.requests()) {
             Replica replica = state.replicaOf(request.partition());
             // A storage that lacks the caller's layout does not know whether leases of another placement are running.
@@ -88,34 +95,43 @@ final class EpochCalls {
                     && (poll.placement() > state.placement() || poll.life() != life);
             if (replica != null && poll.placement() >= replica.placement() && !isUnsafe) {
                 replica.epochs().placed(replica.placement(), nowNanos);
+                HomeEpoch oldest = replica.epochs().oldest();
                 replica.epochs().take(request, isStopping, nowNanos);
+                needsFlush |= !oldest.isNone() && replica.epochs().hasEnded(oldest);
+                replica.unconfirmed().look(nowNanos);
                 if (request.action() == EpochRequest.Action.RESIGN) {
                     resigning.put(replica, request.expected());
                 }
             }
         }
-        return resigning.isEmpty() || !areIdle(resigning.sequencedKeySet())
-                ? CompletableFuture.completedFuture(answer(state, poll))
-                : resign(state, resigning).thenApply(_ -> answer(state, poll));
+        if (needsFlush) {
+            isFlushed = HomeDrain.afterAllShards(state).toCompletableFuture();
+        }
+        CompletionStage<?> ready = resigning.isEmpty() || !areIdle(state, resigning.sequencedKeySet())
+                ? isFlushed
+                : resign(state, resigning);
+        return ready.thenApply(_ -> answer(state, poll));
     }
 
     private CompletionStage<?> resign(StorageState state, SequencedMap<Replica, HomeEpoch> resigning) {
         resigning.sequencedKeySet().removeIf(replica -> !replica.epochs().close());
-        return HomeDrain.afterAllShards(state).thenAccept(isDurable -> closed(resigning, isDurable));
+        return HomeDrain.afterAllShards(state).thenAccept(isDurable -> closed(state, resigning, isDurable));
     }
 
-    private synchronized void closed(SequencedMap<Replica, HomeEpoch> resigning, boolean isDurable) {
+    private synchronized void closed(
+            StorageState state, SequencedMap<Replica, HomeEpoch> resigning, boolean isDurable) {
         // A command that had passed the gate before it closed may have taken a latch.
-        if (isDurable && areIdle(resigning.sequencedKeySet())) {
+        if (isDurable && areIdle(state, resigning.sequencedKeySet())) {
             resigning.forEach((replica, epoch) -> replica.epochs().resign(epoch));
         } else {
             resigning.forEach((replica, _) -> replica.epochs().reopen());
         }
     }
 
-    private boolean areIdle(Collection<Replica> replicas) {
+    private boolean areIdle(StorageState state, Collection<Replica> replicas) {
         return replicas.stream()
-                .allMatch(replica -> replica.holds().areNone() && programs.undecidedAt(replica) == null);
+                .allMatch(replica ->
+                        replica.holds().areNone() && programs.undecidedAt(replica, state::partitionOf) == null);
     }
 
     private synchronized HomeCall.PollAnswer answer(StorageState state, HomeCall.Poll poll) {
@@ -125,7 +141,7 @@ final class EpochCalls {
             Replica replica = state.replicaOf(request.partition());
             if (replica == null || replica.isAbandoned()) {
                 promises.add(HomePromise.ABSENT);
-            } else if (poll.placement() < replica.placement()) {
+            } else if (poll.placement() < replica.placement() || !isFlushed.getNow(false)) {
                 promises.add(HomePromise.UNKNOWN);
             } else {
                 boolean isReady = state.actor() != null && replica.reading().votesLocally();

@@ -165,6 +165,9 @@ public final class CommandCodec {
             var encoded = message.addExecutionsBuilder()
                     .setReply(ReplyCodec.encode(execution.reply()))
                     .setFence(execution.fence());
+            if (execution.unconfirmed() != null) {
+                encoded.setUnconfirmed(AlgebraCodec.encode(encode(execution.unconfirmed())));
+            }
             if (execution.delta() != null) {
                 encoded.setDelta(AlgebraCodec.encode(
                                 PayloadArguments.leaveOut(execution.delta(), arguments, encoded::addPayloadArguments)))
@@ -191,8 +194,11 @@ public final class CommandCodec {
     private static Execution decode(io.dotkv.proto.storage.v1.Execution execution, KeyRequest request)
             throws MalformedException {
         Reply reply = ReplyCodec.decode(execution.getReply());
+        Dot unconfirmed = execution.getUnconfirmed().isEmpty()
+                ? null
+                : decodeDot(AlgebraCodec.decode(execution.getUnconfirmed()));
         if (!execution.hasDelta()) {
-            return Execution.unchanged(reply).durable(execution.getFence());
+            return Execution.unchanged(reply).durable(execution.getFence()).after(unconfirmed);
         }
         Delta delta = PayloadArguments.restore(
                 AlgebraCodec.decode(execution.getDelta()), argumentsOf(request), execution.getPayloadArgumentsList());
@@ -206,6 +212,7 @@ public final class CommandCodec {
                 delta,
                 execution.getRequestId(),
                 execution.getFence(),
-                Math.clamp(execution.getUndoBytes(), 0, Integer.MAX_VALUE));
+                Math.clamp(execution.getUndoBytes(), 0, Integer.MAX_VALUE),
+                unconfirmed);
     }
 }

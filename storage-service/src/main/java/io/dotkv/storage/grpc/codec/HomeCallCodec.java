@@ -6,18 +6,22 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.encoding.ByteReader;
+import io.dotkv.kernel.encoding.ByteWriter;
+import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.ExecuteRequest;
 import io.dotkv.proto.storage.v1.ExecuteResponse;
+import io.dotkv.storage.api.CommittedProgram;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.HomeCall.Verdict;
+import io.dotkv.storage.api.KeyDot;
 import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.ProgramId;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.wire.AlgebraCodec;
 import io.dotkv.wire.ReplyCodec;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -31,6 +35,9 @@ public final class HomeCallCodec {
     private static final String COMMIT = ".commit";
     private static final String REPLICATED = ".replicated";
     private static final String UNREPLICATED = ".unreplicated";
+    private static final String DECIDE = ".decide";
+    private static final String CONFIRMED = ".confirmed";
+    private static final String AWAIT_CONFIRMED = ".awaitconfirmed";
     private static final String DRAIN = ".drain";
     private static final String POLL = ".poll";
     private static final String PREPARE_STOP = ".preparestop";
@@ -68,17 +75,12 @@ public final class HomeCallCodec {
             case HomeCall.Commit it -> {
                 Key key = it.program().key();
                 Bytes event = CommandCodec.encode(it.program().event());
+                ExecuteRequest.Builder commit = request(
+                        it, COMMIT, key, event, Argument.of(it.writes()), it.holdsBack() ? HOLD_BACK : Bytes.EMPTY);
+                EpochCodec.encode(it.epoch(), commit::setEpoch);
                 yield it.answeredBy(transport.send(
                         key,
-                        request(
-                                        it,
-                                        COMMIT,
-                                        key,
-                                        event,
-                                        Argument.of(it.writes()),
-                                        it.holdsBack() ? HOLD_BACK : Bytes.EMPTY)
-                                .setHolder(it.holder())
-                                .build(),
+                        commit.setHolder(it.holder()).build(),
                         (reply, fence) ->
                                 reply.equals(Reply.OK) ? new Verdict.Committed(fence) : new Verdict.Undone()));
             }
@@ -88,6 +90,24 @@ public final class HomeCallCodec {
                 yield it.answeredBy(
                         transport.send(key, request(it, REPLICATED, key, event).build(), (_, _) -> true));
             }
+            case HomeCall.Decide it ->
+                ask(
+                        it,
+                        transport,
+                        DECIDE,
+                        it.program().key(),
+                        CommandCodec.encode(it.program().event()),
+                        flag(it.isVoid()));
+            case HomeCall.Confirmed it ->
+                ask(
+                        it,
+                        transport,
+                        CONFIRMED,
+                        it.writes().getFirst().key(),
+                        encode(it.writes()),
+                        flag(it.withEarlier()));
+            case HomeCall.AwaitConfirmed it ->
+                ask(it, transport, AWAIT_CONFIRMED, it.writes().getFirst().key(), encode(it.writes()));
             case HomeCall.ListUnreplicated it ->
                 it.answeredBy(transport.send(
                         NO_KEY, request(it, UNREPLICATED, NO_KEY).build(), (reply, _) -> programsIn(reply)));
@@ -102,9 +122,7 @@ public final class HomeCallCodec {
                         request(it, PREPARE_STOP, NO_KEY).build(),
                         (reply, _) -> EpochCodec.readPartitions(
                                 new ByteReader(bytesIn(reply).array()))));
-            case HomeCall.Drain it ->
-                it.answeredBy(
-                        transport.send(NO_KEY, request(it, DRAIN, NO_KEY).build(), (reply, _) -> numberIn(reply) == 1));
+            case HomeCall.Drain it -> ask(it, transport, DRAIN, NO_KEY);
             case HomeCall.ReportLoad it ->
                 it.answeredBy(transport.send(
                         NO_KEY,
@@ -112,6 +130,35 @@ public final class HomeCallCodec {
                                 .build(),
                         (reply, _) -> numberIn(reply)));
         };
+    }
+
+    private static <R> CompletionStage<Outcome<R>> ask(
+            HomeCall<Boolean> call, Transport transport, String verb, Key key, Bytes... words) {
+        return call.answeredBy(
+                transport.send(key, request(call, verb, key, words).build(), (reply, _) -> numberIn(reply) == 1));
+    }
+
+    private static Bytes flag(boolean isSet) {
+        return Argument.of(isSet ? 1 : 0);
+    }
+
+    private static Bytes encode(List<KeyDot> writes) {
+        ByteWriter writer = new ByteWriter(32 * writes.size());
+        for (KeyDot write : writes) {
+            writer.writeBytes(write.key().bytes());
+            Encoding.writeDot(writer, write.dot());
+        }
+        return Bytes.wrap(writer.toByteArray());
+    }
+
+    private static List<KeyDot> writesIn(Bytes word) throws MalformedException {
+        ByteReader reader = new ByteReader(word.array());
+        List<KeyDot> writes = new ArrayList<>();
+        while (reader.remaining() > 0) {
+            writes.add(new KeyDot(
+                    AlgebraCodec.decodeKey(AlgebraCodec.encode(reader.readBytes())), Encoding.readDot(reader)));
+        }
+        return writes;
     }
 
     private static ExecuteRequest.Builder request(HomeCall<?> call, String verb, Key key, Bytes... words) {
@@ -127,11 +174,11 @@ public final class HomeCallCodec {
         throw new MalformedException("the reply is no number");
     }
 
-    private static List<PackedWrites> programsIn(Reply reply) throws MalformedException {
+    private static List<CommittedProgram> programsIn(Reply reply) throws MalformedException {
         if (!(reply instanceof Reply.Items listed)) {
             throw new MalformedException("the reply is no list");
         }
-        return AlgebraCodec.decodeAll(listed.items(), each -> PackedWrites.decode(bytesIn(each)));
+        return AlgebraCodec.decodeAll(listed.items(), each -> CommittedProgram.decode(bytesIn(each)));
     }
 
     private static Bytes bytesIn(Reply reply) {
@@ -155,6 +202,7 @@ public final class HomeCallCodec {
                                 programIn(command),
                                 Ints.saturatedCast(number(command, 1)),
                                 word(command, 2).equals(HOLD_BACK),
+                                EpochCodec.decode(request.getEpoch()),
                                 deadlineNanos)),
                         verdict -> verdict instanceof Verdict.Committed(long fence)
                                 ? Execution.unchanged(Reply.OK).durable(fence)
@@ -163,11 +211,25 @@ public final class HomeCallCodec {
                 reply(
                         storage.call(new HomeCall.Replicated(placement, programIn(command), deadlineNanos)),
                         _ -> Reply.OK);
+            case DECIDE ->
+                reply(
+                        storage.call(new HomeCall.Decide(
+                                placement, programIn(command), number(command, 1) == 1, deadlineNanos)),
+                        Reply::of);
+            case CONFIRMED ->
+                reply(
+                        storage.call(new HomeCall.Confirmed(
+                                placement, writesIn(word(command, 0)), number(command, 1) == 1, deadlineNanos)),
+                        Reply::of);
+            case AWAIT_CONFIRMED ->
+                reply(
+                        storage.call(new HomeCall.AwaitConfirmed(placement, writesIn(word(command, 0)), deadlineNanos)),
+                        Reply::of);
             case UNREPLICATED ->
                 reply(
                         storage.call(new HomeCall.ListUnreplicated(placement, deadlineNanos)),
                         programs -> Reply.array(programs.stream()
-                                .map(writes -> Reply.of(writes.encode()))
+                                .map(program -> Reply.of(program.encode()))
                                 .toList()));
             case POLL ->
                 reply(

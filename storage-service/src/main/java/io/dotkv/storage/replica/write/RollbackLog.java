@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +49,8 @@ public final class RollbackLog {
     /** The rows whose entries the next batch deletes. */
     private final List<Key> ended = new ArrayList<>(0);
 
+    private Predicate<Key> isUndecided = _ -> false;
+    private BooleanSupplier isAnyUndecided = () -> false;
     private @Nullable Writer writer;
     private long recordedBytes;
 
@@ -91,8 +95,23 @@ public final class RollbackLog {
         return !open.isEmpty();
     }
 
-    /** Whether an open program has written this row, or another row of its key. */
+    /** Sets who knows the rows of tentative programs, which have left this log at their commit. */
+    public void alsoCover(Predicate<Key> undecided, BooleanSupplier anyUndecided) {
+        isAnyUndecided = anyUndecided;
+        isUndecided = undecided;
+    }
+
+    /** Whether a program that may still be undone has written this row, or another row of its key. */
     public boolean covers(Key row) {
+        return isOpen(row) || isUndecided.test(row);
+    }
+
+    /** Whether the log {@link #covers} any row. */
+    public boolean coversAny() {
+        return hasOpenPrograms() || isAnyUndecided.getAsBoolean();
+    }
+
+    private boolean isOpen(Key row) {
         return !openKeys.isEmpty() && openKeys.contains(ownerOf(row));
     }
 
@@ -121,7 +140,7 @@ public final class RollbackLog {
     /** @param before null if it was not read */
     void changing(Key row, @Nullable Row before, Row after) {
         if (writer == null) {
-            if (covers(row) && (before == null || !before.hasLeavesOf(after))) {
+            if (isOpen(row) && (before == null || !before.hasLeavesOf(after))) {
                 throw new IllegalStateException("a row of an open program is changed by another write");
             }
             return;

@@ -19,11 +19,13 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.ExecuteRequest;
+import io.dotkv.storage.api.CommittedProgram;
 import io.dotkv.storage.api.EpochRequest;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.HomePromise;
+import io.dotkv.storage.api.KeyDot;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
@@ -34,6 +36,7 @@ import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -89,10 +92,21 @@ class CallsOnTheWireTest {
         PackedWrites writes = new PackedWrites(List.of(
                 new PackedWrites.Write(new Delta(KEY, List.of(), DotSet.of(List.of(EVENT)), List.of(EVENT)), "")));
 
-        cross(new HomeCall.Commit(1, 7, PROGRAM, 2, true, DEADLINE), new HomeCall.Verdict.Committed(5));
-        cross(new HomeCall.Commit(1, 7, PROGRAM, 2, false, DEADLINE), new HomeCall.Verdict.Undone());
+        cross(
+                new HomeCall.Commit(1, 7, PROGRAM, 2, true, new HomeEpoch(3, 2), DEADLINE),
+                new HomeCall.Verdict.Committed(5));
+        cross(new HomeCall.Commit(1, 7, PROGRAM, 2, false, HomeEpoch.NONE, DEADLINE), new HomeCall.Verdict.Undone());
         cross(new HomeCall.Replicated(1, PROGRAM, DEADLINE), true);
-        cross(new HomeCall.ListUnreplicated(1, DEADLINE), List.of(writes));
+        cross(
+                new HomeCall.ListUnreplicated(1, DEADLINE),
+                List.of(
+                        CommittedProgram.ofFinal(writes),
+                        new CommittedProgram(writes, new HomeEpoch(3, 2), 4, new LinkedHashMap<>())));
+        cross(new HomeCall.Decide(1, PROGRAM, true, DEADLINE), false);
+        List<KeyDot> named =
+                List.of(new KeyDot(PROGRAM.key(), PROGRAM.event()), new KeyDot(Key.of("other"), PROGRAM.event()));
+        cross(new HomeCall.Confirmed(1, named, true, DEADLINE), true);
+        cross(new HomeCall.AwaitConfirmed(1, named, DEADLINE), false);
         cross(new HomeCall.Drain(1, DEADLINE), true);
         cross(new HomeCall.Drain(1, DEADLINE), false);
         cross(new HomeCall.ReportLoad(1, 2, 300, DEADLINE), 400L);
