@@ -173,7 +173,8 @@ final class AtomicCommit extends RunningCoordination<Runnable> {
                 taker.accept(true);
             } else {
                 home.callHome(
-                        new HomeCall.Decide(placement, ProgramId.of(first.delta()), false, commit.deadlineNanos()),
+                        new HomeCall.Decide(
+                                placement, ProgramId.of(first.delta()), HomeCall.Decision.KEEP, commit.deadlineNanos()),
                         isFinal -> taker.accept(isFinal.equals(Outcome.done(true))));
             }
         }

@@ -78,10 +78,10 @@ final class CommandCoordination {
      */
     private final List<Key> keysOfLong = new ArrayList<>(0);
 
-    /** The commands that have changed nothing, but whose replies count only if the changes of their call do. */
+    /** The commands whose replies count only if the other changes of their call do. */
     private final List<Dependent> dependents = new ArrayList<>(0);
 
-    private record Dependent(int index, int callFrom, int callEnd) {}
+    private record Dependent(int index, boolean hasChanged, int callFrom, int callEnd) {}
 
     private final long heldUntilNanos;
     private final long beginsUntilNanos;
@@ -208,24 +208,33 @@ final class CommandCoordination {
         Set<Key> changed = new HashSet<>();
         for (int at = 0; at < executions.size(); at++) {
             Key key = commands.get(from + at).key();
-            if (executions.get(at).delta() != null) {
+            boolean hasChanged = executions.get(at).delta() != null;
+            if (commands.get(from + at) instanceof Command command
+                    && command.readsOldValue()
+                    && (executions.get(at).unconfirmed() != null || changed.contains(key))) {
+                dependents.add(new Dependent(from + at, hasChanged, from, from + executions.size()));
+            }
+            if (hasChanged) {
                 changed.add(key);
-            } else if (executions.get(at).unconfirmed() != null || changed.contains(key)) {
-                dependents.add(new Dependent(from + at, from, from + executions.size()));
             }
         }
     }
 
     private void failDependents() {
+        if (dependents.isEmpty() || !Iterables.any(results, Result.Unknown.class::isInstance)) {
+            return;
+        }
         for (Dependent each : dependents) {
-            if (commands.get(each.index) instanceof Command
+            if (results.get(each.index) instanceof Result.Done
                     && Iterables.any(results.subList(each.callFrom, each.callEnd), Result.Unknown.class::isInstance)) {
                 results.set(
                         each.index,
-                        new Result.NotApplied<>(new Failure(
-                                Failure.Reason.REFUSED_BY_REPLICAS,
-                                subjectOf(sequence.original(each.index)) + " was not done (" + SeenWrites.TROUBLE
-                                        + ").")));
+                        each.hasChanged
+                                ? unknown(each.index, SeenWrites.TROUBLE)
+                                : new Result.NotApplied<>(new Failure(
+                                        Failure.Reason.REFUSED_BY_REPLICAS,
+                                        subjectOf(sequence.original(each.index)) + " was not done ("
+                                                + SeenWrites.TROUBLE + ").")));
             }
         }
     }

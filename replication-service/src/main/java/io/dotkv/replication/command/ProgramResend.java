@@ -49,8 +49,8 @@ public final class ProgramResend {
     private static final long MIB_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /**
-     * A tentative program becomes final if only some replicas have answered for this time. They may need this replica
-     * for their majority.
+     * A tentative program becomes final if the answers have not decided it for this time. The others may need this
+     * replica for their majority.
      */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -93,8 +93,8 @@ public final class ProgramResend {
             }
             return isReleased || !program.isTentative()
                     ? CompletableFuture.completedFuture(isReleased)
-                    : new TailSurvey(program, topology, deadlineNanos())
-                            .ask(others)
+                    : new TailSurvey(program, topology, this::deadlineNanos)
+                            .run()
                             .thenCompose(found -> decide(program, found, own, topology));
         });
     }
@@ -102,16 +102,18 @@ public final class ProgramResend {
     private CompletionStage<Boolean> decide(
             CommittedProgram program, Finding found, ReplicaClient own, Topology topology) {
         long nowNanos = clock.monotonicNanos();
-        if (found == Finding.OPEN
+        if (found.isAnswered()
+                && found.decision() == HomeCall.Decision.KEEP
                 && nowNanos - openSinceNanos.computeIfAbsent(program.id(), _ -> nowNanos) < PATIENCE_NANOS) {
             return CompletableFuture.completedFuture(false);
         }
         openSinceNanos.remove(program.id());
-        if (found == Finding.UNANSWERED) {
+        if (!found.isAnswered()) {
             return CompletableFuture.completedFuture(false);
         }
         return own.storage()
-                .call(new HomeCall.Decide(topology.placement(), program.id(), found == Finding.VOID, deadlineNanos()))
+                .call(new HomeCall.Decide(
+                        topology.placement(), program.id(), found.decision(), found.rows(), deadlineNanos()))
                 .thenCompose(isFinal -> isFinal.equals(Outcome.done(true))
                         ? send(CommittedProgram.ofFinal(program.writes()), own, topology)
                         : CompletableFuture.completedFuture(false));

@@ -49,7 +49,7 @@ final class SimulatedConnection {
         long sinceNanos = network.nowNanos() - SILENT_NANOS;
         Message oldest = toServer.underWay.peekFirst();
         return (oldest != null && oldest.dueNanos <= sinceNanos)
-                || (!serving.isEmpty() && server.hasBeenPausedFor(SILENT_NANOS))
+                || (!waiting.isEmpty() && server.hasBeenPausedFor(SILENT_NANOS))
                 || (toClient.stalledSinceNanos >= 0 && toClient.stalledSinceNanos <= sinceNanos);
     }
 

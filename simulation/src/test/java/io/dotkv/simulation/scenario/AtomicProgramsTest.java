@@ -66,6 +66,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scripts and pipelines where commands have a home, which is n1. Each of the four partitions has its own shard. */
 @Tag("simulation")
@@ -572,6 +573,26 @@ class AtomicProgramsTest {
         }
 
         c.assertEverywhere("b", "old");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kill", "cut"})
+    void anOlderDiskOnWhichAVoidScriptIsStillTentativeDeletesNothing(String failure) {
+        start(SimulatedCluster.Setup.of(3).withDataLoss());
+        leaveAScriptAtTheHome(failure);
+        SimulatedDisk.Copy copy = c.node("n1").machine().disk().copy();
+        c.heal();
+        c.node("n1").start();
+        c.pass(4 * SECOND);
+        c.assertEverywhere("b", "old");
+
+        c.node("n1").restart(disk -> disk.putBack(copy));
+        c.pass(5 * SECOND);
+        c.settle();
+
+        c.assertEverywhere("b", "old");
+        c.assertEverywhere("c");
+        c.close();
     }
 
     @Test

@@ -53,11 +53,7 @@ public record CommittedProgram(PackedWrites writes, HomeEpoch epoch, long placem
         epoch.writeTo(writer);
         writer.writeVarint(placement);
         writer.writeBytes(writes.encode());
-        writer.writeVarint(before.size());
-        before.forEach((key, row) -> {
-            writer.writeBytes(key.bytes());
-            writer.writeBytes(Bytes.wrap(Encoding.encodeRow(row)));
-        });
+        writeRows(writer, before);
         writer.writeChecksum();
         return Bytes.wrap(writer.toByteArray());
     }
@@ -70,17 +66,30 @@ public record CommittedProgram(PackedWrites writes, HomeEpoch epoch, long placem
         HomeEpoch epoch = HomeEpoch.readFrom(reader);
         long placement = reader.readVarint();
         PackedWrites writes = PackedWrites.decode(reader.readBytes());
-        SequencedMap<Key, Row> before = new LinkedHashMap<>();
+        SequencedMap<Key, Row> before = readRows(reader);
+        reader.expectEnd();
+        return new CommittedProgram(writes, epoch, placement, before);
+    }
+
+    public static void writeRows(ByteWriter writer, SequencedMap<Key, Row> rows) {
+        writer.writeVarint(rows.size());
+        rows.forEach((key, row) -> {
+            writer.writeBytes(key.bytes());
+            writer.writeBytes(Bytes.wrap(Encoding.encodeRow(row)));
+        });
+    }
+
+    public static SequencedMap<Key, Row> readRows(ByteReader reader) throws MalformedException {
+        SequencedMap<Key, Row> rows = new LinkedHashMap<>();
         try {
             for (int left = reader.readSize(reader.remaining()); left > 0; left--) {
-                before.put(
+                rows.put(
                         new Key(reader.readBytes()),
                         Encoding.decodeRow(reader.readBytes().array()));
             }
         } catch (IllegalArgumentException e) {
             throw new MalformedException(String.valueOf(e.getMessage()));
         }
-        reader.expectEnd();
-        return new CommittedProgram(writes, epoch, placement, before);
+        return rows;
     }
 }

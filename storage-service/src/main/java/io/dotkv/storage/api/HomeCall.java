@@ -1,7 +1,11 @@
 package io.dotkv.storage.api;
 
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.Row;
+import java.util.Collections;
 import java.util.List;
+import java.util.SequencedMap;
 
 /**
  * A call about a home. Such a call runs no command: it ends an atomic program, tells which writes a majority has, or
@@ -55,12 +59,30 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
     record ListUnreplicated(long placement, long deadlineNanos) implements HomeCall<List<CommittedProgram>> {}
 
     /**
-     * Makes a tentative program final, or undoes it. The answer is whether the program is durably final, so that its
-     * writes may be sent in any way.
+     * Decides on a tentative program. The answer is whether the program is durably final, so that its writes may be
+     * sent in any way.
      *
-     * @param isVoid whether the caller has found that no other replica has the program, or will ever take it
+     * @param theirs for {@link Decision#ADOPT}, the rows of the program as the other replica exports them
      */
-    record Decide(long placement, ProgramId program, boolean isVoid, long deadlineNanos) implements HomeCall<Boolean> {}
+    record Decide(
+            long placement, ProgramId program, Decision decision, SequencedMap<Key, Row> theirs, long deadlineNanos)
+            implements HomeCall<Boolean> {
+        public Decide(long placement, ProgramId program, Decision decision, long deadlineNanos) {
+            this(placement, program, decision, Collections.emptySortedMap(), deadlineNanos);
+        }
+    }
+
+    enum Decision {
+        /** The program becomes final. */
+        KEEP,
+        /** No other replica has the program, or will ever take it. */
+        UNDO,
+        /**
+         * Another replica has events of the program, and its rows count. They usually show the program. But this disk
+         * may be an older copy of one on which the program was undone.
+         */
+        ADOPT
+    }
 
     /**
      * Tells the home that a majority has these writes of commands. The answer is always true.

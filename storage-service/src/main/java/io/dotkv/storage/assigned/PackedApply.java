@@ -1,8 +1,8 @@
 package io.dotkv.storage.assigned;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.dotkv.kernel.Delta;
-import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
@@ -25,7 +25,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,8 +83,7 @@ final class PackedApply implements Task {
     @Override
     public @Nullable Replica stage() {
         try {
-            boolean isOwn = isOwn();
-            return !mayStage(isOwn) ? null : isOwn ? places.getFirst().replica() : stageAll();
+            return mayStage() ? stageAll() : null;
         } catch (DamagedRowException e) {
             shared.quarantine.note(e.key());
             answer.complete(Outcome.refused(state.damaged(e)));
@@ -95,19 +93,20 @@ final class PackedApply implements Task {
         return places.getFirst().replica();
     }
 
-    /** Whether this process has made the writes. They are not applied again, because they may have been undone. */
-    private boolean isOwn() {
-        return !request.epoch().isNone()
-                && IntStream.range(0, places.size()).allMatch(index -> {
-                    Dot event =
-                            request.writes().all().get(index).delta().events().getFirst();
-                    return event.actor().equals(state.actor())
-                            && places.get(index).replica().has(event);
-                });
+    /** Whether the replica has a write of a program already. It is not applied again, because it may be void. */
+    private boolean isKnown(int index) {
+        PackedWrites.Write write = request.writes().all().get(index);
+        return write.requestId().isEmpty() && has(places.get(index).replica(), write.delta());
+    }
+
+    private static boolean has(Replica replica, Delta delta) {
+        return Iterables.all(delta.events(), replica::has)
+                && Iterables.all(delta.parts(), part -> has(replica, part))
+                && delta.history().map(record -> has(replica, record)).orElse(true);
     }
 
     /** Whether all writes can be staged now. If not, this method has refused the task or made it wait for a holder. */
-    private boolean mayStage(boolean isOwn) throws DamagedRowException {
+    private boolean mayStage() throws DamagedRowException {
         for (int index = 0; index < places.size(); index++) {
             Delta delta = request.writes().all().get(index).delta();
             Refusal refusal = refusal(places.get(index), delta);
@@ -117,7 +116,7 @@ final class PackedApply implements Task {
             if (refusal != null) {
                 answer.complete(Outcome.refused(refusal));
                 return false;
-            } else if (blocker != null && !isOwn) {
+            } else if (blocker != null && !isKnown(index)) {
                 blocker.await(this::submit);
                 return false;
             }
@@ -131,7 +130,7 @@ final class PackedApply implements Task {
         } else if (found.hasEnded(request.epoch())) {
             return state.epochEnded();
         } else if (!request.epoch().isNone()
-                && found.replica().epochs().promised().isNone()) {
+                && found.replica().epochs().mayHaveForgotten(found.shard().clock())) {
             return state.refuseHere(
                     Refusal.Reason.STALE_PLACEMENT, "it does not know yet whether the home was replaced");
         }
@@ -147,7 +146,9 @@ final class PackedApply implements Task {
             shard.announce(write.delta().key());
             shard.observe(write.delta());
             try {
-                if (replica.replicatedWrites().applyWhole(write.delta(), WriteId.toSend(write.requestId())) < 0) {
+                if (!isKnown(index)
+                        && replica.replicatedWrites().applyWhole(write.delta(), WriteId.toSend(write.requestId()))
+                                < 0) {
                     answer.complete(Outcome.refused(state.retired()));
                 }
             } finally {

@@ -135,7 +135,8 @@ public final class LocalStorage implements Storage {
                 opener,
                 shards,
                 loss);
-        opener.onOpen(replica -> replica.rollbackLog().alsoCover(programs::isUndecided, () -> hasUndecided(replica)));
+        opener.onOpen(
+                replica -> replica.rollbackLog().alsoCover(programs::isUndecided, () -> hasStuckProgram(replica)));
         this.writes = new ReplicaWrites(quarantine, environment.clock(), programs);
         this.copies = new CopyGate(environment.clock(), environment.workers().timer());
         this.hints = new HintStore(engine, engineHealth, settings.maxHintBytes());
@@ -326,9 +327,9 @@ public final class LocalStorage implements Storage {
         return answer(state -> snapshotReads.pull(state, request, exportCheck(state), copies.sending(request, taker)));
     }
 
-    private boolean hasUndecided(Replica replica) {
+    private boolean hasStuckProgram(Replica replica) {
         StorageState state = assigned.state();
-        return state == null || programs.undecidedAt(replica, state::partitionOf) != null;
+        return state == null || programs.isStuckAt(replica, state::partitionOf);
     }
 
     private ExportCheck exportCheck(StorageState state) {

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * key    2 bytes partition 65,535, byte 252, 4 bytes slot
- * value  {@link CommittedProgram}; empty for a program that was undone
+ * value  {@link CommittedProgram}; empty for one that a {@link DecisionTask} has ended
  * </pre>
  *
  * <p>Any thread.
@@ -104,6 +104,11 @@ final class ProgramRecords {
             engineHealth.fail(e);
             return null;
         }
+    }
+
+    /** Waits for the disk, also if batches do not. Returns false if that has failed. */
+    boolean sync() {
+        return engineHealth.sync();
     }
 
     synchronized void release(Stored record) {

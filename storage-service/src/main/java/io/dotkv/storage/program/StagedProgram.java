@@ -2,6 +2,7 @@ package io.dotkv.storage.program;
 
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.ProgramId;
@@ -15,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,6 +138,14 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     boolean isHeldBack() {
         State now = state;
         return now == State.TENTATIVE || now == State.UNREPLICATED;
+    }
+
+    /** A program of an earlier process knows only its keys. */
+    synchronized boolean isUndecidedAt(Replica replica, Function<Key, PartitionId> partitionOf) {
+        return isUndecided()
+                && (replicas.isEmpty()
+                        ? keys.stream().map(partitionOf).anyMatch(replica.partition()::equals)
+                        : replicas.containsKey(replica));
     }
 
     synchronized boolean hasWritten(Key key) {

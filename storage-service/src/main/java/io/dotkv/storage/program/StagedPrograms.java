@@ -1,5 +1,6 @@
 package io.dotkv.storage.program;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.Delta;
@@ -127,12 +128,16 @@ public final class StagedPrograms implements Holders.Programs {
      */
     public @Nullable StagedProgram undecidedAt(Replica replica, Function<Key, PartitionId> partitionOf) {
         return listed().stream()
-                .filter(program -> program.isUndecided()
-                        && (program.holder() == 0
-                                ? program.keys().stream().map(partitionOf).anyMatch(replica.partition()::equals)
-                                : program.replicas().containsKey(replica)))
+                .filter(program -> program.isUndecidedAt(replica, partitionOf))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Whether such a program has been waiting for a while, as one does before it is undone. */
+    public boolean isStuckAt(Replica replica, Function<Key, PartitionId> partitionOf) {
+        return Iterables.any(
+                listed(),
+                program -> program.idleTicks() >= COORDINATOR_TICKS && program.isUndecidedAt(replica, partitionOf));
     }
 
     @Override
@@ -341,9 +346,9 @@ public final class StagedPrograms implements Holders.Programs {
         }
         ProgramRecords.Stored record = Objects.requireNonNull(program.record());
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        rounds.insist(new VoidTask(record, call.isVoid(), replicaOf, shardOf, () -> makeFinal(program, record), ended));
-        return ended.thenApply(isUndone -> {
-            if (isUndone) {
+        rounds.insist(new DecisionTask(record, call, replicaOf, shardOf, () -> makeFinal(program, record), ended));
+        return ended.thenApply(isGone -> {
+            if (isGone && records.sync()) {
                 undone(program);
             }
             return program.state() == State.UNREPLICATED || program.state() == State.REPLICATED;

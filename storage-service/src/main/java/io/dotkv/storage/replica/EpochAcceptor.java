@@ -23,6 +23,9 @@ public final class EpochAcceptor {
     /** After a drain that long programs have outlasted, commands run undisturbed for this time. */
     private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Coordinators stop sending the writes of an ended epoch long before this time has passed. */
+    private static final long DOUBT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private volatile List<HomeEpoch> epochs = List.of();
     private volatile HomeEpoch resigned = HomeEpoch.NONE;
     private volatile Gate gate = Gate.OPEN;
@@ -106,6 +109,16 @@ public final class EpochAcceptor {
     /** Whether a later promise has ended the epoch, so that its deltas are not confirmed. */
     public boolean hasEnded(HomeEpoch epoch) {
         return epoch.isEndedBy(epochs);
+    }
+
+    /** Whether an earlier process may have ended an epoch whose writes are still being sent. */
+    public boolean mayHaveForgotten(Clock clock) {
+        if (!epochs.isEmpty()) {
+            return false;
+        }
+        synchronized (this) {
+            return placement < 0 || clock.monotonicNanos() - leasedUntilNanos < DOUBT_NANOS;
+        }
     }
 
     /** The oldest epoch whose commands still count. */

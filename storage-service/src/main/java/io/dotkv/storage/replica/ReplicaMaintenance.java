@@ -249,7 +249,7 @@ public final class ReplicaMaintenance {
     }
 
     private boolean isAtRest() {
-        return rows.staging().isEmpty() && !rows.staging().rollbackLog().coversAny();
+        return rows.staging().isEmpty() && !rows.staging().rollbackLog().expectsUndo();
     }
 
     /** The actor that issues the events of a sweep; null while this replica must not sweep. */

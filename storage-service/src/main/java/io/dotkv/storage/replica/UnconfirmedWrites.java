@@ -6,11 +6,10 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.types.Cancels;
 import io.dotkv.storage.api.KeyDot;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -26,36 +25,23 @@ public final class UnconfirmedWrites {
     /** A write whose coordinator has failed is spread by pulls within this time, unless the home is cut off. */
     private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** The writes of each key in their order. The first one is not confirmed. */
-    private final LinkedHashMap<Key, ArrayDeque<Entry>> byKey = new LinkedHashMap<>();
-
+    private final LinkedHashMap<Key, Line> byKey = new LinkedHashMap<>();
     private volatile boolean isEmpty = true;
     private volatile long lookedNanos;
 
-    private static final class Entry {
-        final Dot dot;
-        final CommandId call;
-        final long madeNanos;
+    /** The unconfirmed writes of a key, of which there is at least one, and those who wait up to a write. */
+    private record Line(TreeMap<Dot, Write> writes, TreeMap<Dot, CompletableFuture<Boolean>> waiting) {}
 
-        /** The latest write of an earlier call. */
-        @Nullable
-        Dot earlier;
-
-        /** The latest write, up to this one, that is not contained in each later increment. */
-        @Nullable
-        Dot needed;
-
-        boolean isConfirmed;
-
-        @Nullable
-        CompletableFuture<Boolean> awaited;
-
-        Entry(Dot dot, CommandId call, long madeNanos) {
-            this.dot = dot;
-            this.call = call;
-            this.madeNanos = madeNanos;
-        }
-    }
+    /**
+     * @param earlier the latest write of an earlier call
+     * @param needed the latest write, up to this one, that later increments do not contain
+     */
+    private record Write(
+            Dot dot,
+            CommandId call,
+            long madeNanos,
+            @Nullable Dot earlier,
+            @Nullable Dot needed) {}
 
     /** The write for which a command of this call has to wait, or null. Those of its own call do not count. */
     public @Nullable Dot before(Key key, CommandId call) {
@@ -63,56 +49,57 @@ public final class UnconfirmedWrites {
             return null;
         }
         synchronized (this) {
-            ArrayDeque<Entry> line = byKey.get(key);
-            return line == null ? null : line.getLast().call.equals(call) ? line.getLast().earlier : line.getLast().dot;
+            Line line = byKey.get(key);
+            return line == null ? null : before(line.writes.lastEntry().getValue(), call);
         }
+    }
+
+    private static @Nullable Dot before(Write last, CommandId call) {
+        return last.call.equals(call) ? last.earlier : last.dot;
     }
 
     /**
      * Adds a write, and returns the one for which its reply has to wait, or null. An increment does not wait for
      * earlier increments, because its delta has their sum.
      */
-    public synchronized @Nullable Dot add(Delta write, CommandId call) {
-        Entry entry = new Entry(write.events().getFirst(), call, lookedNanos);
-        entry.earlier = before(write.key(), call);
-        ArrayDeque<Entry> line = byKey.computeIfAbsent(write.key(), _ -> new ArrayDeque<>(1));
-        Entry last = line.peekLast();
-        if (!write.parts().isEmpty()
-                || write.leaves().size() != 1
-                || !Cancels.isShare(write.leaves().getFirst())) {
-            entry.needed = entry.dot;
+    public synchronized @Nullable Dot add(Delta delta, CommandId call) {
+        TreeMap<Dot, Write> writes =
+                byKey.computeIfAbsent(delta.key(), _ -> new Line(new TreeMap<>(), new TreeMap<>())).writes;
+        Dot dot = delta.events().getFirst();
+        Write last = writes.isEmpty() ? null : writes.lastEntry().getValue();
+        Dot earlier = last == null ? null : before(last, call);
+        Dot needed = null;
+        if (!delta.parts().isEmpty()
+                || delta.leaves().size() != 1
+                || !Cancels.isShare(delta.leaves().getFirst())) {
+            needed = dot;
         } else if (last != null) {
-            entry.needed = write.context().contains(last.dot) ? last.needed : last.dot;
+            needed = delta.context().contains(last.dot) ? last.needed : last.dot;
         }
-        line.add(entry);
+        writes.put(dot, new Write(dot, call, lookedNanos, earlier, needed));
         isEmpty = false;
-        return entry.needed == null || entry.needed.compareTo(line.getFirst().dot) < 0 ? null : entry.earlier;
+        return needed == null || writes.floorKey(needed) == null ? null : earlier;
     }
 
     /** Completes with true when a write and all earlier ones of its key are confirmed. */
     public synchronized CompletionStage<Boolean> await(KeyDot write) {
-        ArrayDeque<Entry> line = byKey.get(write.key());
-        for (Entry entry : line == null ? List.<Entry>of() : line.reversed()) {
-            if (entry.dot.equals(write.dot())) {
-                entry.awaited = Objects.requireNonNullElseGet(entry.awaited, CompletableFuture::new);
-                return entry.awaited;
-            }
-        }
-        return CompletableFuture.completedFuture(true);
+        Line line = byKey.get(write.key());
+        Dot latest = line == null ? null : line.writes.floorKey(write.dot());
+        return line == null || latest == null
+                ? CompletableFuture.completedFuture(true)
+                : line.waiting.computeIfAbsent(latest, _ -> new CompletableFuture<>());
     }
 
     public void confirm(KeyDot write, boolean withEarlier) {
         List<CompletableFuture<Boolean>> ended = new ArrayList<>(0);
         synchronized (this) {
-            ArrayDeque<Entry> line = byKey.get(write.key());
+            Line line = byKey.get(write.key());
             if (line == null) {
                 return;
             }
-            for (Entry entry : line) {
-                if (entry.dot.compareTo(write.dot()) > 0) {
-                    break;
-                }
-                entry.isConfirmed |= withEarlier || entry.dot.equals(write.dot());
+            line.writes.remove(write.dot());
+            if (withEarlier) {
+                line.writes.headMap(write.dot()).clear();
             }
             trim(write.key(), line, ended);
         }
@@ -128,21 +115,21 @@ public final class UnconfirmedWrites {
         List<CompletableFuture<Boolean>> ended = new ArrayList<>(0);
         synchronized (this) {
             new LinkedHashMap<>(byKey).forEach((key, line) -> {
-                line.forEach(entry -> entry.isConfirmed |= nowNanos - entry.madeNanos > KEPT_NANOS);
+                while (!line.writes.isEmpty()
+                        && nowNanos - line.writes.firstEntry().getValue().madeNanos > KEPT_NANOS) {
+                    line.writes.pollFirstEntry();
+                }
                 trim(key, line, ended);
             });
         }
         ended.forEach(each -> each.complete(false));
     }
 
-    private void trim(Key key, ArrayDeque<Entry> line, List<CompletableFuture<Boolean>> ended) {
-        while (!line.isEmpty() && line.getFirst().isConfirmed) {
-            CompletableFuture<Boolean> awaited = line.removeFirst().awaited;
-            if (awaited != null) {
-                ended.add(awaited);
-            }
+    private void trim(Key key, Line line, List<CompletableFuture<Boolean>> ended) {
+        while (!line.waiting.isEmpty() && line.writes.floorKey(line.waiting.firstKey()) == null) {
+            ended.add(line.waiting.pollFirstEntry().getValue());
         }
-        if (line.isEmpty()) {
+        if (line.writes.isEmpty()) {
             byKey.remove(key);
             isEmpty = byKey.isEmpty();
         }

@@ -5,6 +5,7 @@ import io.dotkv.commands.Argument;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.Encoding;
@@ -23,8 +24,10 @@ import io.dotkv.wire.AlgebraCodec;
 import io.dotkv.wire.ReplyCodec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,7 +100,8 @@ public final class HomeCallCodec {
                         DECIDE,
                         it.program().key(),
                         CommandCodec.encode(it.program().event()),
-                        flag(it.isVoid()));
+                        Bytes.utf8(it.decision().name()),
+                        encode(it.theirs()));
             case HomeCall.Confirmed it ->
                 ask(
                         it,
@@ -149,6 +153,19 @@ public final class HomeCallCodec {
             Encoding.writeDot(writer, write.dot());
         }
         return Bytes.wrap(writer.toByteArray());
+    }
+
+    private static Bytes encode(SequencedMap<Key, Row> rows) {
+        ByteWriter writer = new ByteWriter(256);
+        CommittedProgram.writeRows(writer, rows);
+        return Bytes.wrap(writer.toByteArray());
+    }
+
+    private static HomeCall.Decision decisionIn(Bytes word) throws MalformedException {
+        return Stream.of(HomeCall.Decision.values())
+                .filter(each -> word.equals(Bytes.utf8(each.name())))
+                .findFirst()
+                .orElseThrow(() -> new MalformedException("there is no such decision on a program"));
     }
 
     private static List<KeyDot> writesIn(Bytes word) throws MalformedException {
@@ -214,7 +231,12 @@ public final class HomeCallCodec {
             case DECIDE ->
                 reply(
                         storage.call(new HomeCall.Decide(
-                                placement, programIn(command), number(command, 1) == 1, deadlineNanos)),
+                                placement,
+                                programIn(command),
+                                decisionIn(word(command, 1)),
+                                CommittedProgram.readRows(
+                                        new ByteReader(word(command, 2).array())),
+                                deadlineNanos)),
                         Reply::of);
             case CONFIRMED ->
                 reply(

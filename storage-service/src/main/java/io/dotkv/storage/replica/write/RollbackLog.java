@@ -50,7 +50,7 @@ public final class RollbackLog {
     private final List<Key> ended = new ArrayList<>(0);
 
     private Predicate<Key> isUndecided = _ -> false;
-    private BooleanSupplier isAnyUndecided = () -> false;
+    private BooleanSupplier isAnyStuck = () -> false;
     private @Nullable Writer writer;
     private long recordedBytes;
 
@@ -96,8 +96,8 @@ public final class RollbackLog {
     }
 
     /** Sets who knows the rows of tentative programs, which have left this log at their commit. */
-    public void alsoCover(Predicate<Key> undecided, BooleanSupplier anyUndecided) {
-        isAnyUndecided = anyUndecided;
+    public void alsoCover(Predicate<Key> undecided, BooleanSupplier anyStuck) {
+        isAnyStuck = anyStuck;
         isUndecided = undecided;
     }
 
@@ -106,9 +106,9 @@ public final class RollbackLog {
         return isOpen(row) || isUndecided.test(row);
     }
 
-    /** Whether the log {@link #covers} any row. */
-    public boolean coversAny() {
-        return hasOpenPrograms() || isAnyUndecided.getAsBoolean();
+    /** Whether a program is open, or has been tentative for a while. */
+    public boolean expectsUndo() {
+        return hasOpenPrograms() || isAnyStuck.getAsBoolean();
     }
 
     private boolean isOpen(Key row) {

@@ -17,6 +17,7 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.ExecuteRequest;
 import io.dotkv.storage.api.CommittedProgram;
@@ -38,7 +39,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -102,7 +105,10 @@ class CallsOnTheWireTest {
                 List.of(
                         CommittedProgram.ofFinal(writes),
                         new CommittedProgram(writes, new HomeEpoch(3, 2), 4, new LinkedHashMap<>())));
-        cross(new HomeCall.Decide(1, PROGRAM, true, DEADLINE), false);
+        cross(
+                new HomeCall.Decide(
+                        1, PROGRAM, HomeCall.Decision.ADOPT, new TreeMap<>(Map.of(PROGRAM.key(), Row.EMPTY)), DEADLINE),
+                false);
         List<KeyDot> named =
                 List.of(new KeyDot(PROGRAM.key(), PROGRAM.event()), new KeyDot(Key.of("other"), PROGRAM.event()));
         cross(new HomeCall.Confirmed(1, named, true, DEADLINE), true);
