@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,7 @@ final class Demo {
     private final Optional<ProcessHandle> parent = ProcessHandle.current().parent();
     private final CountDownLatch stopping = new CountDownLatch(1);
     private volatile @Nullable DemoCuts cuts;
+    private volatile @Nullable DemoCounter counter;
     private @Nullable ControlPort port;
 
     Demo(Console console, Program program, Path folder, List<String> nodeOptions) {
@@ -143,7 +145,12 @@ final class Demo {
     }
 
     private List<Endpoint> running() {
+        return running(_ -> true);
+    }
+
+    private List<Endpoint> running(Predicate<DemoNode> wanted) {
         return nodes.stream()
+                .filter(node -> wanted.test(node.plan()))
                 .filter(node -> node.state() == ProcessState.PROCESS_STATE_RUNNING)
                 .map(node -> node.plan().listen())
                 .toList();
@@ -151,6 +158,17 @@ final class Demo {
 
     DemoLoad load() {
         return load;
+    }
+
+    /** Each region has its own homes, so the clients of a counter stay in one. */
+    void startCounter() {
+        String region = nodes.getFirst().plan().region();
+        counter = DemoCounter.start(region, () -> running(node -> node.region().equals(region)));
+    }
+
+    /** The latest counter, also if it has stopped. */
+    Optional<DemoCounter> counter() {
+        return Optional.ofNullable(counter);
     }
 
     private DemoCuts cuts() {
@@ -215,6 +233,7 @@ final class Demo {
     synchronized void stop() {
         stopping.countDown();
         load.stop();
+        counter().ifPresent(DemoCounter::stop);
         List<ProcessHandle> own =
                 nodes.stream().flatMap(node -> node.release().stream()).toList();
         List<ProcessHandle> all = Stream.concat(own.stream(), Processes.ofThisDemo().stream())

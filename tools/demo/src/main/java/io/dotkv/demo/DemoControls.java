@@ -62,6 +62,7 @@ final class DemoControls extends DemoServiceGrpc.DemoServiceImplBase {
         for (SupervisedNode node : demo.nodes()) {
             status.addNodes(DemoRules.describe(node.plan(), states.apply(node), demo.isCutOff(node)));
         }
+        demo.counter().map(DemoCounter::status).ifPresent(status::setCounter);
         return status.setLoadRunning(demo.load().isOn())
                 .addAllLinks(demo.links())
                 .setCanAddNode(status.getNodesCount() < DemoNode.MOST)
@@ -135,6 +136,8 @@ final class DemoControls extends DemoServiceGrpc.DemoServiceImplBase {
             case DEMO_ACTION_HEAL_LINK -> demo.cutLink(request.getRegionsList(), false);
             case DEMO_ACTION_START_LOAD -> demo.load().start();
             case DEMO_ACTION_STOP_LOAD -> demo.load().stop();
+            case DEMO_ACTION_START_COUNTER -> demo.startCounter();
+            case DEMO_ACTION_STOP_COUNTER -> demo.counter().ifPresent(DemoCounter::stop);
             case DEMO_ACTION_ADD_NODE -> {
                 return demo.add().name();
             }

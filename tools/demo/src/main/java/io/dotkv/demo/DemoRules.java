@@ -67,6 +67,12 @@ final class DemoRules {
         if (action == DemoAction.DEMO_ACTION_ADD_NODE) {
             return require(demo.getCanAddNode(), "a demo has at most " + DemoNode.MOST + " nodes");
         }
+        if (action == DemoAction.DEMO_ACTION_START_COUNTER) {
+            return require(!demo.getCounter().getRunning(), "the counter is on already");
+        }
+        if (action == DemoAction.DEMO_ACTION_STOP_COUNTER) {
+            return require(demo.getCounter().getRunning(), "the counter is off already");
+        }
         return action == DemoAction.DEMO_ACTION_START_LOAD
                 ? require(!demo.getLoadRunning(), "the load is on already")
                 : require(demo.getLoadRunning(), "the load is off already");
@@ -123,6 +129,8 @@ final class DemoRules {
             case DEMO_ACTION_ADD_NODE,
                     DEMO_ACTION_START_LOAD,
                     DEMO_ACTION_STOP_LOAD,
+                    DEMO_ACTION_START_COUNTER,
+                    DEMO_ACTION_STOP_COUNTER,
                     DEMO_ACTION_CUT_LINK,
                     DEMO_ACTION_HEAL_LINK,
                     DEMO_ACTION_UNSPECIFIED,

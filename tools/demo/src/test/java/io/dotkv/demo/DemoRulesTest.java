@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.proto.demo.v1.ControlDemoRequest;
+import io.dotkv.proto.demo.v1.CounterStatus;
 import io.dotkv.proto.demo.v1.DemoAction;
 import io.dotkv.proto.demo.v1.DemoStatus;
 import io.dotkv.proto.demo.v1.ProcessState;
@@ -63,6 +64,23 @@ class DemoRulesTest {
         assertThat(DemoRules.check(request, demo))
                 .extracting(Status::getCode, Status::getDescription)
                 .containsExactly(code, why);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "START, false, OK",
+        "START, true, FAILED_PRECONDITION",
+        "STOP, true, OK",
+        "STOP, false, FAILED_PRECONDITION"
+    })
+    void oneCounterRunsAtATime(String action, boolean isRunning, Status.Code code) {
+        DemoStatus demo = DemoStatus.newBuilder()
+                .setCounter(CounterStatus.newBuilder().setRunning(isRunning))
+                .build();
+        ControlDemoRequest request = ControlDemoRequest.newBuilder()
+                .setAction(DemoAction.valueOf("DEMO_ACTION_" + action + "_COUNTER"))
+                .build();
+        assertThat(DemoRules.check(request, demo).getCode()).isEqualTo(code);
     }
 
     @Test
