@@ -41,7 +41,9 @@ import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.system.ThreadWorkers;
 import io.dotkv.telemetry.activity.ActivitySurvey;
 import io.dotkv.telemetry.activity.HealthSurvey;
+import io.dotkv.telemetry.activity.HomeSurvey;
 import io.dotkv.telemetry.activity.OwnActivity;
+import io.dotkv.telemetry.activity.Surveys;
 import io.dotkv.telemetry.live.ReplicationLimits;
 import io.dotkv.telemetry.metrics.Canary;
 import io.dotkv.telemetry.metrics.NodeMetrics;
@@ -143,7 +145,17 @@ final class Layers {
         if (followed != null) {
             metrics.observeHealth(health);
         }
-        offer(diagnostics.service(activity(), health), storage != null ? storage::identity : this::self);
+        HomeSurvey homes = new HomeSurvey(
+                Optional.ofNullable(replication).map(LocalReplication::home),
+                () -> Optional.ofNullable(lastView),
+                channels::replication,
+                ports.clock());
+        if (settings.runs(Service.CLUSTER)) {
+            metrics.observeOwnHome(homes);
+        }
+        offer(
+                diagnostics.service(new Surveys(activity(), health, homes)),
+                storage != null ? storage::identity : this::self);
     }
 
     private ActivitySurvey activity() {

@@ -226,7 +226,11 @@ final class AccessTable {
                 BackupServiceGrpc.getReadSnapshotMethod(),
                 BackupServiceGrpc.getRecordBackupMethod());
         allow(ADMIN, BackupServiceGrpc.getBeginRestoreMethod(), BackupServiceGrpc.getRestoreRowsMethod());
-        allow(USER, NodeServiceGrpc.getGetTraceMethod(), NodeServiceGrpc.getGetHealthMethod());
+        allow(
+                USER,
+                NodeServiceGrpc.getGetTraceMethod(),
+                NodeServiceGrpc.getGetHealthMethod(),
+                NodeServiceGrpc.getGetHomesMethod());
         allow(OPERATE, NodeServiceGrpc.getGetConfigMethod(), NodeServiceGrpc.getGetActivityMethod());
         allow(ADMIN, NodeServiceGrpc.getSetConfigMethod());
         allow(OPERATE, DemoServiceGrpc.getGetDemoMethod());

@@ -7,6 +7,7 @@ import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.HomeHistory;
 import io.dotkv.replication.api.ProgramEpochs.Use;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.Result;
@@ -36,7 +37,7 @@ public final class Homes {
 
     private final ReplicationPorts ports;
     private final Clock clock;
-    private final HomeChanges changes = new HomeChanges();
+    private final HomeChanges changes;
     private final ConcurrentMap<PartitionId, Long> doubtedNanos = new ConcurrentHashMap<>();
     private volatile LeaseTable leases = new LeaseTable(0);
     private volatile @Nullable Topology topology;
@@ -47,6 +48,7 @@ public final class Homes {
     public Homes(ReplicationPorts ports) {
         this.ports = ports;
         this.clock = ports.clock();
+        this.changes = new HomeChanges(clock);
     }
 
     /** Takes a topology before any command uses it. On the scheduler of the layer. */
@@ -224,5 +226,9 @@ public final class Homes {
 
     public CommandHome.Changes changes() {
         return changes.totals();
+    }
+
+    public HomeHistory history() {
+        return changes.history();
     }
 }

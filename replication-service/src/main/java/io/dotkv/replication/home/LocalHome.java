@@ -7,7 +7,11 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.HomeCensus;
+import io.dotkv.replication.api.HomeHistory;
+import io.dotkv.replication.api.HomeReports;
 import io.dotkv.replication.api.ReplicationPorts;
+import io.dotkv.replication.epoch.CensusPoll;
 import io.dotkv.replication.epoch.Homes;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
@@ -29,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>{@link #tick} and {@link #take} on the scheduler of the layer, and all else on any thread.
  */
-public final class LocalHome implements CommandHome {
+public final class LocalHome implements CommandHome, HomeReports {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalHome.class);
 
@@ -97,6 +101,20 @@ public final class LocalHome implements CommandHome {
 
     public Changes changes() {
         return homes.changes();
+    }
+
+    @Override
+    public HomeHistory history() {
+        return homes.history();
+    }
+
+    @Override
+    public CompletionStage<HomeCensus> census() {
+        Topology current = topology.get();
+        return current == null
+                ? CompletableFuture.completedFuture(HomeCensus.EMPTY)
+                : CompletableFuture.completedFuture(current)
+                        .thenComposeAsync(under -> CensusPoll.run(under, ports), ports.scheduler()::execute);
     }
 
     /** Counts commands of this node's clients that belong to no program. */

@@ -98,6 +98,7 @@ final class JsonRoutes {
                 get("/v1/cluster/layout", ClusterServiceGrpc.getGetLayoutMethod()),
                 get("/v1/cluster/activity", NodeServiceGrpc.getGetActivityMethod()),
                 get("/v1/cluster/health", NodeServiceGrpc.getGetHealthMethod()),
+                get("/v1/cluster/homes", NodeServiceGrpc.getGetHomesMethod()),
                 get("/v1/cluster/lag", ReplicationServiceGrpc.getGetRegionLagMethod()),
                 ask("/v1/cluster/plan", ClusterServiceGrpc.getPlanLayoutMethod()),
                 post("/v1/cluster/rebalance", ClusterServiceGrpc.getRebalanceMethod()),

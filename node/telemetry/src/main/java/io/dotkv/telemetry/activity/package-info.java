@@ -3,6 +3,7 @@
  * counts the requests of a process, {@link io.dotkv.telemetry.activity.OwnActivity} adds its storage, and {@link
  * io.dotkv.telemetry.activity.ActivitySurvey} asks all processes and derives lag and progress from their answers.
  * {@link io.dotkv.telemetry.activity.HealthSurvey} asks which replicas vote, for the verdict on the cluster.
+ * {@link io.dotkv.telemetry.activity.HomeSurvey} asks which nodes run the commands.
  */
 @NullMarked
 package io.dotkv.telemetry.activity;

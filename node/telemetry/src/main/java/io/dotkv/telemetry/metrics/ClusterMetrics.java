@@ -95,11 +95,6 @@ final class ClusterMetrics {
                 .gauge("dotkv.moves.partitions", "", "Partitions by the phase of their move.", Integer::doubleValue);
         of.part(ClusterStatistics::view)
                 .gauge(
-                        "dotkv.cluster.home",
-                        "",
-                        "1 if this node is the home, which runs the Redis commands of its region.",
-                        view -> view.homes().contains(view.self()) ? 1 : 0)
-                .gauge(
                         "dotkv.cluster.partitions_degraded",
                         "",
                         "Partitions with a replica that is not alive.",
@@ -114,6 +109,15 @@ final class ClusterMetrics {
                         "",
                         "Partitions without a live majority of their replicas.",
                         ClusterMetrics::unavailable);
+    }
+
+    static void home(SnapshotMetrics<Boolean> of) {
+        of.whole()
+                .gauge(
+                        "dotkv.cluster.home",
+                        "",
+                        "1 if this node is the home, which runs the Redis commands of its region.",
+                        isHome -> isHome ? 1 : 0);
     }
 
     static void health(SnapshotMetrics<GetHealthResponse> of) {

@@ -20,6 +20,7 @@ import io.dotkv.storage.api.StorageStatistics;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.telemetry.activity.HealthSurvey;
+import io.dotkv.telemetry.activity.HomeSurvey;
 import io.dotkv.telemetry.live.LogQueue;
 import io.dotkv.telemetry.otlp.OtelVariables;
 import io.grpc.ServerStreamTracer;
@@ -121,6 +122,11 @@ public final class NodeMetrics implements AutoCloseable {
     /** Observes the verdict on the cluster. */
     public void observeHealth(HealthSurvey health) {
         metrics.observe("health", () -> Metrics.await(health.forMetrics()), ClusterMetrics::health);
+    }
+
+    /** Observes whether this node is the home. */
+    public void observeOwnHome(HomeSurvey homes) {
+        metrics.observe("own_home", () -> Metrics.await(homes.isHome()), ClusterMetrics::home);
     }
 
     public void observeReplication(

@@ -4,9 +4,8 @@ import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.trace.Tracer;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Consistency;
-import io.dotkv.telemetry.activity.ActivitySurvey;
-import io.dotkv.telemetry.activity.HealthSurvey;
 import io.dotkv.telemetry.activity.RequestTally;
+import io.dotkv.telemetry.activity.Surveys;
 import io.dotkv.telemetry.live.InitialSettings;
 import io.dotkv.telemetry.live.LiveSettings;
 import io.dotkv.telemetry.live.LogLevels;
@@ -16,7 +15,6 @@ import io.grpc.Channel;
 import io.grpc.ServerInterceptor;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -27,7 +25,7 @@ public final class Diagnostics implements AutoCloseable {
     private final NodeTracer tracer;
     private final SlowRequestLog slow;
     private final RequestTally requests;
-    private final BiFunction<ActivitySurvey, HealthSurvey, BindableService> service;
+    private final Function<Surveys, BindableService> service;
 
     /**
      * @param storages the channel to the storage of a node, if that is in another process
@@ -50,7 +48,7 @@ public final class Diagnostics implements AutoCloseable {
         tracer = new NodeTracer(node, settings.traces(), recent, live, clock, export);
         slow = new SlowRequestLog(settings.logs(), live, clock);
         requests = new RequestTally(clock);
-        service = (activity, health) -> new NodeGrpcService(node, live, recent, storages, activity, health);
+        service = surveys -> new NodeGrpcService(node, live, recent, storages, surveys);
     }
 
     public LiveSettings live() {
@@ -65,9 +63,9 @@ public final class Diagnostics implements AutoCloseable {
         return requests;
     }
 
-    /** The service for settings, traces, activity and health. */
-    public BindableService service(ActivitySurvey activity, HealthSurvey health) {
-        return service.apply(activity, health);
+    /** The service for settings, traces, activity, health and homes. */
+    public BindableService service(Surveys surveys) {
+        return service.apply(surveys);
     }
 
     /** Traces the operations of clients, and logs the slow ones. */

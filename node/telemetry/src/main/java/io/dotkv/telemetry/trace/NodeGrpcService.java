@@ -7,14 +7,15 @@ import io.dotkv.proto.node.v1.GetConfigRequest;
 import io.dotkv.proto.node.v1.GetConfigResponse;
 import io.dotkv.proto.node.v1.GetHealthRequest;
 import io.dotkv.proto.node.v1.GetHealthResponse;
+import io.dotkv.proto.node.v1.GetHomesRequest;
+import io.dotkv.proto.node.v1.GetHomesResponse;
 import io.dotkv.proto.node.v1.GetTraceRequest;
 import io.dotkv.proto.node.v1.GetTraceResponse;
 import io.dotkv.proto.node.v1.NodeServiceGrpc;
 import io.dotkv.proto.node.v1.SetConfigRequest;
 import io.dotkv.proto.node.v1.SetConfigResponse;
 import io.dotkv.proto.node.v1.TraceSpan;
-import io.dotkv.telemetry.activity.ActivitySurvey;
-import io.dotkv.telemetry.activity.HealthSurvey;
+import io.dotkv.telemetry.activity.Surveys;
 import io.dotkv.telemetry.live.LiveSettings;
 import io.dotkv.wire.ErrorStatus;
 import io.dotkv.wire.UnaryReply;
@@ -31,12 +32,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Offers the live settings, the recent traces and the activity of a process, and the health of its cluster. Handlers
- * never block.
+ * Offers the live settings, the recent traces and the activity of a process, and the health and the homes of its
+ * cluster. Handlers never block.
  */
 final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(NodeGrpcService.class);
@@ -46,22 +48,19 @@ final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
     private final LiveSettings live;
     private final RecentSpans recent;
     private final Function<String, Optional<Channel>> storages;
-    private final ActivitySurvey activity;
-    private final HealthSurvey health;
+    private final Surveys surveys;
 
     NodeGrpcService(
             String node,
             LiveSettings live,
             RecentSpans recent,
             Function<String, Optional<Channel>> storages,
-            ActivitySurvey activity,
-            HealthSurvey health) {
+            Surveys surveys) {
         this.node = node;
         this.live = live;
         this.recent = recent;
         this.storages = storages;
-        this.activity = activity;
-        this.health = health;
+        this.surveys = surveys;
     }
 
     @Override
@@ -111,19 +110,28 @@ final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
 
     @Override
     public void getActivity(GetActivityRequest request, StreamObserver<GetActivityResponse> out) {
-        reply("activity", activity.answer(request), out);
+        reply("activity", surveys.activity().answer(request), out);
     }
 
     @Override
     public void getHealth(GetHealthRequest request, StreamObserver<GetHealthResponse> out) {
-        if (!health.knowsMembers()) {
+        replyOfCluster("health", () -> surveys.health().answer(request), out);
+    }
+
+    @Override
+    public void getHomes(GetHomesRequest request, StreamObserver<GetHomesResponse> out) {
+        replyOfCluster("homes", () -> surveys.homes().answer(request), out);
+    }
+
+    private <R> void replyOfCluster(String subject, Supplier<CompletionStage<R>> survey, StreamObserver<R> out) {
+        if (!surveys.health().knowsMembers()) {
             String sentence = "This process does not know the members. Ask one with the cluster or replication layer.";
             out.onError(StatusProto.toStatusRuntimeException(
                     ErrorStatus.of(Code.FAILED_PRECONDITION, "NO_CLUSTER_YET", sentence)
                             .build()));
             return;
         }
-        reply("health", health.answer(request), out);
+        reply(subject, survey.get(), out);
     }
 
     private static <R> void reply(String subject, CompletionStage<R> survey, StreamObserver<R> out) {
