@@ -88,6 +88,35 @@ test("writes on both sides of a cut become siblings, which the form merges", asy
   await here.close();
 });
 
+test("the counter gives no number twice while its home is cut off, and the takeover is listed", async () => {
+  const { page, close } = await open(browser, node);
+  const figure = (/** @type {string} */ name) => page.locator(".counter dt", { hasText: name }).locator("+ dd");
+  const drawn = async () => Number((await call(`${node}/v1/demo`)).demo.counter.drawn);
+  const drawMore = async () => {
+    const goal = (await drawn()) + 20;
+    await page.waitForResponse(async () => (await drawn()) >= goal);
+  };
+  await press(page, "Start the counter");
+  const home = (await page.getByText(/Its home is n\d/).innerText()).replace(/.*Its home is (n\d).*/, "$1");
+  await page.locator(".homes", { hasText: `${home}256 partitions` }).waitFor();
+  await press(page, `Cut off ${home}`);
+  await figure("Without an answer").filter({ hasText: /[1-9]/ }).waitFor();
+  await drawMore();
+  await press(page, `Reconnect ${home}`);
+  await page
+    .getByRole("row", { name: new RegExp(`${home} n\\d Takeover 256 `) })
+    .first()
+    .waitFor();
+  await see(page, "the cluster is whole.");
+  await drawMore();
+  await press(page, "Stop the counter");
+  await see(page, "Start the counter");
+  assert.equal(await figure("Numbers drawn").innerText(), (await drawn()).toLocaleString("en"));
+  assert.equal(await figure("Given twice").innerText(), "0");
+  await assertAccessible(page);
+  await close();
+});
+
 test("a planned node joins, a rebalance fills it, and its leave asks first and can be taken back", async () => {
   const { page, close } = await open(browser, `${node}/#/cluster`);
   await press(page, "Plan");

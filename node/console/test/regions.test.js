@@ -30,10 +30,30 @@ async function openWithRegions(/** @type {string} */ hash) {
     up: !link.cut,
     lagMillis: link.cut ? "7000" : "85",
   });
+  const none = { homes: [], partitionsVacant: 0, partitionsUnknown: 0, changes: [] };
+  const change = {
+    seenAt: new Date().toISOString(),
+    fromNode: "n1",
+    toNode: "n2",
+    handover: true,
+    waitedMillis: "1250",
+    partitions: [0, 7],
+  };
+  const homes = [
+    {
+      ...none,
+      region: "eu",
+      homes: [{ node: "n2", partitions: [0, 7] }],
+      partitionsVacant: 254,
+      changes: Array(7).fill(change),
+    },
+    { ...none, region: "us", partitionsUnknown: 256 },
+  ];
   /** @type {Record<string, () => object>} */
   const answers = {
     "/v1/cluster": () => cluster,
     "/v1/cluster/health": () => (link.cut ? alone : health),
+    "/v1/cluster/homes": () => ({ regions: homes }),
     "/v1/cluster/lag": () => ({ links: [way("eu", "us"), way("us", "eu")] }),
     "/v1/cluster/plan": () => ({ moves: [], safe: true, replicas: 2, wantedReplicas: 2 }),
     "/v1/cluster/replicas": () => ({}),
@@ -64,6 +84,16 @@ test("the overview draws the regions with their lag, and cuts a link", async () 
   await see(page, "Heal");
   await assertAccessible(page);
   assert.deepEqual(posts, [{ action: "DEMO_ACTION_CUT_LINK", regions: ["eu", "us"] }]);
+  await close();
+});
+
+test("the overview has the homes of each region, and folds earlier changes away", async () => {
+  const { page, close } = await openWithRegions("#/");
+  await see(page, "For the clients in eu");
+  await see(page, "The next command chooses the home of 254 partitions.");
+  await see(page, "The home of 256 partitions is unknown");
+  await see(page, "2 earlier changes");
+  assert.equal(await page.getByRole("row", { name: "n1 n2 Handover 2 1.3 s" }).count(), 5);
   await close();
 });
 

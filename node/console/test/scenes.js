@@ -107,7 +107,7 @@ export function scenes(node, mark) {
     await putAll(node, [{ key: m("session:7"), value: m("ada") }]);
   };
   return [
-    { name: "overview", hash: "#/", texts: ["the cluster is whole.", "256 whole", "Throughput", "Kill"] },
+    { name: "overview", hash: "#/", texts: ["the cluster is whole.", "256 whole", "Throughput", "Kill", "Homes"] },
     { name: "keys", hash: "#/keys", texts: [m("account:ada")] },
     { name: "value", hash: key("account:ada"), texts: [m('"team" }'), "in 24 h"] },
     { name: "editor", hash: key("account:ada"), texts: ["Or take a file"], step: (page) => press(page, "Edit") },

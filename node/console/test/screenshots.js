@@ -42,6 +42,7 @@ await secured.close();
 
 await writeSamples(node, "");
 await call(`${node}/v1/demo`, { action: "DEMO_ACTION_START_LOAD" });
+await call(`${node}/v1/demo`, { action: "DEMO_ACTION_START_COUNTER" });
 const { page, close } = await open(browser, node, { expected: /./ });
 await page.waitForTimeout(WARM_UP_MILLIS);
 await page.reload();

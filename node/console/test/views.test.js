@@ -72,7 +72,7 @@ test("the keyboard reaches the views, and the chosen theme stays", async () => {
   await close();
 });
 
-test("a visible overview polls only four routes, and a hidden one none", async () => {
+test("a visible overview polls only five routes, and a hidden one none", async () => {
   const { page, close } = await open(browser, node);
   await page.clock.install();
   await page.reload();
@@ -84,6 +84,7 @@ test("a visible overview polls only four routes, and a hidden one none", async (
     "/v1/cluster",
     "/v1/cluster/activity",
     "/v1/cluster/health",
+    "/v1/cluster/homes",
     "/v1/demo",
   ]);
 

@@ -26,6 +26,7 @@
 /** @typedef {Answer<"/v1/cluster/layout", "get">} Layout */
 /** @typedef {Answer<"/v1/cluster/plan", "post">} Plan */
 /** @typedef {Answer<"/v1/cluster/health", "get">} Health */
+/** @typedef {Answer<"/v1/cluster/homes", "get">["regions"][number]} RegionHomes */
 /** @typedef {Answer<"/v1/cluster/activity", "get">} Activity */
 /** @typedef {Activity["nodes"][number]} NodeActivity */
 /** @typedef {Answer<"/v1/cluster/lag", "get">["links"][number]} RegionLink */

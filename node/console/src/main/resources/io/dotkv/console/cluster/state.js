@@ -15,6 +15,11 @@ export function useHealth() {
   return useLoad((signal) => get("/v1/cluster/health", {}, signal), [], { every: POLL_MILLIS });
 }
 
+/** Which nodes run the commands of each region. */
+export function useHomes() {
+  return useLoad(async (signal) => (await get("/v1/cluster/homes", {}, signal)).regions, [], { every: POLL_MILLIS });
+}
+
 /** What the nodes do and hold. It stays undefined without the role operate. */
 export function useActivity() {
   const { operate } = useSession().access;

@@ -22,6 +22,8 @@ const LABELS = {
   DEMO_ACTION_ADD_NODE: "Add a node",
   DEMO_ACTION_START_LOAD: "Start the load",
   DEMO_ACTION_STOP_LOAD: "Stop the load",
+  DEMO_ACTION_START_COUNTER: "Start the counter",
+  DEMO_ACTION_STOP_COUNTER: "Stop the counter",
   DEMO_ACTION_CUT_LINK: "Cut",
   DEMO_ACTION_HEAL_LINK: "Heal",
 };
@@ -48,7 +50,7 @@ export function demoBar(session) {
       { class: "stack tight" },
       p(
         strong("This is a demo, so break it. "),
-        `Start the load, ${demo.links.length ? "cut a link or kill a node" : "kill or cut off a node"}, and watch the cluster heal.`,
+        `Start the load or the counter, ${demo.links.length ? "cut a link or kill a node" : "kill or cut off a node"}, and watch the cluster heal.`,
       ),
       details(
         summary("How to make siblings"),

@@ -1,15 +1,16 @@
-/** @import { Activity, Member, NodeActivity } from "../api/types.js" */
+/** @import { Activity, Member, NodeActivity, RegionHomes } from "../api/types.js" */
 import { consoleOf, useSession } from "../app/session.js";
 import { compact, count, duration, plural, size } from "../ui/format.js";
 import { badge, facts, hint } from "../ui/parts.js";
 import { a, div, h2, h3, li, progress, section, span, ul } from "../ui/tags.js";
 import { demoBadges, demoControls } from "./demo.js";
+import { homeBadge } from "./homes.js";
 import { isDown } from "./verdict.js";
 
 const LAYERS = /** @type {const} */ (["replication", "cluster", "gossip", "storage"]);
 
-/** @param {{activity?: Activity}} props */
-export function Nodes({ activity }) {
+/** @param {{activity?: Activity, regions: RegionHomes[]}} props */
+export function Nodes({ activity, regions }) {
   const session = useSession();
   const { cluster, demo } = session;
   const placeOf = (/** @type {Member} */ { region, zone }) =>
@@ -29,7 +30,7 @@ export function Nodes({ activity }) {
           h3(href ? a({ href, title: `Open the console of ${member.node}` }, member.node) : member.node),
           span({ class: "hint" }, href ? new URL(href).host : member.node === cluster.answeredBy && "this node"),
         ),
-        div({ class: "row" }, demoBadges(session, member.node), healthBadge(member)),
+        div({ class: "row" }, homeBadge(regions, member.node), demoBadges(session, member.node), healthBadge(member)),
       ),
       facts([
         ["Partitions", count(member.partitions)],

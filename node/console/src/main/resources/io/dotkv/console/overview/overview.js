@@ -1,10 +1,12 @@
 import { h } from "preact";
 import { useSession } from "../app/session.js";
-import { useActivity, useHealth, useLayout, useRegionLinks } from "../cluster/state.js";
+import { useActivity, useHealth, useHomes, useLayout, useRegionLinks } from "../cluster/state.js";
 import { hint, note } from "../ui/parts.js";
 import { div, h1, p, path, svg } from "../ui/tags.js";
 import { Charts } from "./charts.js";
+import { Counter } from "./counter.js";
 import { demoBar } from "./demo.js";
+import { homesCard } from "./homes.js";
 import { Nodes } from "./nodes.js";
 import { PartitionMap } from "./partitions.js";
 import { Regions } from "./regions.js";
@@ -26,9 +28,11 @@ export function Overview() {
   const activity = useActivity();
   const links = useRegionLinks().data ?? [];
   const health = useHealth();
+  const homes = useHomes();
+  const regions = homes.data ?? [];
   const { tone, sentence, advice } = lost || health.problem ? UNKNOWN : health.data ? verdictOf(health.data) : ASKING;
   const mark = tone === "good" ? CHECK : EXCLAMATION;
-  const problem = health.problem ?? activity.problem ?? layout.problem;
+  const problem = health.problem ?? activity.problem ?? layout.problem ?? homes.problem;
   return div(
     { class: `stack wide ${lost ? "outdated" : ""}` },
     div(
@@ -44,7 +48,9 @@ export function Overview() {
     problem && !problem.lost && note("bad", p(problem.message)),
     h(Regions, { links }),
     access.operate && h(Charts, { activity: activity.data }),
-    h(Nodes, { activity: activity.data }),
+    h(Nodes, { activity: activity.data, regions }),
+    h(Counter, { regions }),
+    homesCard(regions),
     layout.data && h(PartitionMap, { cluster, layout: layout.data, health: health.data }),
     !access.operate && hint("Charts, sizes and lag need the role operate."),
   );

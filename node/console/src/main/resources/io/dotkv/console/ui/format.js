@@ -33,6 +33,16 @@ export function duration(millis) {
   return seconds < 172800 ? `${Math.round(seconds / 3600)} h` : `${count(Math.round(seconds / 86400))} days`;
 }
 
+/**
+ * A duration of which a part of a second matters.
+ * @param {Amount} millis
+ */
+export function brief(millis) {
+  const amount = Number(millis ?? 0);
+  if (amount < 1000) return `${amount} ms`;
+  return amount < 10_000 ? `${(amount / 1000).toFixed(1)} s` : duration(amount);
+}
+
 /** @param {string} instant */
 export function relative(instant) {
   const millis = Date.parse(instant) - Date.now();
