@@ -4,18 +4,22 @@ import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.simulation.history.Excuse;
 import io.dotkv.simulation.history.History;
 import io.dotkv.simulation.linearizability.Linearizability;
 import io.dotkv.simulation.linearizability.LinearizabilityResult;
 import io.dotkv.simulation.linearizability.ObservedOperation;
 import io.dotkv.simulation.redis.SingleRedis.Action;
 import io.dotkv.simulation.redis.SingleRedis.Call;
+import io.dotkv.storage.api.EpochRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commands that must behave as on {@linkplain SingleRedis one Redis}: no number twice, one winner of a lock, no element
@@ -38,7 +42,11 @@ public final class LinearHistory implements CommandHistory {
     private final List<ObservedOperation<String, Call, List<String>>> operations = new ArrayList<>();
     private final Multiset<String> open = TreeMultiset.create();
     private List<Action> actions = ACTIONS;
-    private Consumer<String> onKey = _ -> {};
+    private @Nullable History faultyRun;
+
+    /** The queues with a push or pop that has had no answer, or that its node may have repeated after a takeover. */
+    private final Set<String> lateQueues = new TreeSet<>();
+
     private int callsOfTag = CALLS_OF_TAG;
     private int tag;
     private int calls;
@@ -54,7 +62,7 @@ public final class LinearHistory implements CommandHistory {
         history.actions = ACTIONS.stream()
                 .filter(action -> withTransactions || !action.isTransaction())
                 .toList();
-        history.onKey = key -> List.of("", "1", "2").forEach(suffix -> run.commanded(Key.of(key + suffix)));
+        history.faultyRun = run;
         history.callsOfTag = Integer.MAX_VALUE;
         return history;
     }
@@ -92,9 +100,19 @@ public final class LinearHistory implements CommandHistory {
         int writes = call.action().reads() ? 0 : 1;
         long sinceNanos = nowNanos.getAsLong();
         open.add(key, writes);
-        onKey.accept(key);
+        for (String suffix : List.of("", "1", "2")) {
+            if (faultyRun != null) {
+                faultyRun.commanded(Key.of(key + suffix));
+            }
+        }
         return new Pipeline(database, call.lines(inTag), answer -> {
-            if (answer.ending() == PipelineAnswer.Ending.UNKNOWN && writes > 0) {
+            boolean isUnknown = answer.ending() == PipelineAnswer.Ending.UNKNOWN;
+            if (call.action() == Action.PUSH
+                    ? isUnknown || nowNanos.getAsLong() - sinceNanos > EpochRequest.LEASE_NANOS / 2
+                    : isUnknown && call.action() == Action.POP) {
+                lateQueues.add(key);
+            }
+            if (isUnknown && writes > 0) {
                 operations.add(ObservedOperation.unknown(key, call, sinceNanos));
                 return;
             }
@@ -119,7 +137,30 @@ public final class LinearHistory implements CommandHistory {
 
     @Override
     public Optional<String> violation() {
-        return Linearizability.check(new SingleRedis(), operations) instanceof LinearizabilityResult.Violation found
+        if (faultyRun == null) {
+            return check(operations);
+        }
+        for (String key : lateQueues) {
+            var ofQueue =
+                    operations.stream().filter(each -> each.key().equals(key)).toList();
+            List<String> popped = ofQueue.stream()
+                    .filter(each -> each.input().action() == Action.POP)
+                    .flatMap(each -> each.answer().orElse(List.of()).stream())
+                    .filter(word -> !word.equals(PipelineAnswer.NIL))
+                    .toList();
+            if (new TreeSet<>(popped).size() < popped.size()) {
+                return Optional.of("an element of " + key + " was popped twice");
+            } else if (check(ofQueue).isPresent()) {
+                faultyRun.excuses().use(Excuse.LATE_LIST_CHANGE, key);
+            }
+        }
+        return check(operations.stream()
+                .filter(each -> !lateQueues.contains(each.key()))
+                .toList());
+    }
+
+    private static Optional<String> check(List<ObservedOperation<String, Call, List<String>>> some) {
+        return Linearizability.check(new SingleRedis(), some) instanceof LinearizabilityResult.Violation found
                 ? Optional.of("there is no place for " + found.inTheWay() + " after "
                         + found.longest().reversed().stream().limit(3).toList())
                 : Optional.empty();

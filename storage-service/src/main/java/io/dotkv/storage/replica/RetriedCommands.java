@@ -17,6 +17,7 @@ import io.dotkv.storage.replica.write.RowWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -39,6 +40,8 @@ public final class RetriedCommands {
     /** The keys of the latest retries, each with the events that its commands do not wait for. */
     private final LinkedHashMap<Key, Retried> retried = new LinkedHashMap<>();
 
+    private volatile Set<Key> retriedKeys = Set.of();
+
     private record Retried(DotSet known, OptionalLong waitsSinceNanos) {}
 
     RetriedCommands(RowWriter rows, HistoryWriter history) {
@@ -52,6 +55,12 @@ public final class RetriedCommands {
         if (retried.size() > MAX_KEYS) {
             retried.pollFirstEntry();
         }
+        retriedKeys = Set.copyOf(retried.sequencedKeySet());
+    }
+
+    /** Whether a read of the key has to {@link #settle} it first. Any thread. */
+    public boolean wasRetried(Key key) {
+        return retriedKeys.contains(key);
     }
 
     /**

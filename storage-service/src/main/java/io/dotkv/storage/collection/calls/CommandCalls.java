@@ -230,6 +230,7 @@ public final class CommandCalls {
                             || row.leaves().size() > CommandRunner.SMALL_LEAVES
                             || LargeCollections.hasHead(row)
                             || found.replica().knowsNothing()
+                            || found.replica().retries().wasRetried(key)
                             || holders.blocker(holds, key, Holders.Access.QUICK_READ) != null
                             || holders.version(holds, Holders.Access.QUICK_READ) != version
                     ? null
