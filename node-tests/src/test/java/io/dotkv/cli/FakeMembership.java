@@ -5,10 +5,13 @@ import io.dotkv.proto.cluster.v1.Addresses;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc.ClusterServiceImplBase;
 import io.dotkv.proto.cluster.v1.ControlMovesRequest;
 import io.dotkv.proto.cluster.v1.ControlMovesResponse;
+import io.dotkv.proto.cluster.v1.Database;
 import io.dotkv.proto.cluster.v1.Departed;
 import io.dotkv.proto.cluster.v1.Departure;
 import io.dotkv.proto.cluster.v1.GetClusterRequest;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
+import io.dotkv.proto.cluster.v1.GetDatabasesRequest;
+import io.dotkv.proto.cluster.v1.GetDatabasesResponse;
 import io.dotkv.proto.cluster.v1.GetLayoutRequest;
 import io.dotkv.proto.cluster.v1.GetLayoutResponse;
 import io.dotkv.proto.cluster.v1.Health;
@@ -25,6 +28,8 @@ import io.dotkv.proto.cluster.v1.RemoveMemberRequest;
 import io.dotkv.proto.cluster.v1.RemoveMemberResponse;
 import io.dotkv.proto.cluster.v1.SetReplicasRequest;
 import io.dotkv.proto.cluster.v1.SetReplicasResponse;
+import io.dotkv.proto.cluster.v1.UpdateDatabaseRequest;
+import io.dotkv.proto.cluster.v1.UpdateDatabaseResponse;
 import io.dotkv.proto.cluster.v1.WatchRequest;
 import io.dotkv.proto.cluster.v1.WatchResponse;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -62,6 +67,9 @@ final class FakeMembership {
 
     /** What nodes plan, and begin when they are told to. */
     volatile PlanLayoutResponse plan = PlanLayoutResponse.getDefaultInstance();
+
+    /** The settings of database 0, whatever is requested. */
+    volatile Database database = Database.getDefaultInstance();
 
     /** The requests to change the cluster, in order. */
     final List<Message> changes = new CopyOnWriteArrayList<>();
@@ -190,6 +198,20 @@ final class FakeMembership {
                                 .setPartitions(plan.getMovesCount())
                                 .build(),
                         answers);
+            }
+
+            @Override
+            public void getDatabases(GetDatabasesRequest request, StreamObserver<GetDatabasesResponse> out) {
+                out.onNext(
+                        GetDatabasesResponse.newBuilder().addDatabases(database).build());
+                out.onCompleted();
+            }
+
+            @Override
+            public void updateDatabase(UpdateDatabaseRequest request, StreamObserver<UpdateDatabaseResponse> out) {
+                changes.add(request);
+                out.onNext(UpdateDatabaseResponse.getDefaultInstance());
+                out.onCompleted();
             }
 
             @Override

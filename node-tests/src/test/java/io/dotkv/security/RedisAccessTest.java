@@ -3,7 +3,6 @@ package io.dotkv.security;
 import static io.dotkv.security.TestIssuer.pem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.bus.FarMembers;
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.ChannelSecurity;
 import io.dotkv.client.internal.Channels;
@@ -418,7 +417,7 @@ final class RedisAccessTest {
             NodeId home = new NodeId("n1");
             Addresses addresses = new Addresses(
                     Optional.empty(), Optional.empty(), Optional.empty(), Optional.of("127.0.0.1:" + node.port()));
-            lines.follow(List.of(new Member(home, 1, Health.ALIVE, addresses, "n1", 0, "", "", 0)), FarMembers.NONE);
+            lines.follow(List.of(new Member(home, 1, Health.ALIVE, addresses, "n1", 0, "", "", 0)));
             Objects.requireNonNull(lines.open(home, new ProgramStreams.Receiver<>() {
                         @Override
                         public void received(FromHome message) {

@@ -20,6 +20,8 @@ import io.dotkv.simulation.machine.NetworkProfile;
 import io.dotkv.simulation.machine.SimulatedDisk;
 import io.dotkv.simulation.machine.SimulatedEngine;
 import io.dotkv.simulation.machine.SimulatedNode;
+import io.dotkv.simulation.workload.ClientPlace;
+import io.dotkv.simulation.workload.ClientPorts;
 import io.dotkv.storage.local.StorageSettings;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -363,6 +365,20 @@ public final class SimulatedCluster implements AutoCloseable {
 
     public PartitionId partitionOf(String key) {
         return world.history().partitionOf(Key.of(key));
+    }
+
+    /** The ports of a client beside a node, which calls only that node, at a local level. */
+    public ClientPorts clientAt(String name) {
+        SimulatedNode node = node(name).machine();
+        List<String> regions = world.shape().regions().names();
+        return new ClientPorts(
+                world,
+                node.endpoint(),
+                world.nodes(),
+                world.random().fork(),
+                world.history(),
+                world.invariants()::violated,
+                new ClientPlace(List.of(node), regions, regions, 0));
     }
 
     World world() {

@@ -1,5 +1,7 @@
 package io.dotkv.acceptance;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.dotkv.launcher.RespClient;
 import io.dotkv.proto.cluster.v1.Health;
 import java.io.IOException;
@@ -65,6 +67,23 @@ final class RegionDrillTest {
                 ledger.checkEqual(eu.getFirst(), us.getFirst());
                 merges.check();
             }
+            countInOneRegion(eu.getFirst(), us.getFirst());
+        }
+    }
+
+    private static void countInOneRegion(RunningNode eu, RunningNode us) {
+        assertThat(us.command("cluster", "status")).asString().contains("cluster database 0 --region");
+        var _ = us.command("cluster", "database", "0", "--region", "eu");
+        try (RespClient near = eu.connectRedis();
+                RespClient far = us.connectRedis()) {
+            for (int drawn = 0; drawn < 30; drawn += 3) {
+                assertThat(near.text("INCR", "id")).isEqualTo(Integer.toString(drawn + 1));
+                assertThat(far.text("INCR", "id")).isEqualTo(Integer.toString(drawn + 2));
+                assertThat(far.text("EVAL", "return redis.call('INCR', KEYS[1])", 1, "id"))
+                        .isEqualTo(Integer.toString(drawn + 3));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

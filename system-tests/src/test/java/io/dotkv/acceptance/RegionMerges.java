@@ -53,6 +53,8 @@ final class RegionMerges {
 
         call(one, "SETBIT", "days", 1, 1);
         call(other, "SETBIT", "days", 2, 1);
+        call(one, "HSET", "job", "name", "mail", "to", "ann");
+        call(other, "HSET", "job", "name", "mail", "to", "bob");
     }
 
     /** Checks both regions after they have converged. */

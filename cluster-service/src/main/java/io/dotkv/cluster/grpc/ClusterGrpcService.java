@@ -1,6 +1,7 @@
 package io.dotkv.cluster.grpc;
 
 import io.dotkv.cluster.admin.ClusterAdmin;
+import io.dotkv.cluster.admin.DatabaseAdmin;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterPeer;
 import io.dotkv.cluster.api.ClusterView;
@@ -26,6 +27,8 @@ import io.dotkv.proto.cluster.v1.GetAgreedRequest;
 import io.dotkv.proto.cluster.v1.GetAgreedResponse;
 import io.dotkv.proto.cluster.v1.GetClusterRequest;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
+import io.dotkv.proto.cluster.v1.GetDatabasesRequest;
+import io.dotkv.proto.cluster.v1.GetDatabasesResponse;
 import io.dotkv.proto.cluster.v1.GetLayoutRequest;
 import io.dotkv.proto.cluster.v1.GetLayoutResponse;
 import io.dotkv.proto.cluster.v1.GiveUpRegionRequest;
@@ -50,6 +53,8 @@ import io.dotkv.proto.cluster.v1.RemoveZoneRequest;
 import io.dotkv.proto.cluster.v1.RemoveZoneResponse;
 import io.dotkv.proto.cluster.v1.SetReplicasRequest;
 import io.dotkv.proto.cluster.v1.SetReplicasResponse;
+import io.dotkv.proto.cluster.v1.UpdateDatabaseRequest;
+import io.dotkv.proto.cluster.v1.UpdateDatabaseResponse;
 import io.dotkv.proto.cluster.v1.UpdateMemberRequest;
 import io.dotkv.proto.cluster.v1.UpdateMemberResponse;
 import io.dotkv.proto.cluster.v1.WatchRequest;
@@ -183,6 +188,30 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
     @Override
     public void giveUpRegion(GiveUpRegionRequest request, StreamObserver<GiveUpRegionResponse> out) {
         calls.unary(out, () -> admin.giveUp(request.getRegion(), request.getConfirm()), RegionCodec::encode);
+    }
+
+    @Override
+    public void getDatabases(GetDatabasesRequest request, StreamObserver<GetDatabasesResponse> out) {
+        calls.unary(
+                out,
+                cluster::view,
+                view -> DatabaseSettingsCodec.encode(
+                        ClusterAdmin.agreementOf(view).state()));
+    }
+
+    @Override
+    public void updateDatabase(UpdateDatabaseRequest request, StreamObserver<UpdateDatabaseResponse> out) {
+        calls.unary(
+                out,
+                () -> {
+                    if (!request.hasDatabase() || !request.hasRegion()) {
+                        throw new IllegalArgumentException("set both database and region; an empty region means none");
+                    }
+                    return new DatabaseAdmin(cluster).setRegion(request.getDatabase(), request.getRegion());
+                },
+                revision -> UpdateDatabaseResponse.newBuilder()
+                        .setRevision(revision)
+                        .build());
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.dotkv.cluster.api.state.AcceptorId;
 import io.dotkv.cluster.api.state.AccessChange;
 import io.dotkv.cluster.api.state.AccessRecord;
 import io.dotkv.cluster.api.state.BootChange;
+import io.dotkv.cluster.api.state.DatabaseChange;
 import io.dotkv.cluster.api.state.LayoutChange;
 import io.dotkv.cluster.api.state.MemberChange;
 import io.dotkv.cluster.api.state.MemberRole;
@@ -55,6 +56,7 @@ final class StateChangeCodec {
             case BootChange change -> BootCodec.encode(change, request);
             case AcceptorChange change -> encode(change, request);
             case RetirementChange change -> encode(change, request);
+            case DatabaseChange change -> request.setHandOverDatabase(DatabaseSettingsCodec.encode(change));
             case RegionChange change -> RegionCodec.encode(change, request);
             case LayoutChange change -> LayoutChangeCodec.encode(change, request);
             case AccessChange(AccessRecord wanted) ->
@@ -192,6 +194,7 @@ final class StateChangeCodec {
                         request.getSetSettings().getRevision(),
                         SettingsFormat.decode(Bytes.wrap(
                                 request.getSetSettings().getSettings().toByteArray()))));
+            case HAND_OVER_DATABASE -> DatabaseSettingsCodec.decode(request.getHandOverDatabase());
             case GIVE_UP_REGION -> new RegionChange.GiveUp(request.getGiveUpRegion());
             case SET_REGION -> RegionCodec.decode(request.getSetRegion());
             case SET_REGION_COUNTS -> RegionCodec.decode(request.getSetRegionCounts());

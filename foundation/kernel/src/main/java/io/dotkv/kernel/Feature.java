@@ -19,6 +19,9 @@ public enum Feature {
     /** A string can grow beyond 16 MiB, and is then read and copied in parts. */
     STRINGS_IN_PARTS(7),
 
+    /** The settings of a database can name the region that runs its commands. */
+    DATABASE_REGIONS(7),
+
     /** Replicas promise epochs, so that a partition has one home at a time. */
     HOME_EPOCHS(7);
 

@@ -1,6 +1,5 @@
 package io.dotkv.launcher.node;
 
-import io.dotkv.bus.FarMembers;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.blocking.UnconfirmedPops;
@@ -155,7 +154,7 @@ final class RedisServices {
 
     private ForwardingPorts forwardingPorts(Layers layers, Ports ports, ForwardedScripts lua) {
         GrpcProgramStreams lines = new GrpcProgramStreams(settings.name(), layers.channels()::replication);
-        var _ = layers.members().watch(view -> lines.follow(view.members(), FarMembers.of(view, false)));
+        var _ = layers.members().watch(view -> lines.follow(view.members()));
         return new ForwardingPorts(
                 settings.name(),
                 Objects.requireNonNull(layers.replication()).home(),

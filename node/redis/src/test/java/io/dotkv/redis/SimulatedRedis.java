@@ -165,7 +165,7 @@ public final class SimulatedRedis implements AutoCloseable {
 
     /** All nodes learn at once that another number has the strict keys. */
     public void moveStrictDatabase(int number) {
-        settings = new KeyspaceSettings(number, settings.caches(), settings.strictOptions());
+        settings = new KeyspaceSettings(number, settings.caches(), settings.strictOptions(), settings.regions());
     }
 
     /** From now on, a call with such a command has an unknown outcome. */
@@ -240,7 +240,7 @@ public final class SimulatedRedis implements AutoCloseable {
     private void letProgramsTravel(int node, Sessions sessions, Bus bus) {
         NodeId self = new NodeId(NAMES.get(node));
         GrpcProgramStreams streams = new GrpcProgramStreams(self, (_, to) -> Objects.requireNonNull(wires.get(to)));
-        streams.follow(NAMES.stream().map(SimulatedRedis::member).toList(), FarMembers.NONE);
+        streams.follow(NAMES.stream().map(SimulatedRedis::member).toList());
         FaultyStreams lines = new FaultyStreams(streams, replicas.layer(node).home());
         ForwardingPorts ports = new ForwardingPorts(self, lines, lines, time, bus);
         sessions.route(new ProgramForwarder(ports, sessions.databases()));

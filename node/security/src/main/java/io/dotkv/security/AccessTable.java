@@ -188,6 +188,7 @@ final class AccessTable {
                 USER,
                 ClusterServiceGrpc.getGetClusterMethod(),
                 ClusterServiceGrpc.getGetLayoutMethod(),
+                ClusterServiceGrpc.getGetDatabasesMethod(),
                 ClusterServiceGrpc.getWatchMethod());
         allow(OPERATE, ClusterServiceGrpc.getPlanLayoutMethod());
         allow(
@@ -199,6 +200,7 @@ final class AccessTable {
                 ClusterServiceGrpc.getRemoveMemberMethod(),
                 ClusterServiceGrpc.getRemoveZoneMethod(),
                 ClusterServiceGrpc.getGiveUpRegionMethod(),
+                ClusterServiceGrpc.getUpdateDatabaseMethod(),
                 ClusterServiceGrpc.getLeaveForGoodMethod(),
                 ClusterServiceGrpc.getDecommissionMethod());
         allow(

@@ -21,6 +21,16 @@ public interface CommandHome {
     /** The member at which this node has commands of a level run now. Empty if they have no home, or none responds. */
     Optional<NodeId> current(Consistency level);
 
+    /** Whether the commands of a database have a home, in the region that runs them. */
+    default boolean exists(Consistency level, int database) {
+        return current(level).isPresent();
+    }
+
+    /** The member that should run the scripts and transactions of a database. Empty if none is better than this one. */
+    default Optional<NodeId> hostOf(Consistency level, int database) {
+        return current(level);
+    }
+
     /** Whether the storage of a member is reachable from this node, and is not silent. */
     boolean responds(NodeId member);
 

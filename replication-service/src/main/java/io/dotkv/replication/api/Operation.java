@@ -212,6 +212,7 @@ public sealed interface Operation<R>
      * @param range the bounds and the direction
      * @param isOfKeys whether the caller needs only the keys. The scan may then omit the values of long strings, which
      *     need further reads
+     * @param isOfCommand whether a Redis command lists the keys, which it does in the region of their database
      */
     record Scan(
             Bytes prefix,
@@ -222,7 +223,8 @@ public sealed interface Operation<R>
             boolean withContent,
             long deadlineNanos,
             ScanRange range,
-            boolean isOfKeys)
+            boolean isOfKeys,
+            boolean isOfCommand)
             implements Operation<ScanPage>, Coordinated {
         /** A scan whose caller reads the values. */
         public Scan(
@@ -234,7 +236,7 @@ public sealed interface Operation<R>
                 boolean withContent,
                 long deadlineNanos,
                 ScanRange range) {
-            this(prefix, page, pageSize, level, portion, withContent, deadlineNanos, range, false);
+            this(prefix, page, pageSize, level, portion, withContent, deadlineNanos, range, false, false);
         }
         /** An ascending scan without bounds. */
         public Scan(

@@ -20,6 +20,7 @@ public final class ProgramEpochs {
     private static final int MAX_TIMED_LATCHES = 2_048;
 
     private final CommitMode mode;
+    private final ProgramRegion region = new ProgramRegion();
     private final BitSet partitions = new BitSet();
     private volatile List<Use> uses = List.of();
     private volatile boolean isBroken;
@@ -31,6 +32,10 @@ public final class ProgramEpochs {
 
     public ProgramEpochs(CommitMode mode) {
         this.mode = mode;
+    }
+
+    public ProgramRegion region() {
+        return region;
     }
 
     /** A command has run in this partition and epoch. */

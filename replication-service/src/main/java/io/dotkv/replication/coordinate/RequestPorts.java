@@ -41,6 +41,11 @@ public record RequestPorts(
                 clock, timers, other, counters, settings, topology, onUnconfirmed, onSuspect, far, otherKind);
     }
 
+    public RequestPorts under(Supplier<@Nullable Topology> other) {
+        return new RequestPorts(
+                clock, timers, admission, counters, settings, other, onUnconfirmed, onSuspect, far, kind);
+    }
+
     /** Admits a request to a cluster and returns null; or returns why not, as the failure for a subject. */
     public @Nullable Function<String, Failure> admit(long sizeBytes, long deadlineNanos) {
         if (admission.isClosed()) {

@@ -89,9 +89,12 @@ final class Canvass<T> {
         return group.which(replica -> outcomes.get(replica) instanceof Outcome.Done);
     }
 
-    /** Whether a replica without an answer is merely slow, and not gone or unable to serve. */
+    /**
+     * Whether a replica without an answer is merely slow, and not gone or unable to serve. A guest from another region
+     * takes no replica for gone, because its own link is the likelier cause. So it never replaces a silent home.
+     */
     boolean isSlow(int replica) {
-        return group.replicas().get(replica).responds()
+        return (group.topology().isGuest() || group.replicas().get(replica).responds())
                 && (!(outcomes.get(replica) instanceof Outcome.Refused<T>(Refusal refusal))
                         || refusal.reason() == Refusal.Reason.OVERLOADED
                         || refusal.reason() == Refusal.Reason.EXPIRED

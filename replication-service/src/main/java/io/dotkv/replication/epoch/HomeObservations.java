@@ -77,7 +77,7 @@ final class HomeObservations {
     /** @param homes the set of the homes that have just failed to catch up, as a full one does */
     void stillLacking(long homes, long nowNanos) {
         lackingSinceNanos = homes == lacking ? lackingSinceNanos : nowNanos;
-        lacking = homes;
+        lacking = group.topology().isGuest() ? 0 : homes;
     }
 
     void drains(long nowNanos) {
@@ -85,12 +85,15 @@ final class HomeObservations {
     }
 
     /**
-     * The members that all coordinators should avoid.
+     * The members that all coordinators should avoid. A guest from another region blames none.
      *
      * @param isTakeover whether a home is being replaced. It is then avoided at once, so that a node which hangs again
      *     and again does not get the commands back each time
      */
     List<Integer> toAvoid(boolean isTakeover, long nowNanos) {
+        if (group.topology().isGuest()) {
+            return List.of();
+        }
         long lately = nowNanos - polledNanos < REMEMBERED_NANOS ? missed : 0;
         long set = behindAt(nowNanos)
                 | (lately

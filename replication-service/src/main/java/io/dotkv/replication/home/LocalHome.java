@@ -9,6 +9,7 @@ import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.epoch.Homes;
+import io.dotkv.replication.region.DatabaseRouter;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import java.util.List;
@@ -41,6 +42,7 @@ public final class LocalHome implements CommandHome {
 
     private final Cluster cluster;
     private final Homes homes;
+    private final DatabaseRouter router;
     private final ReplicationPorts ports;
     private final Supplier<@Nullable Topology> topology;
     private final LongAdder received = new LongAdder();
@@ -50,7 +52,13 @@ public final class LocalHome implements CommandHome {
     private @Nullable NodeId knownHome;
     private volatile @Nullable ClusterView view;
 
-    public LocalHome(Cluster cluster, ReplicationPorts ports, Supplier<@Nullable Topology> topology, Homes homes) {
+    public LocalHome(
+            Cluster cluster,
+            ReplicationPorts ports,
+            Supplier<@Nullable Topology> topology,
+            Homes homes,
+            DatabaseRouter router) {
+        this.router = router;
         this.homes = homes;
         this.cluster = cluster;
         this.ports = ports;
@@ -77,6 +85,25 @@ public final class LocalHome implements CommandHome {
             }
         }
         return null;
+    }
+
+    @Override
+    public boolean exists(Consistency level, int database) {
+        Topology far = router.farTopologyOf(database);
+        return far == null ? current(level).isPresent() : !far.homeOrder(level).isEmpty();
+    }
+
+    /** In another region without a home, any node saves a program its long round trips. */
+    @Override
+    public Optional<NodeId> hostOf(Consistency level, int database) {
+        Topology far = router.farTopologyOf(database);
+        Topology own = topology.get();
+        return far != null
+                ? Optional.ofNullable(firstThatResponds(far.ranked(FIRST, level)))
+                        .map(ReplicaClient::node)
+                : current(level)
+                        .filter(node -> own != null
+                                && own.find(node).filter(ReplicaClient::isFar).isEmpty());
     }
 
     @Override

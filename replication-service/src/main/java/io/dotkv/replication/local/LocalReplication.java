@@ -6,6 +6,7 @@ import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.commands.Executed;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
@@ -50,6 +51,8 @@ import io.dotkv.replication.evict.Evictor;
 import io.dotkv.replication.feed.Feeds;
 import io.dotkv.replication.home.LocalHome;
 import io.dotkv.replication.link.RegionLinks;
+import io.dotkv.replication.region.DatabaseHandovers;
+import io.dotkv.replication.region.DatabaseRouter;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.TokenCodec;
@@ -88,7 +91,8 @@ public final class LocalReplication implements Replication, AutoCloseable {
     private final @Nullable OwnStorage own;
     private final LocalReplicationAdmin admin;
     private final RequestIntake intake;
-    private final CommandRequests commands;
+    private final DatabaseRouter router;
+    private final DatabaseHandovers handovers;
     private final Homes homes;
     private final LocalHome home;
     private final Evictor evictor;
@@ -134,9 +138,11 @@ public final class LocalReplication implements Replication, AutoCloseable {
         this.own = own.isEmpty() ? null : new OwnStorage(own.get(), cluster, ports, requests);
         this.admin = new LocalReplicationAdmin(ports, prompt, this.own, links);
         this.homes = new Homes(ports);
-        this.commands =
+        CommandRequests commands =
                 new CommandRequests(requests, homes, this.own == null ? (_, _, _, _) -> false : this.own::mayLag);
-        this.home = new LocalHome(cluster, ports, () -> topology, homes);
+        this.router = new DatabaseRouter(requests, ports, commands, homes);
+        this.handovers = new DatabaseHandovers(cluster, ports, router, admin);
+        this.home = new LocalHome(cluster, ports, () -> topology, homes, router);
         this.evictor = new Evictor(cluster, requests, ports, commands, homes);
         this.intake = new RequestIntake();
         this.strict = new StrictKeys(requests, ports.random().fork());
@@ -152,6 +158,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
      * storage of the home can stop answering, so that this node may have to become the home.
      */
     private void look() {
+        router.tick();
         if (requests.admission().isClosed()) {
             return;
         }
@@ -160,6 +167,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         }
         if (newestView != null) {
             home.tick(newestView);
+            handovers.tick(newestView);
         }
         ports.scheduler().scheduleTick(this::look, LOOK_NANOS);
     }
@@ -188,12 +196,15 @@ public final class LocalReplication implements Replication, AutoCloseable {
         Optional<Topology> newer = topologies.of(view);
         newer.ifPresent(current -> links.viewed(view, current));
         newer.ifPresent(homes::viewed);
+        newer.ifPresent(router::viewed);
         topology = newer.orElse(topology);
         admin.viewed(view, topology);
         if (own != null) {
             own.viewed(view, newer);
             evictor.viewed();
         }
+        router.tick();
+        handovers.tick(view);
     }
 
     /** Changes how many requests are coordinated at once. Any thread. */
@@ -293,12 +304,12 @@ public final class LocalReplication implements Replication, AutoCloseable {
         if (operation.holder() == 0) {
             home.count(operation.requests().size());
         }
-        return commands.run(operation);
+        return router.run(operation);
     }
 
     /** Makes the staged changes of commands durable at as many replicas as their level needs. */
     public CompletionStage<Result<Integer>> commit(CommitCommands operation) {
-        return commands.commit(operation);
+        return router.commit(operation);
     }
 
     /** Reads a row, but does not count the read as a use of the key, which would delay the key's eviction. */
@@ -313,12 +324,13 @@ public final class LocalReplication implements Replication, AutoCloseable {
 
     @Override
     public CompletionStage<Result<ScanPage>> scan(Operation.Scan scan) {
-        return intake.serve(scan, scans, current -> {
+        RequestPorts port = scan.isOfCommand() ? router.portsOf(DatabaseKeys.databaseOf(scan.prefix()), scans) : scans;
+        return intake.serve(scan, port, current -> {
             Bytes after = scan.page().isPresent()
                     ? current.tokens().page(scan.page().get(), scan.prefix(), scan.range())
                     : Bytes.EMPTY;
             return newest -> new PendingScan(
-                            scan, after, newest, scans, read -> new StringRead(read, requests, this::unusedRow).start())
+                            scan, after, newest, port, read -> new StringRead(read, requests, this::unusedRow).start())
                     .start();
         });
     }

@@ -41,6 +41,7 @@ public final class Topology {
     private final int format;
     private final String region;
     private final boolean hasRegions;
+    private final boolean isGuest;
     private final List<ReplicaClient> all;
     private final Map<NodeId, ReplicaClient> byNode;
     private final Map<Integer, ReplicaClient> byNumber = new LinkedHashMap<>();
@@ -60,10 +61,18 @@ public final class Topology {
      */
     public record Fallback(ReplicaClient keeper, long registration) {}
 
+    private record Standpoint(String region, boolean isGuest) {}
+
     /** @param region the region of this node; empty without regions */
     Topology(Agreement agreement, Map<NodeId, ReplicaClient> replicas, TokenCodec tokens, int format, String region) {
+        this(agreement, replicas, tokens, format, new Standpoint(region, false));
+    }
+
+    private Topology(
+            Agreement agreement, Map<NodeId, ReplicaClient> replicas, TokenCodec tokens, int format, Standpoint from) {
+        this.isGuest = from.isGuest;
         this.format = format;
-        this.region = region;
+        this.region = from.region;
         this.hasRegions = agreement.state().regions().isOn();
         this.agreement = agreement;
         this.partitioning = new Partitioning(agreement.layout().partitions());
@@ -93,7 +102,22 @@ public final class Topology {
         return hasRegions;
     }
 
-    /** The region of this node; empty in a cluster without regions. */
+    /** The same cluster for the commands of a database of another region, whose replicas then count as local. */
+    public Topology asGuestOf(String other) {
+        return new Topology(agreement, byNode, tokens, format, new Standpoint(other, true));
+    }
+
+    /** Whether this topology was made by {@link #asGuestOf}. */
+    public boolean isGuest() {
+        return isGuest;
+    }
+
+    /** Whether all replicas that serve the local requests of a partition are unreachable, and believed to be down. */
+    public boolean isCutOffFrom(PartitionId partition) {
+        return setOf(partition).ranked(true).stream().allMatch(ReplicaClient::isGone);
+    }
+
+    /** The region of this node, or that of which it is a guest; empty in a cluster without regions. */
     public String region() {
         return region;
     }

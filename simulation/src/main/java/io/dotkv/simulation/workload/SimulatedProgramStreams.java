@@ -15,7 +15,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams on which one node forwards scripts and transactions to a home in its region, over the simulated network.
+ * The streams on which one node forwards scripts and transactions to a home, over the simulated network.
  *
  * @param hosts gives the {@link ProgramHost} that runs forwarded programs in a node's current process
  */
@@ -26,7 +26,7 @@ record SimulatedProgramStreams(
     @Override
     public @Nullable Sender<ToHome> open(NodeId home, Receiver<FromHome> answers) {
         SimulatedNode there = nodes.stream()
-                .filter(node -> node.id().equals(home) && node.region().equals(self.region()))
+                .filter(node -> node.id().equals(home))
                 .findFirst()
                 .orElse(null);
         SimulatedStream stream =

@@ -2,6 +2,7 @@ package io.dotkv.storage.api;
 
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.engine.Room;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -71,8 +72,22 @@ public record StorageDescription(
      * @param conflicts how often a key that had one value at most got siblings
      * @param most the most values that a key had
      * @param refused how many puts were refused since a key had as many values as it may have
+     * @param far the conflicts between regions, by the number of the database
      */
-    public record Siblings(long conflicts, int most, long refused) {}
+    public record Siblings(long conflicts, int most, long refused, SortedMap<Integer, FarConflicts> far) {
+
+        public Siblings(long conflicts, int most, long refused) {
+            this(conflicts, most, refused, Collections.emptySortedMap());
+        }
+    }
+
+    /**
+     * What this region and another one have written concurrently.
+     *
+     * @param values how many strings and fields of hashes got different values, of which commands show only one
+     * @param hashes how often several fields of one hash were written by both
+     */
+    public record FarConflicts(long values, long hashes) {}
 
     /**
      * Damage that was found in this life of the storage.

@@ -42,6 +42,7 @@ import io.dotkv.storage.program.ExportCheck;
 import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.replica.write.FarConflictTally;
 import io.dotkv.storage.shard.ChangeSignal;
 import io.dotkv.storage.shard.EngineHealth;
 import io.dotkv.storage.shard.JointRounds;
@@ -82,6 +83,7 @@ public final class LocalStorage implements Storage {
     private final PossibleLoss loss;
     private final AssignedReplicas assigned;
     private final ReplicaWrites writes;
+    private final FarConflictTally farConflicts;
     private final ReadWorkers readers;
     private final RowReads rowReads;
     private final SnapshotReads snapshotReads;
@@ -128,6 +130,7 @@ public final class LocalStorage implements Storage {
         this.mutations = new MutateTask.Shared(quarantine, programs.holders());
         this.loss = new PossibleLoss(engine);
         ReplicaOpener opener = new ReplicaOpener(engine, settings, environment.random(), identities.isAccepted(), loss);
+        this.farConflicts = opener.farConflicts();
         this.assigned = new AssignedReplicas(
                 identities,
                 new StartupCheck(engine, identities, settings, environment, engineHealth),
@@ -335,6 +338,7 @@ public final class LocalStorage implements Storage {
                 settings,
                 environment.clock().monotonicNanos(),
                 hints,
+                farConflicts,
                 new StorageDescription.Load(
                         copies.requests(), queued(), engine.freeBytes(), copies.transfers(), engine.room()),
                 StorageDescriber.health(quarantine, engine, loss.sentence()))));

@@ -13,6 +13,7 @@ import io.dotkv.storage.replica.ReplicaStart;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.store.PlacementRecord;
+import io.dotkv.storage.replica.write.FarConflictTally;
 import io.dotkv.storage.replica.write.HotRowTable;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +36,7 @@ final class ReplicaOpener {
     private final RandomSource random;
     private final boolean isAccepted;
     private final PossibleLoss loss;
+    private final FarConflictTally farConflicts = new FarConflictTally();
     private final ReleasedReplicas released;
 
     /** One for each shard. */
@@ -168,12 +170,17 @@ final class ReplicaOpener {
         Replica opened = new ReplicaStart(
                         newLife(), losesVote || isNew, isAccepted && !isNew, donors(partition), settings)
                 .open(partition.partition(), partition.placement(), engine, batch, tableOf(partition.partition()));
+        opened.countConflictsIn(farConflicts);
         if (opened.catchUp().mark().isLeftOut()) {
             loss.leftOut(partition.partition(), assignment);
         } else if (opened.catchUp().mark().hasLostJournal()) {
             loss.lostJournal(assignment);
         }
         return opened;
+    }
+
+    FarConflictTally farConflicts() {
+        return farConflicts;
     }
 
     /** From whom a replica without a vote has to pull. */

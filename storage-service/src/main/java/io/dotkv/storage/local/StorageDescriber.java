@@ -17,6 +17,7 @@ import io.dotkv.storage.replica.ReplicaView;
 import io.dotkv.storage.replica.store.DatabaseSample;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.KeySample;
+import io.dotkv.storage.replica.write.FarConflictTally;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -74,6 +75,7 @@ final class StorageDescriber {
             StorageSettings settings,
             long nowNanos,
             HintStore hints,
+            FarConflictTally farConflicts,
             StorageDescription.Load load,
             StorageDescription.Health health) {
         List<Replica> held = state == null ? List.of() : state.held();
@@ -101,7 +103,7 @@ final class StorageDescriber {
                 engine.diskBytes(),
                 logRecords,
                 lags(held, nowNanos),
-                siblings(held),
+                siblings(held, farConflicts),
                 new StorageDescription.Hints(hints.kept(), hints.bytes()),
                 load,
                 health);
@@ -120,7 +122,7 @@ final class StorageDescriber {
         return List.copyOf(lags.values());
     }
 
-    private static StorageDescription.Siblings siblings(List<Replica> replicas) {
+    private static StorageDescription.Siblings siblings(List<Replica> replicas, FarConflictTally far) {
         long conflicts = 0;
         int most = 0;
         long refused = 0;
@@ -129,7 +131,7 @@ final class StorageDescriber {
             most = Math.max(most, replica.siblings().most());
             refused += replica.siblings().refused();
         }
-        return new StorageDescription.Siblings(conflicts, most, refused);
+        return new StorageDescription.Siblings(conflicts, most, refused, far.byDatabase());
     }
 
     static StorageDescription.Health health(Quarantine quarantine, Engine engine, String possibleLoss) {

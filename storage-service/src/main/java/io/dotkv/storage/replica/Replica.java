@@ -27,6 +27,8 @@ import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.store.PlacementRecord;
 import io.dotkv.storage.replica.store.RetiredActors;
 import io.dotkv.storage.replica.write.ChangeNotices;
+import io.dotkv.storage.replica.write.FarConflictCheck;
+import io.dotkv.storage.replica.write.FarConflictTally;
 import io.dotkv.storage.replica.write.HotRowTable;
 import io.dotkv.storage.replica.write.HotRows;
 import io.dotkv.storage.replica.write.RollbackLog;
@@ -313,6 +315,11 @@ public final class Replica {
     /** Any thread. */
     public SiblingCount siblings() {
         return rows.siblings();
+    }
+
+    /** Has conflicts between regions counted. Call this before anybody uses the replica. */
+    public void countConflictsIn(FarConflictTally tally) {
+        rows.watch(new FarConflictCheck(maintenance.peers()::hasFar, maintenance.peers()::isFar, tally));
     }
 
     /** The version of the layout under which the replica was made; 0 when that is not known. Any thread. */

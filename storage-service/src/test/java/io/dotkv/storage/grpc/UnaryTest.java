@@ -170,7 +170,8 @@ class UnaryTest {
                 List.of(
                         new PeerLag(2, 3_000_000, 1203, 12, OptionalLong.of(9_000_000), OptionalLong.empty()),
                         new PeerLag(3, 0, 0, 0, OptionalLong.empty(), OptionalLong.of(8_000_000))),
-                new StorageDescription.Siblings(5, 3, 2),
+                new StorageDescription.Siblings(
+                        5, 3, 2, new TreeMap<>(Map.of(2, new StorageDescription.FarConflicts(7, 1)))),
                 new StorageDescription.Hints(new TreeMap<>(Map.of(4, 17L)), 2_000),
                 new StorageDescription.Load(
                         77_000, 12, 9_000_000_000L, new StorageDescription.Transfers(1, 2, 3, 4), new Room(5, 6, 7)),

@@ -1,5 +1,7 @@
 package io.dotkv.cluster.api.state;
 
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
 import io.dotkv.kernel.DatabaseKeys;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,13 +18,18 @@ import java.util.function.IntPredicate;
  *     available keys of that number are hidden meanwhile
  * @param caches the limit of each database, by its number
  * @param strictOptions by node number, the strict database that a member's option named at its last start
+ * @param regions by the number of the database, those that are not {@link DatabaseRegion#NONE}
  */
-public record KeyspaceSettings(int strictDatabase, List<CacheLimit> caches, SortedMap<Integer, Integer> strictOptions) {
+public record KeyspaceSettings(
+        int strictDatabase,
+        List<CacheLimit> caches,
+        SortedMap<Integer, Integer> strictOptions,
+        SortedMap<Integer, DatabaseRegion> regions) {
     public static final int NO_STRICT_DATABASE = -1;
 
     /** Those of a cluster in which nobody has set any. */
-    public static final KeyspaceSettings DEFAULT =
-            new KeyspaceSettings(1, Collections.nCopies(DatabaseKeys.COUNT, CacheLimit.NONE), new TreeMap<>());
+    public static final KeyspaceSettings DEFAULT = new KeyspaceSettings(
+            1, Collections.nCopies(DatabaseKeys.COUNT, CacheLimit.NONE), new TreeMap<>(), new TreeMap<>());
 
     /** @param maxBytes {@code maxmemory}; 0 for no limit */
     public record CacheLimit(EvictionPolicy policy, long maxBytes) {
@@ -37,12 +44,20 @@ public record KeyspaceSettings(int strictDatabase, List<CacheLimit> caches, Sort
 
     public KeyspaceSettings {
         caches = List.copyOf(caches);
+        regions = ImmutableSortedMap.copyOf(Maps.filterValues(regions, each -> !DatabaseRegion.NONE.equals(each)));
+        regions.keySet().forEach(KeyspaceSettings::checkNumber);
         strictOptions = Collections.unmodifiableSortedMap(new TreeMap<>(strictOptions));
         if (!mayBeStrict(strictDatabase) || !strictOptions.values().stream().allMatch(KeyspaceSettings::mayBeStrict)) {
             throw new IllegalArgumentException("the strict database is one of 1 to 15, or none");
         }
         if (caches.size() != DatabaseKeys.COUNT || strictOptions.size() > ClusterState.MAX_MEMBERS) {
             throw new IllegalArgumentException("each database has one limit, and each member at most one option");
+        }
+    }
+
+    static void checkNumber(int database) {
+        if (database < 0 || database >= DatabaseKeys.COUNT) {
+            throw new IllegalArgumentException("a database is 0 to " + (DatabaseKeys.COUNT - 1));
         }
     }
 
@@ -63,7 +78,25 @@ public record KeyspaceSettings(int strictDatabase, List<CacheLimit> caches, Sort
     public KeyspaceSettings withCache(int database, CacheLimit limit) {
         List<CacheLimit> changed = new ArrayList<>(caches);
         changed.set(database, limit);
-        return new KeyspaceSettings(strictDatabase, changed, strictOptions);
+        return new KeyspaceSettings(strictDatabase, changed, strictOptions, regions);
+    }
+
+    public DatabaseRegion region(int database) {
+        return regions.getOrDefault(database, DatabaseRegion.NONE);
+    }
+
+    KeyspaceSettings withRegion(int database, DatabaseRegion region) {
+        SortedMap<Integer, DatabaseRegion> changed = new TreeMap<>(regions);
+        changed.put(database, region);
+        return new KeyspaceSettings(strictDatabase, caches, strictOptions, changed);
+    }
+
+    /** The databases that belong to a region, or are being handed over to it. */
+    public List<Integer> databasesOf(String region) {
+        return regions.keySet().stream()
+                .filter(database -> region(database).region().equals(region)
+                        || region(database).wanted().equals(region))
+                .toList();
     }
 
     /**
@@ -80,6 +113,6 @@ public record KeyspaceSettings(int strictDatabase, List<CacheLimit> caches, Sort
         boolean moves = option.isPresent()
                 && (before == null ? !options.containsValue(strictDatabase) : before != option.getAsInt());
         option.ifPresent(number -> options.put(member, number));
-        return new KeyspaceSettings(moves ? option.getAsInt() : strictDatabase, caches, options);
+        return new KeyspaceSettings(moves ? option.getAsInt() : strictDatabase, caches, options, regions);
     }
 }

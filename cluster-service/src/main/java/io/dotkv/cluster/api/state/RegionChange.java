@@ -3,6 +3,7 @@ package io.dotkv.cluster.api.state;
 import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.kernel.NodeId;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -115,6 +116,11 @@ public sealed interface RegionChange extends StateChange {
             for (String region : change.regions()) {
                 if (state.regions().givenUp().contains(region)) {
                     return Optional.of("the region " + region + " was given up, and its name cannot be used again");
+                }
+                List<Integer> owned = state.settings().value().databasesOf(region);
+                if (change.of(region) == 0 && !owned.isEmpty()) {
+                    return Optional.of("database " + owned.getFirst() + " belongs to the region " + region
+                            + "; first run \"dotkv cluster database " + owned.getFirst() + " --region OTHER\"");
                 }
                 if (!known.contains(region)) {
                     return Optional.of("no member is in the region " + region

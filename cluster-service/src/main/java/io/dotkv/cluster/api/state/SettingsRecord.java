@@ -14,4 +14,9 @@ public record SettingsRecord(long revision, KeyspaceSettings value) {
             throw new IllegalArgumentException("changed settings have a positive revision");
         }
     }
+
+    /** The next revision, or this one if the settings are the same. */
+    SettingsRecord then(KeyspaceSettings next) {
+        return next.equals(value) ? this : new SettingsRecord(revision + 1, next);
+    }
 }

@@ -14,6 +14,7 @@ public sealed interface StateChange
                 RetirementChange,
                 AccessChange,
                 SettingsChange,
+                DatabaseChange,
                 StateChange.Nothing {
     /** What comes of it. Nothing but the state and the wish decides. */
     Outcome apply(ClusterState state);

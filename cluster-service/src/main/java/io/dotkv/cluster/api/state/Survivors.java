@@ -1,9 +1,11 @@
 package io.dotkv.cluster.api.state;
 
+import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.kernel.NodeId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -134,7 +136,21 @@ public record Survivors(ClusterState state, String region) {
                         state.members().stream().filter(this::survives).toList(),
                         departures)
                 .with(state.regions().givingUp(region));
+        SettingsRecord settings = settingsAlone();
+        without = settings.equals(state.settings()) ? without : without.with(settings);
         ClusterState moving = without.with(without.layout().toSurvivors(without.numbers()::get, without.boots()));
         return haveMajority() ? moving : moving.with(Acceptors.unanimous(acceptors()));
+    }
+
+    /** The databases of the region pass to the first of the regions with the most replicas. */
+    private SettingsRecord settingsAlone() {
+        RegionReplicas left = state.regions().givingUp(region).replicas();
+        SettingsRecord before = state.settings();
+        KeyspaceSettings after = before.value();
+        for (int database : before.value().databasesOf(region)) {
+            String heir = Collections.max(left.regions(), Comparator.comparingInt(left::of));
+            after = after.withRegion(database, after.region(database).without(region, heir, before.revision() + 1));
+        }
+        return before.then(after);
     }
 }

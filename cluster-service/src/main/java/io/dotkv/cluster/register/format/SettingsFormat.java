@@ -1,5 +1,7 @@
 package io.dotkv.cluster.register.format;
 
+import io.dotkv.cluster.api.layout.Regions;
+import io.dotkv.cluster.api.state.DatabaseRegion;
 import io.dotkv.cluster.api.state.EvictionPolicy;
 import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.kernel.Bytes;
@@ -7,13 +9,17 @@ import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The encoding of the settings of the databases.
  *
  * <pre>
  * settings  strict, varint databases, per database: text policy, varint bytes;
- *           varint options, per option: varint node number, strict
+ *           varint options, per option: varint node number, strict;
+ *           only if a database has a region or a handover: varint count, for each: varint database, region
+ * region    text name, flag; with a handover: varint id, text target, varint count, the idle node numbers
  * strict    varint number of the database, 0 for none
  * </pre>
  */
@@ -31,6 +37,10 @@ public final class SettingsFormat {
         });
         RegisterFields.writeMap(
                 writer, settings.strictOptions(), RegisterFields::writeNumber, SettingsFormat::writeStrict);
+        if (!settings.regions().isEmpty()) {
+            RegisterFields.writeMap(
+                    writer, settings.regions(), RegisterFields::writeNumber, SettingsFormat::writeRegion);
+        }
         return Bytes.wrap(writer.toByteArray());
     }
 
@@ -41,7 +51,10 @@ public final class SettingsFormat {
             KeyspaceSettings settings = new KeyspaceSettings(
                     readStrict(reader),
                     RegisterFields.readList(reader, DatabaseKeys.COUNT, SettingsFormat::readLimit),
-                    RegisterFields.readMap(reader, RegisterFields::readNumber, SettingsFormat::readStrict));
+                    RegisterFields.readMap(reader, RegisterFields::readNumber, SettingsFormat::readStrict),
+                    reader.remaining() == 0
+                            ? new TreeMap<>()
+                            : RegisterFields.readMap(reader, RegisterFields::readNumber, SettingsFormat::readRegion));
             reader.expectEnd();
             return settings;
         } catch (MalformedException e) {
@@ -61,5 +74,28 @@ public final class SettingsFormat {
     private static int readStrict(ByteReader reader) throws MalformedException {
         int number = RegisterFields.readNumber(reader);
         return number == 0 ? KeyspaceSettings.NO_STRICT_DATABASE : number;
+    }
+
+    private static void writeRegion(ByteWriter writer, DatabaseRegion region) {
+        DatabaseRegion.Handover handover = region.handover();
+        RegisterFields.writeText(writer, region.region());
+        RegisterFields.writeFlag(writer, handover != null);
+        if (handover != null) {
+            writer.writeVarint(handover.id());
+            RegisterFields.writeText(writer, handover.target());
+            RegisterFields.writeList(writer, handover.idle(), RegisterFields::writeNumber);
+        }
+    }
+
+    private static DatabaseRegion readRegion(ByteReader reader) throws MalformedException {
+        return new DatabaseRegion(
+                RegisterFields.readText(reader, Regions.MAX_NAME_LENGTH),
+                RegisterFields.readFlag(reader)
+                        ? new DatabaseRegion.Handover(
+                                reader.readVarint(),
+                                RegisterFields.readText(reader, Regions.MAX_NAME_LENGTH),
+                                new TreeSet<>(RegisterFields.readList(
+                                        reader, reader.remaining(), RegisterFields::readNumber)))
+                        : null);
     }
 }

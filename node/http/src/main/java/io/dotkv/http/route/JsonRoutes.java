@@ -99,6 +99,8 @@ final class JsonRoutes {
                 get("/v1/cluster/activity", NodeServiceGrpc.getGetActivityMethod()),
                 get("/v1/cluster/health", NodeServiceGrpc.getGetHealthMethod()),
                 get("/v1/cluster/lag", ReplicationServiceGrpc.getGetRegionLagMethod()),
+                get("/v1/cluster/databases", ClusterServiceGrpc.getGetDatabasesMethod()),
+                post("/v1/cluster/database", ClusterServiceGrpc.getUpdateDatabaseMethod()),
                 ask("/v1/cluster/plan", ClusterServiceGrpc.getPlanLayoutMethod()),
                 post("/v1/cluster/rebalance", ClusterServiceGrpc.getRebalanceMethod()),
                 post("/v1/cluster/replicas", ClusterServiceGrpc.getSetReplicasMethod()),

@@ -65,7 +65,7 @@ final class AvailableDatabase implements Database {
     }
 
     private ProgramPath pathOf(Scope scope) {
-        return new ProgramPath(scope, databases.hasHome());
+        return new ProgramPath(scope, databases.hasHome(number));
     }
 
     /**

@@ -138,10 +138,10 @@ public final class Databases {
         home = known;
     }
 
-    /** Whether the cluster has a home now. With a home, programs are atomic. */
-    public boolean hasHome() {
+    /** Whether a database has a home now. With a home, programs are atomic. */
+    public boolean hasHome(int database) {
         CommandHome known = home;
-        return known != null && known.current(settings.level()).isPresent();
+        return known != null && known.exists(settings.level(), database);
     }
 
     public Arrivals arrivals() {

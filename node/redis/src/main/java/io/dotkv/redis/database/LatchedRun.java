@@ -87,7 +87,9 @@ final class LatchedRun {
                 _ -> caller.onScheduler(ask(new ProgramStep.Begin(groups)))
                         .thenCompose(_ -> program.run(keyspace))
                         .exceptionally(Errors::of)
-                        .thenCompose(reply -> ask(new ProgramStep.Finish(reply)).thenApply(_ -> reply)));
+                        .thenCompose(reply -> ask(new ProgramStep.Finish(reply))
+                                .whenComplete((_, _) -> epochs.region().end())
+                                .thenApply(_ -> reply)));
     }
 
     /** Runs a long command as a part of the program. The stage completes on any thread. */

@@ -45,7 +45,7 @@ public final class ProgramForwarder implements ProgramRoute {
     public CompletionStage<Reply> run(
             Session session, ClientProgram program, boolean writes, Supplier<CompletionStage<Reply>> here) {
         ports.home().countProgram();
-        NodeId home = otherHome();
+        NodeId home = otherHome(program);
         Bus bus = ports.bus();
         if (home == null || ForwardingRules.holdsPrograms(session) || (bus != null && bus.isOverloaded())) {
             return here.get();
@@ -61,8 +61,10 @@ public final class ProgramForwarder implements ProgramRoute {
     }
 
     /** The home, if it is another node; null if programs run at this node. */
-    private @Nullable NodeId otherHome() {
-        NodeId home = ports.home().current(databases.settings().level()).orElse(null);
+    private @Nullable NodeId otherHome(ClientProgram program) {
+        NodeId home = ports.home()
+                .hostOf(databases.settings().level(), program.database())
+                .orElse(null);
         return ports.self().equals(home) ? null : home;
     }
 
@@ -138,7 +140,7 @@ public final class ProgramForwarder implements ProgramRoute {
         }
 
         private CompletionStage<Reply> again(ForwardedProgram program, NodeId tried, NotBegun why, int attempt) {
-            NodeId home = forwarder.otherHome();
+            NodeId home = forwarder.otherHome(program.program());
             if (home == null || attempt == MAX_ATTEMPTS || (why == NotBegun.UNABLE && home.equals(tried))) {
                 return here.get();
             }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface ProgramStreams {
 
-    /** Opens a stream to a home, on any thread. Null if this node cannot forward there, as to another region. */
+    /** Opens a stream to a home, on any thread. Null if this node cannot forward there. */
     @Nullable
     Sender<ToHome> open(NodeId home, Receiver<FromHome> answers);
 

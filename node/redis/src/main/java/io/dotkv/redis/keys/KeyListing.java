@@ -149,6 +149,7 @@ record KeyListing(Session session, int database, Bytes prefix) {
                             after.isEmpty() ? after : Range.above(DatabaseKeys.stored(database, after)),
                             Bytes.EMPTY,
                             false),
+                    true,
                     true);
             return session.execute(scan).thenApply(Errors::orThrow).thenAccept(page -> {
                 page.entries().forEach(entry -> keys.add(new Listed(DatabaseKeys.nameOf(entry.key()), kindsOf(entry))));

@@ -143,6 +143,12 @@ final class StorageMetrics {
                         "",
                         "Most siblings that a key had since the start.",
                         StorageDescription.Siblings::most);
+        of.by("database", it -> it.siblings().far())
+                .counter(
+                        "dotkv.region.conflicts",
+                        "",
+                        "Values that have lost in concurrent writes of two regions.",
+                        StorageDescription.FarConflicts::values);
         of.part(StorageDescription::health)
                 .gauge(
                         "dotkv.damage.rows",

@@ -204,7 +204,8 @@ public final class ReplicationRequestCodec {
                 request.getWithContent(),
                 deadlineNanos,
                 range,
-                request.getKeysOnly() || request.getCountOnly()));
+                request.getKeysOnly() || request.getCountOnly(),
+                false));
     }
 
     private static ScanRange range(ScanRequest request, RequestCheck check) {

@@ -254,6 +254,7 @@ public final class StorageAnswerCodec {
                         .map(StorageAnswerCodec::encode)
                         .toList())
                 .setConflicts(description.siblings().conflicts())
+                .addAllRegionConflicts(encodeFar(description.siblings()))
                 .setMostSiblings(description.siblings().most())
                 .setSiblingsRefused(description.siblings().refused())
                 .addAllHints(HintCodec.encode(description.hints().kept()))
@@ -323,9 +324,30 @@ public final class StorageAnswerCodec {
                 response.getLogRecordsEstimate(),
                 response.getPeersList().stream().map(StorageAnswerCodec::decode).toList(),
                 new StorageDescription.Siblings(
-                        response.getConflicts(), response.getMostSiblings(), response.getSiblingsRefused()),
+                        response.getConflicts(),
+                        response.getMostSiblings(),
+                        response.getSiblingsRefused(),
+                        decodeFar(response)),
                 new StorageDescription.Hints(HintCodec.decode(response.getHintsList()), response.getHintBytes()),
                 UsageCodec.decode(response.getLoad()),
                 DamageCodec.decode(response.getHealth()));
+    }
+
+    private static List<DescribeResponse.RegionConflicts> encodeFar(StorageDescription.Siblings siblings) {
+        return siblings.far().entrySet().stream()
+                .map(each -> DescribeResponse.RegionConflicts.newBuilder()
+                        .setDatabase(each.getKey())
+                        .setValues(each.getValue().values())
+                        .setHashes(each.getValue().hashes())
+                        .build())
+                .toList();
+    }
+
+    private static SortedMap<Integer, StorageDescription.FarConflicts> decodeFar(DescribeResponse response) {
+        SortedMap<Integer, StorageDescription.FarConflicts> far = new TreeMap<>();
+        response.getRegionConflictsList()
+                .forEach(each -> far.put(
+                        each.getDatabase(), new StorageDescription.FarConflicts(each.getValues(), each.getHashes())));
+        return far;
     }
 }

@@ -58,6 +58,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     private final PlainPuts plainPuts;
     private DotSet pulledUnder = DotSet.EMPTY;
     private long issuedBefore;
+    private @Nullable FarConflictCheck farConflicts;
     private @Nullable OpenRange range;
 
     /**
@@ -127,6 +128,10 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     /** Any thread. */
     public SiblingCount siblings() {
         return siblings;
+    }
+
+    public void watch(FarConflictCheck check) {
+        farConflicts = check;
     }
 
     public WriteIdTable writes() {
@@ -219,6 +224,9 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     private void joinForeign(Delta delta, Row before, boolean isWrite) {
         DotSet known = clock();
         Row after = join(delta, before);
+        if (farConflicts != null) {
+            farConflicts.joined(delta.key(), after, known);
+        }
         if (losesRenewal(delta.leaves(), after, known)
                 || (!isWrite && losesRenewal(before.leaves(), after, DotSet.EMPTY))) {
             staging.restate(delta.key());

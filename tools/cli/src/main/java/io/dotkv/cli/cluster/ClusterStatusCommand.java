@@ -8,6 +8,7 @@ import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.security.SecurityReport;
 import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.cluster.AsyncClusterAdmin;
 import io.dotkv.client.admin.cluster.ClusterHealth;
 import io.dotkv.client.admin.cluster.ClusterInfo;
 import io.dotkv.client.admin.cluster.HealthVerdict;
@@ -25,6 +26,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -110,6 +112,7 @@ final class ClusterStatusCommand extends ConsoleCommand {
                 db.admin().async().cluster().regions().toCompletableFuture();
         CompletableFuture<List<String>> homes =
                 db.admin().async().cluster().homes().toCompletableFuture();
+        CompletableFuture<List<String>> databases = regions.thenCompose(info -> databaseNotes(info, db));
         ClusterHealth health;
         try {
             health = db.admin().cluster().health();
@@ -124,13 +127,25 @@ final class ClusterStatusCommand extends ConsoleCommand {
                 health,
                 new SecurityReport(result(security)),
                 RegionOverview.withLinks(result(regions), db),
-                result(homes));
+                result(homes),
+                result(databases));
         HealthVerdict verdict = health.verdict();
         int failing = requirement == Requirement.LOCAL_QUORUM ? verdict.withoutLocalQuorum() : verdict.withoutQuorum();
         if (verdict.standing() == HealthVerdict.Standing.FORMING || failing > 0) {
             return ExitCode.UNAVAILABLE;
         }
         return requirement != Requirement.WHOLE || health.status().isWhole() ? ExitCode.OK : ExitCode.NOT_WHOLE;
+    }
+
+    /** A node of an older release refuses the question, and its databases have no regions. */
+    private static CompletionStage<List<String>> databaseNotes(RegionInfo regions, DotKv db) {
+        AsyncClusterAdmin cluster = db.admin().async().cluster();
+        return regions.isOn()
+                ? cluster.databases()
+                        .thenApply(DatabaseReport::new)
+                        .thenCombine(cluster.contestedDatabases(), DatabaseReport::notes)
+                        .exceptionally(_ -> List.of())
+                : CompletableFuture.completedFuture(List.of());
     }
 
     /** Waits for a call, and fails as its blocking form does. */
@@ -161,20 +176,27 @@ final class ClusterStatusCommand extends ConsoleCommand {
                         .collect(Collectors.joining(" or ")));
     }
 
-    private void show(ClusterHealth health, SecurityReport security, RegionOverview regions, List<String> homes) {
+    private void show(
+            ClusterHealth health,
+            SecurityReport security,
+            RegionOverview regions,
+            List<String> homes,
+            List<String> databases) {
         String verdict = health.verdict().text();
         switch (output.form()) {
             case RAW -> console.out().println(verdict);
             case JSON ->
                 console.out()
-                        .println(Json.of(
-                                ClusterStatusJson.of(health, security, regions).with("homes", homes)));
+                        .println(Json.of(ClusterStatusJson.of(health, security, regions)
+                                .with("homes", homes)
+                                .with("databaseNotes", databases)));
             case TABLE -> {
                 if (watch) {
                     console.clearScreen();
                 }
                 new ClusterStatusTable(health.status(), security, regions).printTo(console.out());
                 homes.forEach(home -> console.out().println(sentence(home, regions.regions())));
+                databases.forEach(console.out()::println);
                 unreachedMembers(health).forEach(console.out()::println);
                 health.verdict().warning().ifPresent(console.out()::println);
                 console.out().println(verdict);

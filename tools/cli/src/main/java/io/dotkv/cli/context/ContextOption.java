@@ -47,6 +47,7 @@ public final class ContextOption {
             "cluster replicas",
             "cluster rebalance",
             "cluster set",
+            "cluster database",
             "security enable",
             "cert revoke",
             "user delete",

@@ -15,6 +15,8 @@ import io.dotkv.client.internal.Stages;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.GetClusterRequest;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
+import io.dotkv.proto.cluster.v1.GetDatabasesRequest;
+import io.dotkv.proto.cluster.v1.GetDatabasesResponse;
 import io.dotkv.proto.cluster.v1.GiveUpRegionRequest;
 import io.dotkv.proto.cluster.v1.LeaveForGoodRequest;
 import io.dotkv.proto.cluster.v1.Phase;
@@ -24,6 +26,8 @@ import io.dotkv.proto.cluster.v1.RemoveMemberRequest;
 import io.dotkv.proto.cluster.v1.RemoveZoneRequest;
 import io.dotkv.proto.cluster.v1.SetReplicasRequest;
 import io.dotkv.proto.cluster.v1.SetReplicasResponse;
+import io.dotkv.proto.cluster.v1.UpdateDatabaseRequest;
+import io.dotkv.proto.cluster.v1.UpdateDatabaseResponse;
 import io.dotkv.proto.cluster.v1.UpdateMemberRequest;
 import io.dotkv.proto.cluster.v1.UpdateMemberResponse;
 import io.dotkv.proto.cluster.v1.WatchRequest;
@@ -32,6 +36,7 @@ import io.dotkv.proto.replication.v1.ConvergeRequest;
 import io.dotkv.proto.replication.v1.GetRegionLagRequest;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.ScrubResponse;
+import io.dotkv.proto.storage.v1.DescribeResponse;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +53,9 @@ import org.jspecify.annotations.Nullable;
 /** {@link ClusterAdmin} with methods that return at once. Threading: any thread. */
 public final class AsyncClusterAdmin {
     private static final Duration PAUSE = Duration.ofMillis(250);
+    private static final Duration HANDOVER_PATIENCE = Duration.ofSeconds(45);
+    private static final Call<GetDatabasesRequest, GetDatabasesResponse> DATABASES =
+            Call.read(ClusterServiceGrpc.getGetDatabasesMethod(), GetDatabasesRequest.getDefaultInstance());
 
     private final Caller caller;
 
@@ -86,6 +94,52 @@ public final class AsyncClusterAdmin {
                 caller.call(Call.read(
                         ReplicationServiceGrpc.getGetRegionLagMethod(), GetRegionLagRequest.getDefaultInstance())),
                 answer -> answer.getLinksList().stream().map(RegionLink::decode).toList());
+    }
+
+    /** See {@link ClusterAdmin#databases()}. */
+    public CompletionStage<List<DatabaseInfo>> databases() {
+        return Stages.map(
+                caller.call(DATABASES),
+                all -> all.getDatabasesList().stream().map(DatabaseInfo::decode).toList());
+    }
+
+    /** See {@link ClusterAdmin#setDatabaseRegion(int, String)}. */
+    public CompletionStage<DatabaseInfo> setDatabaseRegion(int database, String region) {
+        return Stages.then(
+                change(
+                        ClusterServiceGrpc.getUpdateDatabaseMethod(),
+                        UpdateDatabaseRequest.newBuilder()
+                                .setDatabase(database)
+                                .setRegion(region)
+                                .build(),
+                        UpdateDatabaseResponse::getRevision),
+                revision -> afterHandover(database, revision));
+    }
+
+    private CompletableFuture<DatabaseInfo> afterHandover(int database, long revision) {
+        long endNanos = System.nanoTime() + HANDOVER_PATIENCE.toNanos();
+        CompletableFuture<GetDatabasesResponse> last = Polling.until(
+                caller,
+                PAUSE,
+                before -> caller.call(DATABASES),
+                all -> (all.getRevision() >= revision
+                                && !all.getDatabases(database).hasNextRegion())
+                        || System.nanoTime() - endNanos >= 0);
+        return Stages.map(last, all -> DatabaseInfo.decode(all.getDatabases(database)));
+    }
+
+    /** See {@link ClusterAdmin#contestedDatabases()}. */
+    public CompletionStage<List<Integer>> contestedDatabases() {
+        return Stages.map(
+                ClusterSurvey.of(caller),
+                survey -> survey.members().stream()
+                        .flatMap(member -> member.storage().stream())
+                        .flatMap(storage -> storage.getRegionConflictsList().stream())
+                        .filter(conflicts -> conflicts.getHashes() > 0)
+                        .map(DescribeResponse.RegionConflicts::getDatabase)
+                        .distinct()
+                        .sorted()
+                        .toList());
     }
 
     /** See {@link ClusterAdmin#watch(ClusterListener)}. */

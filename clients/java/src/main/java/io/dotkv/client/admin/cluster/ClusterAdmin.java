@@ -54,6 +54,30 @@ public final class ClusterAdmin {
         return Blocking.await(async.regionLinks());
     }
 
+    /** The settings of all numbered databases in order, as the first node that answers knows them. */
+    public List<DatabaseInfo> databases() {
+        return Blocking.await(async.databases());
+    }
+
+    /**
+     * Has one region run all commands of a database, and waits up to 45 seconds for the handover. It is refused while a
+     * member is down.
+     *
+     * @param region empty to have each region run the commands of its own clients
+     * @return the settings in the end. They have the former region if the nodes have aborted the handover
+     */
+    public DatabaseInfo setDatabaseRegion(int database, String region) {
+        return Blocking.await(async.setDatabaseRegion(database, region));
+    }
+
+    /**
+     * Asks every member in which databases two regions have written several fields of the same hash concurrently since
+     * its start, as when both add a job under one id.
+     */
+    public List<Integer> contestedDatabases() {
+        return Blocking.await(async.contestedDatabases());
+    }
+
     /**
      * Follows {@link #info} until the listener has enough. When the node that is followed fails, another is followed.
      * It fails when no node answers.

@@ -1,6 +1,5 @@
 package io.dotkv.redis.forward.grpc;
 
-import io.dotkv.bus.FarMembers;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.encoding.MalformedException;
@@ -26,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the streams on which this node forwards programs to the home. They go to the replication layers of near members
- * only, over the existing gRPC channels. Any thread.
+ * Opens the streams on which this node forwards programs to the home. They go to the replication layers of the members,
+ * over the existing gRPC channels. Any thread.
  */
 public final class GrpcProgramStreams implements ProgramStreams {
 
@@ -46,15 +45,13 @@ public final class GrpcProgramStreams implements ProgramStreams {
         this.channels = channels;
     }
 
-    /** Updates the addresses of the near members. Call it whenever the members change. */
-    public void follow(List<Member> members, FarMembers far) {
-        Map<NodeId, String> near = new TreeMap<>();
+    /** Updates the addresses of the members. Call it whenever the members change. */
+    public void follow(List<Member> members) {
+        Map<NodeId, String> newest = new TreeMap<>();
         for (Member member : members) {
-            if (!far.names().contains(member.node().name())) {
-                member.addresses().replication().ifPresent(address -> near.put(member.node(), address));
-            }
+            member.addresses().replication().ifPresent(address -> newest.put(member.node(), address));
         }
-        addresses = near;
+        addresses = newest;
     }
 
     @Override

@@ -1,0 +1,85 @@
+package io.dotkv.cli.cluster;
+
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.Json;
+import io.dotkv.cli.api.UsageException;
+import io.dotkv.cli.format.Fields;
+import io.dotkv.cli.format.WriteCommand;
+import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.cli.option.OutputOption;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.cluster.DatabaseInfo;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dotkv cluster database}. */
+@Command(
+        name = "database",
+        description = {
+            "Shows the settings of the numbered databases, or gives one of them a region.",
+            "That region then runs all commands of the database, so that counters, locks and queues work across "
+                    + "regions. Other regions refuse those commands while they cannot reach it."
+        })
+final class ClusterDatabaseCommand extends WriteCommand {
+
+    private static final int LAST = 15;
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "N", description = "The database, 0 to 15. Default: all.")
+    private @Nullable Integer number;
+
+    @Option(
+            names = "--region",
+            paramLabel = "NAME|none",
+            description = "Hand the database over to this region, or with none let each region run its own commands. "
+                    + "All nodes must be up. Default: no change.")
+    private @Nullable String region;
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    @Override
+    public Integer call() {
+        UsageException.refuse(number != null && (number < 0 || number > LAST), "a database is 0 to " + LAST);
+        UsageException.refuse(region != null && number == null, "--region needs the number of a database");
+        UsageException.refuse("".equals(region), "--region is the name of a region, or none");
+        try (DotKv db = options.open()) {
+            if (number != null && region != null) {
+                String wanted = region.equals(DatabaseReport.NONE) ? "" : region;
+                return changed(db.admin().cluster().setDatabaseRegion(number, wanted), wanted);
+            }
+            List<DatabaseInfo> all = db.admin().cluster().databases();
+            show(number == null ? all : List.of(all.get(number)));
+            return ExitCode.OK;
+        }
+    }
+
+    private int changed(DatabaseInfo after, String wanted) {
+        show(List.of(after));
+        if (after.nextRegion().isPresent()) {
+            console.say("the handover has not ended, and the database runs no commands. "
+                    + "Its end needs a majority of all regions together.");
+            return ExitCode.UNKNOWN_OUTCOME;
+        } else if (!after.region().equals(wanted)) {
+            console.say("the handover was aborted, because a node has not answered or caught up in time. "
+                    + "See \"dotkv cluster status\", and try again.");
+            return ExitCode.UNAVAILABLE;
+        }
+        return ExitCode.OK;
+    }
+
+    private void show(List<DatabaseInfo> databases) {
+        DatabaseReport report = new DatabaseReport(databases);
+        switch (output.form()) {
+            case TABLE -> report.table().printTo(console.out());
+            case JSON -> console.out().println(Json.of(new Fields().with("databases", report.fields())));
+            case RAW -> databases.forEach(each -> console.out().println(DatabaseReport.shown(each.region())));
+        }
+    }
+}
