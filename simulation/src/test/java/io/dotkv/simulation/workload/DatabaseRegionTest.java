@@ -14,6 +14,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.Consistency;
@@ -22,10 +23,14 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.TamperedStorage;
+import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.redis.Pipeline;
 import io.dotkv.simulation.redis.PipelineAnswer;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageDescription.FarConflicts;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +39,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -54,6 +60,7 @@ class DatabaseRegionTest {
     private final List<String> errors = new ArrayList<>();
     private final Set<String> served = new TreeSet<>();
     private boolean isDrawing = true;
+    private boolean arePullsHeld;
 
     @SuppressWarnings("NullAway.Init") // Each test starts its own.
     private SimulatedCluster c;
@@ -75,6 +82,7 @@ class DatabaseRegionTest {
     @AfterEach
     void nothingIsViolated() {
         isDrawing = false;
+        arePullsHeld = false;
         c.close();
     }
 
@@ -112,14 +120,33 @@ class DatabaseRegionTest {
 
     @Test
     void theNewRegionHasTheWritesThatItHadMissed() {
-        start("eu=1,us=1", "");
+        FaultHooks holding = new FaultHooks() {
+            @Override
+            public Storage storage(NodeId node, Storage real) {
+                return new TamperedStorage(real) {
+                    @Override
+                    public CompletionStage<Outcome<Integer>> pull(
+                            Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
+                        return arePullsHeld
+                                ? CompletableFuture.completedFuture(Outcome.unknown("held"))
+                                : super.pull(request, taker);
+                    }
+                };
+            }
+        };
+        start(SimulatedCluster.Setup.ofRegions("eu=1,us=1").with(holding), "");
+        arePullsHeld = true;
         c.region("us").cutOff();
         c.pass(20 * SECOND);
         run("eu1", "INCRBY n 5");
         c.heal();
         c.passUntil(() -> c.node("us1").machine().view().orElseThrow().living().cardinality() == 2);
 
-        handOver("us");
+        begin("us");
+        c.pass(5 * SECOND);
+        assertThat(run("us1", "INCR n").ending()).isEqualTo(PipelineAnswer.Ending.NOT_APPLIED);
+        arePullsHeld = false;
+        awaitRegion("us");
 
         assertThat(run("us1", "INCR n").words()).containsExactly("6");
         assertThat(run("eu1", "INCR n").words()).containsExactly("7");
