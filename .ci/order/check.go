@@ -40,8 +40,8 @@ func check(operations []*operation, timeout time.Duration) (excerpt []line, err 
 	return excerptOf(operations, info.PartialLinearizationsOperations()[0]), err
 }
 
-// excerptOf shows the first reply that none of the partial orders explains, with the replies around it, the open
-// operations before it, and the refused ones whose values it has.
+// excerptOf shows the first reply that none of the partial orders explains, with the replies around it, the last
+// equal reply, the open operations before it, and the refused ones whose values it has.
 func excerptOf(operations []*operation, orders [][]porcupine.Operation) (lines []line) {
 	replies := slices.DeleteFunc(slices.Clone(operations), func(op *operation) bool { return op.outcome != acknowledged })
 	slices.SortFunc(replies, func(a, b *operation) int { return cmp.Compare(a.answered, b.answered) })
@@ -53,7 +53,13 @@ func excerptOf(operations []*operation, orders [][]porcupine.Operation) (lines [
 		}
 		at = max(at, slices.IndexFunc(replies, func(op *operation) bool { return !isOrdered[op] }))
 	}
-	culprit, around := replies[at], replies[max(0, at-7):min(len(replies), at+4)]
+	culprit, around := replies[at], slices.Clone(replies[max(0, at-7):min(len(replies), at+4)])
+	for _, op := range slices.Backward(replies[:at]) {
+		if op.reply == culprit.reply && op.isRead == culprit.isRead {
+			around = append(around, op)
+			break
+		}
+	}
 	for _, op := range operations {
 		if op == culprit {
 			lines = append(lines, line{op.sent, op.line().text + "   <== fits no order"})
