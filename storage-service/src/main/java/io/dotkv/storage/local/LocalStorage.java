@@ -83,7 +83,7 @@ public final class LocalStorage implements Storage {
     private final PossibleLoss loss;
     private final AssignedReplicas assigned;
     private final ReplicaWrites writes;
-    private final FarConflictTally farConflicts;
+    private final FarConflictTally farConflicts = new FarConflictTally();
     private final ReadWorkers readers;
     private final RowReads rowReads;
     private final SnapshotReads snapshotReads;
@@ -131,15 +131,17 @@ public final class LocalStorage implements Storage {
         this.loss = new PossibleLoss(engine);
         ReplicaOpener opener = new ReplicaOpener(engine, settings, environment.random(), identities.isAccepted(), loss);
 
-        this.farConflicts = opener.farConflicts();
+        
         this.assigned = new AssignedReplicas(
                 identities,
                 new StartupCheck(engine, identities, settings, environment, engineHealth),
                 opener,
                 shards,
                 loss);
-        opener.onOpen(
-                replica -> replica.rollbackLog().alsoCover(programs::isUndecided, () -> hasStuckProgram(replica)));
+        opener.onOpen(replica -> {
+ replica.rollbackLog().alsoCover(programs::isUndecided, () -> hasStuckProgram(replica));
+ replica.countConflictsIn(farConflicts);
+ });
         this.writes = new ReplicaWrites(quarantine, environment.clock(), programs);
         this.copies = new CopyGate(environment.clock(), environment.workers().timer());
         this.hints = new HintStore(engine, engineHealth, settings.maxHintBytes());
