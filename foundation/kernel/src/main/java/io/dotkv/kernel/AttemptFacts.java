@@ -15,8 +15,10 @@ import java.util.List;
  * @param digest a hash of what the client has asked for; 0 if there is none
  * @param isKept whether all replicas keep its leaves beyond their expiry while those of another attempt live
  * @param amounts what it has added to counters
+ * @param isPreferred whether its additions count before those of other attempts. That is set for a command that a home
+ *     has repeated, because a reset may take this attempt away before the first one arrives from the former home
  */
-public record AttemptFacts(HybridTime rank, int steps, int shape, int digest, boolean isKept, List<Amount> amounts) {
+public record AttemptFacts(HybridTime rank, int steps, int shape, int digest, boolean isKept, List<Amount> amounts, boolean isPreferred) {
     /** What one step has added to the counter at a path. */
     public record Amount(int step, Bytes path, BigDecimal value) {}
 
@@ -27,7 +29,11 @@ public record AttemptFacts(HybridTime rank, int steps, int shape, int digest, bo
         }
     }
 
-    /** Whether each step of the other attempt has done the same as that step of this one. */
+    public AttemptFacts(HybridTime rank, int steps, int shape, int digest, boolean isKept, List<Amount> amounts) {
+ this(rank, steps, shape, digest, isKept, amounts, false);
+ }
+
+ /** Whether each step of the other attempt has done the same as that step of this one. */
     public boolean isLike(AttemptFacts other) {
         return steps == other.steps && shape == other.shape && digest == other.digest;
     }

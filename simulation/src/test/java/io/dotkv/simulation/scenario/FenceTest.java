@@ -401,6 +401,22 @@ class FenceTest {
     }
 
     @Test
+    void aRepeatedIncrementIsNeverReadTwiceAndDoesNotSurviveAReset() {
+        start(3);
+        run("n2", "incr");
+        c.cutOneWay("n1", "n2");
+        c.cutOneWay("n1", "n3");
+        assertThat(run("n2", "incr")).isEqualTo(Reply.of(2));
+        run("n2", "set 100");
+
+        c.heal();
+        for (int read = 0; read < 300; read++) {
+            assertThat(run("n2", "get")).isEqualTo(Reply.text("100"));
+            c.pass(20 * MILLI);
+        }
+    }
+
+    @Test
     void aScriptDoesNotWriteByWhatItHasReadAtAHomeThatWasReplaced() {
         start(5);
         String home = homeOfKey();

@@ -23,6 +23,7 @@ public final class AttemptEncoding {
     private static final int SHAPED = 2;
     private static final int DIGESTED = 4;
     private static final int ADDING = 8;
+ private static final int PREFERRED = 16;
 
     /** The numbers of shares have no more, and sums of larger ones would take long. */
     private static final int MAX_SCALE = 2_048;
@@ -55,7 +56,7 @@ public final class AttemptEncoding {
     public static void write(ByteWriter writer, AttemptFacts facts) {
         boolean isShaped = facts.steps() != 1 || facts.shape() != 0;
         writer.writeByte((facts.isKept() ? KEPT : 0)
-                | (isShaped ? SHAPED : 0)
+                | (isShaped ? SHAPED : 0) | (facts.isPreferred() ? PREFERRED : 0)
                 | (facts.digest() == 0 ? 0 : DIGESTED)
                 | (facts.amounts().isEmpty() ? 0 : ADDING));
         writer.writeLong(facts.rank().packed());
@@ -77,7 +78,7 @@ public final class AttemptEncoding {
     }
 
     public static AttemptFacts read(ByteReader reader) throws MalformedException {
-        int flags = reader.readSize(KEPT | SHAPED | DIGESTED | ADDING);
+        int flags = reader.readSize(KEPT | SHAPED | DIGESTED | ADDING | PREFERRED);
         HybridTime rank = new HybridTime(reader.readLong());
         int steps = (flags & SHAPED) == 0 ? 1 : reader.readSize(Integer.MAX_VALUE);
         if (steps == 0) {
@@ -86,7 +87,7 @@ public final class AttemptEncoding {
         int shape = (flags & SHAPED) == 0 ? 0 : reader.readInt();
         int digest = (flags & DIGESTED) == 0 ? 0 : reader.readInt();
         List<AttemptFacts.Amount> amounts = (flags & ADDING) == 0 ? List.of() : readAmounts(reader, steps);
-        return new AttemptFacts(rank, steps, shape, digest, (flags & KEPT) != 0, amounts);
+        return new AttemptFacts(rank, steps, shape, digest, (flags & KEPT) != 0, amounts, (flags & PREFERRED) != 0);
     }
 
     private static List<AttemptFacts.Amount> readAmounts(ByteReader reader, int steps) throws MalformedException {

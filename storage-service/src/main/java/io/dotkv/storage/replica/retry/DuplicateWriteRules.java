@@ -21,7 +21,7 @@ import java.util.List;
  * <p>Why no value is lost: {@code docs/internals/decisions/0014-retries.md}.
  */
 public final class DuplicateWriteRules {
-    /** In the order of their dots. */
+    /** The preferred ones first, and otherwise in the order of their dots. */
     private final List<Ranked> attempts = new ArrayList<>();
 
     private record Ranked(WriteRecord.Try events, AttemptFacts facts) {}
@@ -32,7 +32,7 @@ public final class DuplicateWriteRules {
                 attempts.add(new Ranked(each, each.facts()));
             }
         }
-        attempts.sort(Comparator.comparing(attempt -> attempt.events.dot(0)));
+        attempts.sort(Comparator.comparing((Ranked attempt) -> !attempt.facts.isPreferred()).thenComparing(attempt -> attempt.events.dot(0)));
     }
 
     /**
@@ -89,7 +89,7 @@ public final class DuplicateWriteRules {
                 && row.leaves().stream().filter(PageLeaves::needsRows).count() > 1;
     }
 
-    /** The additions of each attempt that an attempt with a lower dot has made too. */
+    /** The additions of each attempt that an attempt before it has made too. */
     public List<Cancels.Surplus> surplus() {
         List<Cancels.Surplus> surplus = new ArrayList<>();
         for (int index = 1; index < attempts.size(); index++) {
