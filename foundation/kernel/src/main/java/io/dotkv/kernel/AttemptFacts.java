@@ -18,7 +18,8 @@ import java.util.List;
  * @param isPreferred whether its additions count before those of other attempts. That is set for a command that a home
  *     has repeated, because a reset may take this attempt away before the first one arrives from the former home
  */
-public record AttemptFacts(HybridTime rank, int steps, int shape, int digest, boolean isKept, List<Amount> amounts, boolean isPreferred) {
+public record AttemptFacts(
+        HybridTime rank, int steps, int shape, int digest, boolean isKept, List<Amount> amounts, boolean isPreferred) {
     /** What one step has added to the counter at a path. */
     public record Amount(int step, Bytes path, BigDecimal value) {}
 
@@ -30,10 +31,10 @@ public record AttemptFacts(HybridTime rank, int steps, int shape, int digest, bo
     }
 
     public AttemptFacts(HybridTime rank, int steps, int shape, int digest, boolean isKept, List<Amount> amounts) {
- this(rank, steps, shape, digest, isKept, amounts, false);
- }
+        this(rank, steps, shape, digest, isKept, amounts, false);
+    }
 
- /** Whether each step of the other attempt has done the same as that step of this one. */
+    /** Whether each step of the other attempt has done the same as that step of this one. */
     public boolean isLike(AttemptFacts other) {
         return steps == other.steps && shape == other.shape && digest == other.digest;
     }

@@ -1,5 +1,6 @@
 package io.dotkv.redis;
 
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.redis.forward.FromHome;
 import io.dotkv.redis.forward.ProgramStreams;
@@ -107,6 +108,16 @@ public final class FaultyStreams implements ProgramStreams, CommandHome {
     @Override
     public Optional<NodeId> current(Consistency level) {
         return next == null ? home.current(level) : Optional.of(next);
+    }
+
+    @Override
+    public boolean exists(Consistency level, int database, List<Bytes> keys) {
+        return current(level).isPresent();
+    }
+
+    @Override
+    public Optional<NodeId> hostOf(Consistency level, int database, List<Bytes> keys) {
+        return current(level);
     }
 
     @Override

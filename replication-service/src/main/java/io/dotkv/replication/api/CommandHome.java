@@ -1,6 +1,8 @@
 package io.dotkv.replication.api;
 
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -21,15 +23,14 @@ public interface CommandHome {
     /** The member at which this node has commands of a level run now. Empty if they have no home, or none responds. */
     Optional<NodeId> current(Consistency level);
 
-    /** Whether the commands of a database have a home, in the region that runs them. */
-    default boolean exists(Consistency level, int database) {
-        return current(level).isPresent();
-    }
+    /**
+     * Whether these keys of a database have one home and the same replicas, in the region that runs its commands.
+     * Without keys, the answer is whether that holds for all keys.
+     */
+    boolean exists(Consistency level, int database, List<Bytes> keys);
 
-    /** The member that should run the scripts and transactions of a database. Empty if none is better than this one. */
-    default Optional<NodeId> hostOf(Consistency level, int database) {
-        return current(level);
-    }
+    /** The member that should run a script or transaction with these keys. Empty if none is better than this one. */
+    Optional<NodeId> hostOf(Consistency level, int database, List<Bytes> keys);
 
     /** Whether the storage of a member is reachable from this node, and is not silent. */
     boolean responds(NodeId member);

@@ -84,7 +84,7 @@ public final class ProgramResend {
     }
 
     private CompletableFuture<Boolean> send(CommittedProgram program, ReplicaClient own, Topology topology) {
-        List<ReplicaClient> others = topology.homeOrder(Consistency.DEFAULT).stream()
+        List<ReplicaClient> others = topology.sharedOrder(program.writes().keys(), Consistency.DEFAULT).stream()
                 .filter(replica -> !replica.isOwn())
                 .toList();
         return mayRelease(program, others, topology).thenCompose(isReleased -> {

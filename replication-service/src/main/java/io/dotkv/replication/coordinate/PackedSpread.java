@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the writes of a program or a pipeline to as many replicas as their level needs, once the writes are durable at
- * the replica that made them. If there is a home, the same nodes hold all partitions. Each of these <i>replicas of the
- * home</i> gets all writes packed in one call, and stores them in one batch.
+ * the replica that made them. If the keys have one home, the same nodes hold all their partitions. Each of these
+ * <i>replicas of the home</i> gets all writes packed in one call, and stores them in one batch.
  *
  * <p>A partition can have further replicas: in other regions, or because it moves. Such replicas get the writes one by
  * one, after the replicas of the home have confirmed. If there is no home, or one call would be too large, all replicas
@@ -65,12 +65,12 @@ public record PackedSpread(
     }
 
     private boolean isPackedUnder(Topology topology) {
-        return !topology.homeOrder(level).isEmpty() && writes.weightBytes() <= MAX_PACKED_BYTES;
+        return !topology.sharedOrder(writes.keys(), level).isEmpty() && writes.weightBytes() <= MAX_PACKED_BYTES;
     }
 
     /** Whether the writes are packed, and the level needs at least two replicas to confirm them. */
     public boolean needsSecondReplica(Topology topology) {
-        int replicas = topology.homeOrder(level).size();
+        int replicas = topology.sharedOrder(writes.keys(), level).size();
         return isPackedUnder(topology)
                 && replicas > 1
                 && levelAtHome(topology, level).required(replicas) > 1;
@@ -123,7 +123,7 @@ public record PackedSpread(
         return isOfZone(topology, level)
                 || topology.layout().placementOf(partition).isMoving()
                 || topology.targetsOfWrite(partition, level).length
-                        > topology.homeOrder(level).size();
+                        > topology.ranked(partition, level).size();
     }
 
     private void spreadEach(

@@ -94,8 +94,8 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
 
     /**
      * Creates a spread of <i>packed</i> writes, which go to each storage in one call. The writes can be in different
-     * partitions, so they go to the storages that hold all partitions: the home, and the others in
-     * {@link Topology#homeOrder}. If a later round finds no home, the spread ends with an unknown outcome.
+     * partitions, so they go to the storages that hold all of them: the home, and the others in
+     * {@link Topology#sharedOrder}. If a later round finds no home, the spread ends with an unknown outcome.
      */
     static PendingSpread ofPacked(
             SpreadRequest request,
@@ -267,7 +267,9 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
 
     private void beginRound(Function<DeltaSpread, List<SpreadEffect>> first) {
         Topology topology = newest();
-        if (request.packed() != null && topology.homeOrder(request.level()).isEmpty()) {
+        if (request.packed() != null
+                && topology.sharedOrder(request.packed().keys(), request.level())
+                        .isEmpty()) {
             onEnd.accept(
                     new Result.Unknown<>(new Failure(
                             Failure.Reason.LAYOUT_CHANGED, request.subject().get() + " has lost its home.")),

@@ -34,10 +34,11 @@ record WriteTargets(
     }
 
     /**
-     * The replicas of the home, which have all partitions and are called directly. The key is that of the first write.
+     * The replicas of the home, which have the partitions of all writes and are called directly. The key is that of the
+     * first write.
      */
     static WriteTargets ofHome(Topology topology, Key key, Consistency level) {
-        List<ReplicaClient> replicas = topology.homeOrder(level);
+        List<ReplicaClient> replicas = topology.ranked(topology.partitionOf(key), level);
         long reachable = 0;
         for (int replica = 0; replica < replicas.size(); replica++) {
             reachable |= replicas.get(replica).isReachable() ? 1L << replica : 0;

@@ -1,8 +1,12 @@
 package io.dotkv.replication.home;
 
+import com.google.common.collect.Lists;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Health;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.CommandHome;
@@ -73,13 +77,7 @@ public final class LocalHome implements CommandHome, HomeReports {
 
     @Override
     public Optional<NodeId> current(Consistency level) {
-        Topology current = topology.get();
-        if (current == null || current.homeOrder(level).isEmpty()) {
-            return Optional.empty();
-        }
-        ReplicaClient known = homes.known(current, FIRST);
-        return Optional.ofNullable(known != null ? known : firstThatResponds(current.homeOrder(level)))
-                .map(ReplicaClient::node);
+        return homeOf(topology.get(), List.of(), level).map(ReplicaClient::node);
     }
 
     private static @Nullable ReplicaClient firstThatResponds(List<ReplicaClient> order) {
@@ -92,22 +90,46 @@ public final class LocalHome implements CommandHome, HomeReports {
     }
 
     @Override
-    public boolean exists(Consistency level, int database) {
+    public boolean exists(Consistency level, int database, List<Bytes> keys) {
         Topology far = router.farTopologyOf(database);
-        return far == null ? current(level).isPresent() : !far.homeOrder(level).isEmpty();
+        Topology under = far == null ? topology.get() : far;
+        return under != null
+                && !under.sharedOrder(stored(database, keys), level).isEmpty();
     }
 
     /** In another region without a home, any node saves a program its long round trips. */
     @Override
-    public Optional<NodeId> hostOf(Consistency level, int database) {
+    public Optional<NodeId> hostOf(Consistency level, int database, List<Bytes> keys) {
         Topology far = router.farTopologyOf(database);
         Topology own = topology.get();
-        return far != null
-                ? Optional.ofNullable(firstThatResponds(far.ranked(FIRST, level)))
-                        .map(ReplicaClient::node)
-                : current(level)
-                        .filter(node -> own != null
-                                && own.find(node).filter(ReplicaClient::isFar).isEmpty());
+        List<Key> stored = stored(database, keys);
+        if (far != null) {
+            return homeOf(far, stored, level)
+                    .or(() -> Optional.ofNullable(firstThatResponds(far.ranked(FIRST, level))))
+                    .map(ReplicaClient::node);
+        }
+        Optional<ReplicaClient> home = homeOf(own, stored, level).filter(replica -> !replica.isFar());
+        if (own != null && home.isPresent()) {
+            homes.follow(own, partitionOf(stored, own));
+        }
+        return home.map(ReplicaClient::node);
+    }
+
+    private static List<Key> stored(int database, List<Bytes> names) {
+        return Lists.transform(names, name -> new Key(DatabaseKeys.stored(database, name)));
+    }
+
+    private static PartitionId partitionOf(List<Key> keys, Topology under) {
+        return keys.isEmpty() ? FIRST : under.partitionOf(keys.getFirst());
+    }
+
+    private Optional<ReplicaClient> homeOf(@Nullable Topology under, List<Key> keys, Consistency level) {
+        List<ReplicaClient> order = under == null ? List.of() : under.sharedOrder(keys, level);
+        if (under == null || order.isEmpty()) {
+            return Optional.empty();
+        }
+        ReplicaClient known = under.isGuest() ? null : homes.known(under, partitionOf(keys, under));
+        return Optional.ofNullable(known != null ? known : firstThatResponds(order));
     }
 
     @Override
@@ -120,10 +142,6 @@ public final class LocalHome implements CommandHome, HomeReports {
     @Override
     public void countProgram() {
         received.increment();
-        Topology current = topology.get();
-        if (current != null && !current.homeOrder(Consistency.DEFAULT).isEmpty()) {
-            homes.follow(current, FIRST);
-        }
     }
 
     public Changes changes() {

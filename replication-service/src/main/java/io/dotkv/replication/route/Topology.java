@@ -183,6 +183,21 @@ public final class Topology {
     }
 
     /**
+     * The replicas that hold all these keys, with their common home first. That is the {@link #homeOrder} if there is
+     * one. Otherwise the list is empty unless the partitions of all keys prefer the same replicas in the same order.
+     */
+    public List<ReplicaClient> sharedOrder(List<Key> keys, Consistency level) {
+        if (!homeOrder.isEmpty()
+                || keys.isEmpty()
+                || !supports(Feature.HOME_EPOCHS)
+                || (hasRegions && !isLocal(level))) {
+            return homeOrder(level);
+        }
+        List<ReplicaClient> first = rotated(partitionOf(keys.getFirst()), level);
+        return keys.stream().allMatch(key -> rotated(partitionOf(key), level).equals(first)) ? first : List.of();
+    }
+
+    /**
      * The replicas that answer reads, in an order that is the same at all nodes. The first replica changes from
      * partition to partition, so that all nodes share the work. At a local level only the replicas of the own region
      * are listed, and the order is the same at all its nodes.

@@ -57,10 +57,10 @@ public final class LinearHistory implements CommandHistory {
     }
 
     /** A history of database 0, whose clients keep their keys until {@link #turnToNewKeys}. */
-    public static LinearHistory duringFaults(History run, boolean withTransactions) {
+    public static LinearHistory duringFaults(History run, boolean withSeveralKeys) {
         LinearHistory history = new LinearHistory(0, run::nowNanos);
         history.actions = ACTIONS.stream()
-                .filter(action -> withTransactions || !action.isTransaction())
+                .filter(action -> withSeveralKeys || !action.hasSeveralKeys())
                 .toList();
         history.faultyRun = run;
         history.callsOfTag = Integer.MAX_VALUE;

@@ -42,8 +42,8 @@ final class SingleRedis implements SequentialModel<List<String>, SingleRedis.Cal
             return "{" + tag + "}" + object;
         }
 
-        boolean isTransaction() {
-            return requests.contains("MULTI");
+        boolean hasSeveralKeys() {
+            return requests.contains("K2");
         }
 
         boolean reads() {

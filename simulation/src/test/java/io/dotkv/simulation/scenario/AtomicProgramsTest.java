@@ -595,6 +595,51 @@ class AtomicProgramsTest {
         c.close();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void withFiveNodesAScriptOnOneKeyIsWholeOrVoid(boolean isCommitted) {
+        start(SimulatedCluster.Setup.of(5));
+        String home = c.node("n1")
+                .replication()
+                .home()
+                .hostOf(Consistency.DEFAULT, 0, List.of(Bytes.utf8("a")))
+                .orElseThrow()
+                .name();
+        String other = home.equals("n1") ? "n2" : "n1";
+        run(other, List.of("rpush a old"));
+        losesPackedCalls = true;
+        Paused script = paused(home, List.of("lpop a", "rpush a x", "rpush a y"));
+        if (isCommitted) {
+            script.commit();
+        }
+        c.node(home).kill();
+        takeLease(other);
+        losesPackedCalls = false;
+        c.node(home).start();
+        c.pass(10 * SECOND);
+        c.settle();
+
+        assertThat(run(other, List.of("llen a", "lindex a 0"))).containsExactly(Reply.of(1), Reply.text("old"));
+        c.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aScriptThatReachesOtherHomesWritesOnce(boolean commitsMidway) {
+        start(SimulatedCluster.Setup.of(5));
+
+        Reply reply = c.await(new Client("n1")
+                .script(
+                        List.of("a"),
+                        keyspace -> call(keyspace, List.of("set a 0"))
+                                .thenCompose(_ -> commitsMidway ? keyspace.commitSoFar() : keyspace.barrier())
+                                .thenCompose(_ -> call(keyspace, each("incr KEY")))));
+
+        assertThat(reply).isEqualTo(Reply.of(1));
+        assertThat(run("n2", each("get KEY"))).containsOnly(Reply.text("1"));
+        c.close();
+    }
+
     @Test
     void aScriptStaysWholeIfAReplicaCannotSayThatItLacksIt() {
         start(SimulatedCluster.Setup.of(3));

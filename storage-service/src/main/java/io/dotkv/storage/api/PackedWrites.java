@@ -141,6 +141,10 @@ public final class PackedWrites {
         byRow.computeIfAbsent(delta.key(), _ -> new ArrayList<>(1)).add(delta);
     }
 
+    public List<Key> keys() {
+        return Lists.transform(writes, write -> write.delta.key());
+    }
+
     public List<Write> all() {
         return writes;
     }

@@ -440,7 +440,9 @@ public final class CommandRunner {
                             ? Ranking.ASKED
                             : Ranking.BY_REPLACED,
                     0,
-                    !mayDiffer, attempt.mode.has(Requests.Execute.Option.HAS_ASKED) && !attempt.mode.epoch().isNone());
+                    !mayDiffer,
+                    attempt.mode.has(Requests.Execute.Option.HAS_ASKED)
+                            && !attempt.mode.epoch().isNone());
         }
     }
 }

@@ -131,7 +131,6 @@ public final class LocalStorage implements Storage {
         this.loss = new PossibleLoss(engine);
         ReplicaOpener opener = new ReplicaOpener(engine, settings, environment.random(), identities.isAccepted(), loss);
 
-        
         this.assigned = new AssignedReplicas(
                 identities,
                 new StartupCheck(engine, identities, settings, environment, engineHealth),
@@ -139,9 +138,9 @@ public final class LocalStorage implements Storage {
                 shards,
                 loss);
         opener.onOpen(replica -> {
- replica.rollbackLog().alsoCover(programs::isUndecided, () -> hasStuckProgram(replica));
- replica.countConflictsIn(farConflicts);
- });
+            replica.rollbackLog().alsoCover(programs::isUndecided, () -> hasStuckProgram(replica));
+            replica.countConflictsIn(farConflicts);
+        });
         this.writes = new ReplicaWrites(quarantine, environment.clock(), programs);
         this.copies = new CopyGate(environment.clock(), environment.workers().timer());
         this.hints = new HintStore(engine, engineHealth, settings.maxHintBytes());

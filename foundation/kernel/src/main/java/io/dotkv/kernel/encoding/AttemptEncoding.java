@@ -23,7 +23,7 @@ public final class AttemptEncoding {
     private static final int SHAPED = 2;
     private static final int DIGESTED = 4;
     private static final int ADDING = 8;
- private static final int PREFERRED = 16;
+    private static final int PREFERRED = 16;
 
     /** The numbers of shares have no more, and sums of larger ones would take long. */
     private static final int MAX_SCALE = 2_048;
@@ -56,7 +56,8 @@ public final class AttemptEncoding {
     public static void write(ByteWriter writer, AttemptFacts facts) {
         boolean isShaped = facts.steps() != 1 || facts.shape() != 0;
         writer.writeByte((facts.isKept() ? KEPT : 0)
-                | (isShaped ? SHAPED : 0) | (facts.isPreferred() ? PREFERRED : 0)
+                | (isShaped ? SHAPED : 0)
+                | (facts.isPreferred() ? PREFERRED : 0)
                 | (facts.digest() == 0 ? 0 : DIGESTED)
                 | (facts.amounts().isEmpty() ? 0 : ADDING));
         writer.writeLong(facts.rank().packed());

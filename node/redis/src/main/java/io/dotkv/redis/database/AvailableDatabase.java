@@ -47,14 +47,15 @@ final class AvailableDatabase implements Database {
     @Override
     public CompletionStage<Reply> run(Requester caller, Scope scope, KeyProgram program) {
         SortedMap<Bytes, Bytes> groups = scope.groups();
-        if (!pathOf(scope).isLatched(groups.size())) {
+        ProgramPath path = pathOf(scope);
+        if (!path.isLatched(groups.size())) {
             long millis = scope.isSeparable() || scope.instantMillis() != 0
                     ? scope.instantMillis()
                     : databases.clock().wallMillis();
             return new DirectKeyspace(databases, number, (some, origin) -> send(caller, some, millis, origin))
                     .carryOut(caller, program);
         }
-        return runLatched(caller, scope, groups, _ -> program, MAX_RUNS);
+        return runLatched(caller, path, groups, _ -> program, MAX_RUNS);
     }
 
     @Override
@@ -65,7 +66,13 @@ final class AvailableDatabase implements Database {
     }
 
     private ProgramPath pathOf(Scope scope) {
-        return new ProgramPath(scope, databases.hasHome(number));
+        return new ProgramPath(
+                scope,
+                databases.hasHome(number, List.of())
+                        ? ProgramPath.Reach.ONE_FOR_ALL
+                        : !scope.keys().isEmpty() && databases.hasHome(number, scope.keys())
+                                ? ProgramPath.Reach.ONE_FOR_NAMED
+                                : ProgramPath.Reach.SEVERAL);
     }
 
     /**
@@ -74,20 +81,28 @@ final class AvailableDatabase implements Database {
      */
     private CompletionStage<Reply> runLatched(
             Requester caller,
-            Scope scope,
+            ProgramPath path,
             SortedMap<Bytes, Bytes> groups,
             Function<LatchedRun, KeyProgram> program,
             int runsLeft) {
-        LatchedRun run = new LatchedRun(databases, number, caller, pathOf(scope), deadlocks);
+        LatchedRun run = new LatchedRun(databases, number, caller, path, deadlocks);
         return run.carryOut(groups, program.apply(run)).thenCompose(reply -> {
             if (!run.hasGivenWay() || runsLeft == 1) {
                 return CompletableFuture.completedFuture(reply);
             }
+            if (run.hasLeftItsHome()) {
+                return runLatched(
+                        caller,
+                        new ProgramPath(path.scope(), ProgramPath.Reach.SEVERAL),
+                        groups,
+                        program,
+                        runsLeft - 1);
+            }
             deadlocks.gaveWay(databases.clock().monotonicNanos());
+            ProgramPath next = path.hasHome() ? pathOf(path.scope()) : path;
             SortedMap<Bytes, Bytes> more = new TreeMap<>(groups);
             run.keys().forEach(key -> more.putIfAbsent(KeySpace.groupOf(key.bytes()), key.bytes()));
-            return runLatched(
-                    caller, scope, more.size() > pathOf(scope).maxGroups() ? groups : more, program, runsLeft - 1);
+            return runLatched(caller, next, more.size() > next.maxGroups() ? groups : more, program, runsLeft - 1);
         });
     }
 
@@ -111,7 +126,7 @@ final class AvailableDatabase implements Database {
         Function<LatchedRun, KeyProgram> program =
                 run -> _ -> run.inSteps(command, origin).whenComplete((reply, _) -> ofSteps.set(reply));
         // If a fault cuts a pop short, its run fails, but the client must get the elements of the committed steps.
-        return runLatched(caller, scope, new TreeMap<>(), program, MAX_RUNS)
+        return runLatched(caller, pathOf(scope), new TreeMap<>(), program, MAX_RUNS)
                 .thenApply(ofRun -> ofSteps.get() instanceof Reply.Items popped ? popped : ofRun);
     }
 

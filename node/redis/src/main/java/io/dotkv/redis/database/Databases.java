@@ -138,10 +138,10 @@ public final class Databases {
         home = known;
     }
 
-    /** Whether a database has a home now. With a home, programs are atomic. */
-    public boolean hasHome(int database) {
+    /** Whether these keys of a database have one home now; without keys, whether all have. Programs are then atomic. */
+    public boolean hasHome(int database, List<Bytes> keys) {
         CommandHome known = home;
-        return known != null && known.exists(settings.level(), database);
+        return known != null && known.exists(settings.level(), database, keys);
     }
 
     public Arrivals arrivals() {

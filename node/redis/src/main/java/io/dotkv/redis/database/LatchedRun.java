@@ -16,6 +16,7 @@ import io.dotkv.redis.program.ProgramStep;
 import io.dotkv.redis.program.RunFacts;
 import io.dotkv.redis.program.RunTerms;
 import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.ProgramEpochs;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class LatchedRun {
 
     private final ProgramEpochs epochs;
-    private final boolean writes;
+    private final ProgramPath path;
     private final CommandSender sender;
     private final Requester caller;
     private final Clock clock;
@@ -64,7 +66,7 @@ final class LatchedRun {
         this.epochs = new ProgramEpochs(path.commit());
         this.sender =
                 new CommandSender(databases, database, caller, caller.newId().high() | 1, epochs);
-        this.writes = path.scope().writes();
+        this.path = path;
         this.caller = caller;
         this.clock = databases.clock();
         this.beganNanos = clock.monotonicNanos();
@@ -119,7 +121,12 @@ final class LatchedRun {
     }
 
     synchronized boolean hasGivenWay() {
-        return run.hasGivenWay() || (epochs.isBroken() && (run.isUndoable() || !writes));
+        return run.hasGivenWay()
+                || (epochs.isBroken() && (run.isUndoable() || !path.scope().writes()));
+    }
+
+    synchronized boolean hasLeftItsHome() {
+        return run.hasLeftItsHome();
     }
 
     synchronized List<Key> keys() {
@@ -282,6 +289,20 @@ final class LatchedRun {
         @Override
         public boolean mayPlanRemoval(Key key) {
             return caller.has(Access.Role.READ_WRITE, sender.database(), key.bytes());
+        }
+
+        @Override
+        public @Nullable CommitMode modeFor(List<Command> commands) {
+            if (path.reach() != ProgramPath.Reach.ONE_FOR_NAMED) {
+                return null;
+            }
+            List<Bytes> keys = Stream.concat(
+                            Stream.of(path.scope().keys().getFirst()),
+                            commands.stream().map(command -> command.key().bytes()))
+                    .toList();
+            return sender.databases().hasHome(sender.database(), keys)
+                    ? null
+                    : path.scope().commit();
         }
 
         @Override

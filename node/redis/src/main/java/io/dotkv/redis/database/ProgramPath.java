@@ -6,10 +6,20 @@ import io.dotkv.replication.api.StagedWrites;
 /**
  * Chooses how a program runs in an available database, at the node that runs it. {@code docs/internals/commands.md}
  * has all paths.
- *
- * @param hasHome whether one node runs the commands of all partitions
  */
-record ProgramPath(Scope scope, boolean hasHome) {
+record ProgramPath(Scope scope, Reach reach) {
+    /** How many homes run the commands of the program. */
+    enum Reach {
+        ONE_FOR_ALL,
+        /** The keys that the program names have one home, but it may use others. */
+        ONE_FOR_NAMED,
+        SEVERAL
+    }
+
+    boolean hasHome() {
+        return reach != Reach.SEVERAL;
+    }
+
     /**
      * The most groups of keys (keys with the same hash tag, the part of a key in braces) that a program latches if
      * commands have no home. A program with more groups runs without isolation.
@@ -26,11 +36,11 @@ record ProgramPath(Scope scope, boolean hasHome) {
     }
 
     int maxGroups() {
-        return hasHome ? StagedWrites.MAX_ATOMIC_WRITES : MAX_LATCHED_GROUPS;
+        return hasHome() ? StagedWrites.MAX_ATOMIC_WRITES : MAX_LATCHED_GROUPS;
     }
 
     CommitMode commit() {
-        return hasHome ? CommitMode.ATOMIC : scope.commit();
+        return hasHome() ? CommitMode.ATOMIC : scope.commit();
     }
 
     /**

@@ -6,6 +6,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.forward.ProgramOutcome.NotBegun;
 import io.dotkv.redis.session.ClientProgram;
 import io.dotkv.redis.session.ProgramRoute;
@@ -43,9 +44,9 @@ public final class ProgramForwarder implements ProgramRoute {
 
     @Override
     public CompletionStage<Reply> run(
-            Session session, ClientProgram program, boolean writes, Supplier<CompletionStage<Reply>> here) {
+            Session session, ClientProgram program, Scope scope, Supplier<CompletionStage<Reply>> here) {
         ports.home().countProgram();
-        NodeId home = otherHome(program);
+        NodeId home = otherHome(program, scope);
         Bus bus = ports.bus();
         if (home == null || ForwardingRules.holdsPrograms(session) || (bus != null && bus.isOverloaded())) {
             return here.get();
@@ -57,13 +58,13 @@ public final class ProgramForwarder implements ProgramRoute {
         ForwardedProgram packed = pack(session, program);
         return scripts == null || texts == null || packed == null
                 ? here.get()
-                : new Forwarding(this, session, scripts, texts, writes, here).send(packed, home, 1);
+                : new Forwarding(this, session, scripts, texts, scope, here).send(packed, home, 1);
     }
 
     /** The home, if it is another node; null if programs run at this node. */
-    private @Nullable NodeId otherHome(ClientProgram program) {
+    private @Nullable NodeId otherHome(ClientProgram program, Scope scope) {
         NodeId home = ports.home()
-                .hostOf(databases.settings().level(), program.database())
+                .hostOf(databases.settings().level(), program.database(), scope.keys())
                 .orElse(null);
         return ports.self().equals(home) ? null : home;
     }
@@ -110,7 +111,7 @@ public final class ProgramForwarder implements ProgramRoute {
             Session session,
             List<Request> scripts,
             List<Bytes> texts,
-            boolean writes,
+            Scope scope,
             Supplier<CompletionStage<Reply>> here) {
 
         CompletionStage<Reply> send(ForwardedProgram program, NodeId home, int attempt) {
@@ -124,7 +125,7 @@ public final class ProgramForwarder implements ProgramRoute {
                 back.run();
                 return switch (outcome) {
                     case ProgramOutcome.Done done -> CompletableFuture.completedFuture(take(done));
-                    case ProgramOutcome.Lost _ when writes -> CompletableFuture.completedFuture(lostAt(home));
+                    case ProgramOutcome.Lost _ when scope.writes() -> CompletableFuture.completedFuture(lostAt(home));
                     case ProgramOutcome.Lost _ -> again(program, home, NotBegun.UNABLE, attempt);
                     case NotBegun why -> again(program, home, why, attempt);
                 };
@@ -140,7 +141,7 @@ public final class ProgramForwarder implements ProgramRoute {
         }
 
         private CompletionStage<Reply> again(ForwardedProgram program, NodeId tried, NotBegun why, int attempt) {
-            NodeId home = forwarder.otherHome(program.program());
+            NodeId home = forwarder.otherHome(program.program(), scope);
             if (home == null || attempt == MAX_ATTEMPTS || (why == NotBegun.UNABLE && home.equals(tried))) {
                 return here.get();
             }

@@ -51,6 +51,8 @@ public final class ProgramRun {
     private enum Task {
         ACQUIRE_COMMON_LATCH,
         ADD_GROUPS,
+        /** Ends the atomic mode if a command of the step has another home than the program. */
+        CHECK_HOME,
         /** Commits if too many changes, notices of changes or published messages wait in memory. */
         MAKE_ROOM,
         /**
@@ -91,6 +93,7 @@ public final class ProgramRun {
     private Reply.@Nullable Failed fatalError;
 
     private boolean hasMetFault;
+    private boolean hasLeftItsHome;
 
     /**
      * Whether a commit has succeeded, or a commit before the end of the run has begun. The run can then no longer be
@@ -128,7 +131,12 @@ public final class ProgramRun {
         switch (next) {
             case ProgramStep.Begin _ -> doNext(Task.ACQUIRE_COMMON_LATCH, Task.ADD_GROUPS, Task.HOLD);
             case ProgramStep.Run _ ->
-                doNext(Task.MAKE_ROOM, Task.ACQUIRE_COMMON_LATCH, Task.TAKE_SEEN_REMOVALS, Task.ADD_KEYS);
+                doNext(
+                        Task.CHECK_HOME,
+                        Task.MAKE_ROOM,
+                        Task.ACQUIRE_COMMON_LATCH,
+                        Task.TAKE_SEEN_REMOVALS,
+                        Task.ADD_KEYS);
             case ProgramStep.CommitSoFar _ -> commitMidway();
             case ProgramStep.Barrier _ -> {
                 if (!uncommitted.staged().isOrdered()) {
@@ -169,7 +177,7 @@ public final class ProgramRun {
     }
 
     private boolean isAtomic() {
-        return terms.mode() == CommitMode.ATOMIC;
+        return uncommitted.mode() == CommitMode.ATOMIC;
     }
 
     /**
@@ -206,6 +214,10 @@ public final class ProgramRun {
             case ACQUIRE_COMMON_LATCH -> acquireCommonLatch(nowNanos);
             case ADD_GROUPS -> {
                 latches.addGroups(((ProgramStep.Begin) Objects.requireNonNull(step)).keyByGroup(), nowNanos);
+                yield null;
+            }
+            case CHECK_HOME -> {
+                checkHome();
                 yield null;
             }
             case MAKE_ROOM -> {
@@ -264,6 +276,19 @@ public final class ProgramRun {
         return run().commands().getFirst().key();
     }
 
+    /** A run that has written begins again if it can, so that its removals come last. */
+    private void checkHome() {
+        CommitMode other = isAtomic() ? facts.modeFor(run().commands()) : null;
+        if (other != null && uncommitted.staged().onlyOrigin() == null) {
+            uncommitted.changeTo(other);
+        } else if (other != null && hasCommitted) {
+            doNext(Task.COMMIT, Task.CHECK_HOME);
+        } else if (other != null) {
+            hasLeftItsHome = true;
+            throw new CommandException(Reply.Failed.notApplied("The script has reached a key at another node."));
+        }
+    }
+
     private void makeRoom() {
         if (!uncommitted.hasRoomForAnnouncements()) {
             commitMidway();
@@ -288,7 +313,7 @@ public final class ProgramRun {
 
     /** Whether this command is a removal that would be {@linkplain PostponedRemovals postponed}. */
     public boolean postpones(Command command) {
-        return terms.mode() == CommitMode.SCRIPT
+        return uncommitted.mode() == CommitMode.SCRIPT
                 && Removal.canPlan(command)
                 && removals.hasRoom()
                 && facts.mayPlanRemoval(command.key());
@@ -306,7 +331,7 @@ public final class ProgramRun {
             instantMillis = latches.takenAtMillis() != 0 ? latches.takenAtMillis() : facts.wallMillis();
         }
         return awaited(new ProgramEffect.Send(
-                commands, instantMillis, terms.mode() == CommitMode.EACH_STEP ? null : uncommitted.staged()));
+                commands, instantMillis, uncommitted.mode() == CommitMode.EACH_STEP ? null : uncommitted.staged()));
     }
 
     private ProgramEffect awaited(ProgramEffect.Send send) {
@@ -457,7 +482,14 @@ public final class ProgramRun {
 
     /** Whether the program can run again, since a deadlock or a replica's failure has ended it without a change. */
     public boolean hasGivenWay() {
-        return latches.hasGivenWay() || (!hasCommitted && uncommitted.staged().givenUpAt() != null);
+        return hasLeftItsHome
+                || latches.hasGivenWay()
+                || (!hasCommitted && uncommitted.staged().givenUpAt() != null);
+    }
+
+    /** Whether the run has given way because it cannot be atomic. */
+    public boolean hasLeftItsHome() {
+        return hasLeftItsHome;
     }
 
     /**

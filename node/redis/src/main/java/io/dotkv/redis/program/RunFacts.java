@@ -1,6 +1,10 @@
 package io.dotkv.redis.program;
 
+import io.dotkv.commands.Command;
 import io.dotkv.kernel.Key;
+import io.dotkv.replication.api.CommitMode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What a {@link ProgramRun} asks about its user and its node. No method has a side effect or waits. */
 public interface RunFacts {
@@ -12,6 +16,10 @@ public interface RunFacts {
      * {@linkplain PostponedRemovals postpone a removal}, because it first reads which elements it will remove.
      */
     boolean mayPlanRemoval(Key key);
+
+    /** The mode in which an atomic run has to go on, because these commands have another home; otherwise null. */
+    @Nullable
+    CommitMode modeFor(List<Command> commands);
 
     long wallMillis();
 

@@ -25,7 +25,7 @@ final class UncommittedChanges {
 
     private static final long MAX_HELD_BYTES = 1 << 20;
 
-    private final CommitMode mode;
+    private CommitMode mode;
 
     /** The keys with staged changes other than postponed removals. */
     private final Set<Key> written = new HashSet<>();
@@ -42,6 +42,16 @@ final class UncommittedChanges {
     UncommittedChanges(CommitMode mode) {
         this.mode = mode;
         this.staged = new StagedWrites(mode);
+    }
+
+    CommitMode mode() {
+        return mode;
+    }
+
+    /** No change may be staged. */
+    void changeTo(CommitMode other) {
+        mode = other;
+        staged = new StagedWrites(other);
     }
 
     StagedWrites staged() {

@@ -1,6 +1,7 @@
 package io.dotkv.redis.session;
 
 import io.dotkv.commands.Reply;
+import io.dotkv.redis.database.Scope;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -14,9 +15,9 @@ public interface ProgramRoute {
     /**
      * It is called on the session's scheduler, where the stage completes too.
      *
-     * @param writes false if the program changes nothing
+     * @param scope the keys that the program names
      * @param here runs the program at this node
      */
     CompletionStage<Reply> run(
-            Session session, ClientProgram program, boolean writes, Supplier<CompletionStage<Reply>> here);
+            Session session, ClientProgram program, Scope scope, Supplier<CompletionStage<Reply>> here);
 }

@@ -417,7 +417,7 @@ public final class Session {
      */
     public CompletionStage<Reply> runProgram(ClientProgram sent, Database database, Scope scope, KeyProgram program) {
         return remoteClient == null && database.latches(caller, scope)
-                ? node.route().run(this, sent, scope.writes(), () -> database.run(caller, scope, program))
+                ? node.route().run(this, sent, scope, () -> database.run(caller, scope, program))
                 : database.run(caller, scope, program);
     }
 }

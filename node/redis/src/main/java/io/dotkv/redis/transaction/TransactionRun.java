@@ -87,7 +87,7 @@ final class TransactionRun {
         if (used.size() > 1
                 || (!database.isStrict()
                         && watched.keys().isEmpty()
-                        && !(scope.writes() && session.databases().hasHome(database.number()))
+                        && !(scope.writes() && session.databases().hasHome(database.number(), scope.keys()))
                         && scope.groups().size() > 1)) {
             session.databases().requireOpen(session.caller(), database.number());
             long millis = session.databases().clock().wallMillis();

@@ -43,6 +43,11 @@ class ProgramRunTest {
     /** A user who may write all keys but one. */
     private static final class Facts implements RunFacts {
         @Override
+        public @Nullable CommitMode modeFor(List<Command> commands) {
+            return null;
+        }
+
+        @Override
         public boolean mayWrite(Key key) {
             return !key.equals(Key.of("foreign"));
         }

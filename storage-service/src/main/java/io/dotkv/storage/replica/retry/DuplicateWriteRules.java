@@ -32,7 +32,8 @@ public final class DuplicateWriteRules {
                 attempts.add(new Ranked(each, each.facts()));
             }
         }
-        attempts.sort(Comparator.comparing((Ranked attempt) -> !attempt.facts.isPreferred()).thenComparing(attempt -> attempt.events.dot(0)));
+        attempts.sort(Comparator.comparing((Ranked attempt) -> !attempt.facts.isPreferred())
+                .thenComparing(attempt -> attempt.events.dot(0)));
     }
 
     /**

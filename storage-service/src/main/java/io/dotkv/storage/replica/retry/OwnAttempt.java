@@ -42,7 +42,9 @@ public record OwnAttempt(Ranking ranking, int digest, boolean isKept, boolean is
                 delta.events().size(),
                 shapeOf(delta.events(), brought),
                 digest,
-                isKept, amounts, isPreferred);
+                isKept,
+                amounts,
+                isPreferred);
     }
 
     /** A put of a plain value has the shape 0, as the checksum of no bytes. */
