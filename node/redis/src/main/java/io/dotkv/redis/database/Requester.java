@@ -206,7 +206,7 @@ public final class Requester {
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
-    boolean has(Access.Role role, int database, Bytes key) {
+    public boolean has(Access.Role role, int database, Bytes key) {
         return Objects.requireNonNull(context).caller().has(access(role, database, key));
     }
 

@@ -79,15 +79,21 @@ final class Destination {
             Element part = left.next();
             return send(Command.of(Verbs.LOAD_PART, key, part.name(), part.value()));
         }
+        Command load = load(key, kind, !isBegun, expiresMillis, left);
+        isBegun = true;
+        return send(load);
+    }
+
+    /** The command that writes the next part of the elements. */
+    static Command load(Key key, Kind kind, boolean isFirst, long expiresMillis, Iterator<Element> left) {
         List<Bytes> words = new ArrayList<>(
-                List.of(Bytes.utf8(kind.name()), Argument.of(isBegun ? 0 : 1), Argument.of(expiresMillis)));
+                List.of(Bytes.utf8(kind.name()), Argument.of(isFirst ? 1 : 0), Argument.of(expiresMillis)));
         for (long bytes = 0; left.hasNext() && bytes < PART_BYTES && words.size() <= 3 * Described.PAGE_ELEMENTS; ) {
             Element element = left.next();
             Collections.addAll(words, element.name(), element.rank(), element.value());
             bytes += element.sizeBytes();
         }
-        isBegun = true;
-        return send(new Command(Verbs.LOAD, key, words));
+        return new Command(Verbs.LOAD, key, words);
     }
 
     private CompletionStage<Boolean> send(Command load) {

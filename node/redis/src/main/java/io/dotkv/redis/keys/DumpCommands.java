@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** {@code DUMP} and {@code RESTORE}. A payload is checked whole before the first part of it is written. */
 final class DumpCommands {
@@ -50,7 +51,7 @@ final class DumpCommands {
                 Set.of(Flag.READONLY),
                 KeyPositions.FIRST,
                 new Handler.TwoWays(DumpCommands::dumpAlone, DumpCommands::dump)));
-        table.add(CommandSpec.program("restore", -4, KeyPositions.FIRST, DumpCommands::restore, Flag.WRITE));
+        table.add(CommandSpec.program("restore", -4, KeyPositions.FIRST, new Restoring(), Flag.WRITE));
     }
 
     private static CompletionStage<Described> describe(Request request, Keyspace keyspace) {
@@ -138,6 +139,46 @@ final class DumpCommands {
                 .thenCompose(_ -> keyspace.require(asked.setUse(key)))
                 .thenApply(_ -> Reply.OK)
                 .whenComplete((_, _) -> budget.release());
+    }
+
+    /** Tools that copy a database send pipelines of small values with {@code REPLACE}, which need no latch. */
+    private static final class Restoring implements Handler.Batchable {
+        private static final int SMALL_BYTES = 8 << 10;
+
+        @Override
+        public CompletionStage<Reply> run(Session session, Request request, Keyspace keyspace) {
+            return restore(session, request, keyspace);
+        }
+
+        @Override
+        public @Nullable Command asCommand(Session session, Request request) {
+            if (request.sizeBytes() > SMALL_BYTES || session.caller().isStrict(session.database())) {
+                return null;
+            }
+            PayloadBudget budget = new PayloadBudget(session.databases().room(), request.sizeBytes());
+            try {
+                RestoreWords asked = RestoreWords.parse(request.after(3));
+                Key key = KeyNames.checked(request.words().get(1));
+                if (!asked.replaces()
+                        || !asked.setUse(key).isEmpty()
+                        || !session.caller().has(Access.Role.READ_WRITE, session.database(), key.bytes())) {
+                    return null;
+                }
+                long expiresMillis = asked.expiry(
+                        request.words().get(2), session.databases().clock().wallMillis());
+                DumpedValue value = DumpedValue.decode(
+                        request.words().get(3), session.caller().random().nextLong(), budget);
+                Iterator<Element> left = writable(
+                                value, session.databases().settings().maxValueBytes())
+                        .iterator();
+                Command load = Destination.load(key, value.kind(), true, expiresMillis, left);
+                return left.hasNext() || value.elements().isEmpty() ? null : load;
+            } catch (CommandException _) {
+                return null;
+            } finally {
+                budget.release();
+            }
+        }
     }
 
     /** Checks the sizes of the elements, so that a refusal comes before the key is replaced. */

@@ -159,7 +159,7 @@ final class Dispatcher {
         long bytes = 0;
         for (Request request : backlog) {
             CommandSpec spec = node.commands().find(request.words().getFirst());
-            Command command = spec == null ? null : spec.onOneKey(request);
+            Command command = spec == null ? null : commandOf(spec, request);
             if (spec == null || command == null || !Database.hasRoom(commands.size(), bytes)) {
                 break;
             }
@@ -176,10 +176,19 @@ final class Dispatcher {
         finish(node.databases().get(session.database()).run(session.caller(), commands), all -> {
             long shareNanos = spentNanos() / all.size();
             for (int at = 0; at < all.size(); at++) {
-                end(all.get(at).reply(), specs.get(at), shareNanos);
+                Reply reply = all.get(at).reply();
+                boolean isOk = specs.get(at).handler() instanceof Handler.Batchable && !(reply instanceof Reply.Failed);
+                end(isOk ? Reply.OK : reply, specs.get(at), shareNanos);
             }
         });
         return true;
+    }
+
+    private @Nullable Command commandOf(CommandSpec spec, Request request) {
+        return spec.handler() instanceof Handler.Batchable program
+                        && spec.takes(request.words().size())
+                ? program.asCommand(session, request)
+                : spec.onOneKey(request);
     }
 
     private <T> void finish(CompletionStage<T> running, Consumer<T> answer) {

@@ -1,5 +1,6 @@
 package io.dotkv.redis.session;
 
+import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
 import io.dotkv.redis.Request;
@@ -7,6 +8,7 @@ import io.dotkv.redis.database.Keyspace;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a command runs. Handlers are called on the session's scheduler, with a request of the right arity. Their stages
@@ -27,6 +29,13 @@ public sealed interface Handler {
     @FunctionalInterface
     non-sealed interface OnKeys extends Handler {
         CompletionStage<Reply> run(Session session, Request request, Keyspace keyspace);
+    }
+
+    /** A program that is often a single command with the reply {@code OK}, which a pipeline then sends with others. */
+    interface Batchable extends OnKeys {
+        /** Null if the request needs the program, as it does for any error. */
+        @Nullable
+        Command asCommand(Session session, Request request);
     }
 
     /** Runs one way when a client sends it, and another inside a transaction or script. */

@@ -74,6 +74,22 @@ class ValueCommandsTest {
     }
 
     @Test
+    void aSmallValueIsReplacedByOneCommandWithoutALatch() {
+        SessionClient client = redis.client();
+        client.expect("RPUSH list a b > 2\nSET k v > OK");
+        client.send("DUMP list");
+        Bytes payload = ReplyParts.bytes(client.reply());
+        int before = redis.operations(0);
+
+        client.send(
+                List.of(Bytes.utf8("RESTORE"), Bytes.utf8("k"), Bytes.utf8("90000"), payload, Bytes.utf8("REPLACE")));
+
+        assertThat(client.read()).isEqualTo("OK");
+        assertThat(redis.operations(0) - before).isOne();
+        client.expect("LLEN k > 2\nLINDEX k 1 > b\nTTL k > 90");
+    }
+
+    @Test
     void aRestoredKeyIsIdleUntilItIsReadOrWritten() {
         SessionClient client = redis.client();
         client.expect("SET k v > OK");
