@@ -69,7 +69,7 @@ final class SampleOperations {
                                         1,
                                         0,
                                         0,
-                                        new ProgramEpochs(CommitMode.TRANSACTION)),
+                                        new ProgramEpochs()),
                                 new Operation.Session()))
                 .flatMap(List::stream)
                 .toList();

@@ -108,8 +108,8 @@ class RequestCostTest {
                         .toList()))
                 .isZero();
         assertThat(staged.all()).hasSize(10);
-        assertThat(syncsInARow(List.of(new CommitCommands(
-                        staged, Consistency.QUORUM, 7, 0, deadline(), new ProgramEpochs(CommitMode.TRANSACTION)))))
+        assertThat(syncsInARow(
+                        List.of(new CommitCommands(staged, Consistency.QUORUM, 7, 0, deadline(), new ProgramEpochs()))))
                 .isEqualTo(2);
     }
 

@@ -1,6 +1,7 @@
 package io.dotkv.replication.api;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.HomeEpoch;
 import java.util.BitSet;
@@ -19,7 +20,6 @@ public final class ProgramEpochs {
     /** The renewal of more latches takes so long that its times do not tell whether any has expired. */
     private static final int MAX_TIMED_LATCHES = 2_048;
 
-    private final CommitMode mode;
     private final ProgramRegion region = new ProgramRegion();
     private final BitSet partitions = new BitSet();
     private volatile List<Use> uses = List.of();
@@ -29,10 +29,6 @@ public final class ProgramEpochs {
     private long renewedNanos;
     private boolean haveLatchesExpired;
     private boolean hasManyLatches;
-
-    public ProgramEpochs(CommitMode mode) {
-        this.mode = mode;
-    }
 
     public ProgramRegion region() {
         return region;
@@ -90,7 +86,7 @@ public final class ProgramEpochs {
     }
 
     /** Notes that a command of the program has changed something. */
-    public void wrote() {
+    public void wrote(CommitMode mode) {
         mustFinish = mode == CommitMode.TRANSACTION || mode == CommitMode.EACH_STEP;
     }
 
@@ -103,13 +99,15 @@ public final class ProgramEpochs {
         return mustFinish;
     }
 
-    /** The epoch with which the writes of a program at one home are sent. */
-    public HomeEpoch latest() {
-        HomeEpoch latest = HomeEpoch.NONE;
-        for (Use use : uses) {
-            latest = latest.max(use.epoch);
-        }
-        return latest;
+    /**
+     * The epoch with which the writes of a program at one home are sent. It is none if the partitions have different
+     * ones, as just after a move, because a replica could take the epoch of one partition for an ended one of another.
+     */
+    public HomeEpoch common() {
+        List<Use> all = uses;
+        return !all.isEmpty() && Iterables.all(all, use -> use.epoch.equals(all.getFirst().epoch))
+                ? all.getFirst().epoch
+                : HomeEpoch.NONE;
     }
 
     /** Notes that the program was stopped before its commit, because one of its epochs has ended. */

@@ -55,6 +55,10 @@ public final class StagedWrites {
         this.mode = mode;
     }
 
+    public CommitMode mode() {
+        return mode;
+    }
+
     public boolean isAtomic() {
         return mode == CommitMode.ATOMIC;
     }

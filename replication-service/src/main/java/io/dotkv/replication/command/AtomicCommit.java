@@ -58,7 +58,7 @@ final class AtomicCommit extends RunningCoordination<Runnable> {
         this.heldUntilNanos = nowNanos + Math.min(HeldRequest.LONGEST_NANOS, (commit.deadlineNanos() - nowNanos) / 2);
         this.spread = new PackedSpread(
                 PackedWrites.joining(Lists.transform(writes, write -> new PackedWrites.Write(write.delta(), ""))),
-                commit.epochs().latest(),
+                commit.epochs().common(),
                 commit.level(),
                 commit.deadlineNanos(),
                 () -> SUBJECT,

@@ -9,6 +9,7 @@ import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.ProgramEpochs;
@@ -301,7 +302,8 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                         : ofCall);
         ProgramEpochs program = operation.epochs();
         if (hasChanged && program != null) {
-            program.wrote();
+            StagedWrites staged = operation.staged();
+            program.wrote(staged == null ? CommitMode.EACH_STEP : staged.mode());
         }
         CompletionStage<Boolean> seen = SeenWrites.await(
                 SeenWrites.of(ran, executions),

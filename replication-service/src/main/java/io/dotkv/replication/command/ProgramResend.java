@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>A tentative program is sent with its epoch. If no replica takes it, a {@link TailSurvey} decides whether it is
  * undone. A final program is sent without an epoch.
  *
- * <p>The rows of a final program are released without a second replica in two cases: no other node holds all
+ * <p>The rows of a final program are released without a second replica in two cases: no other node holds all its
  * partitions, so that none can take the program's writes in one call, or a replica refuses the writes for good. Pulls
  * then spread the writes partition by partition.
  *

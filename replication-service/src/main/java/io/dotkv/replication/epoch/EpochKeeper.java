@@ -159,7 +159,10 @@ final class EpochKeeper {
         changes.polled(poll.tallies(), poll.sentNanos(), nowNanos);
         List<EpochPlan> plans = EpochPlan.ofAll(poll.tallies(), observations.circumstances(poll, nowNanos));
         renewLater();
-        return observations.knowsWhoIsBehind(nowNanos) || plans.stream().noneMatch(EpochPlan::changesHome)
+        // Commands wait while a home has resigned, and the replicas were compared before it did.
+        return observations.knowsWhoIsBehind(nowNanos)
+                        || plans.stream().anyMatch(plan -> plan.predecessors() != 0)
+                        || plans.stream().noneMatch(EpochPlan::changesHome)
                 ? act(plans, poll.answers())
                 : compare(plans);
     }
@@ -203,7 +206,7 @@ final class EpochKeeper {
             }
         }
         return catchUp(forCommands)
-                .thenCompose(caughtUp -> {
+                .thenAccept(caughtUp -> {
                     observations.stillLacking(failed(forCommands, caughtUp), clock.monotonicNanos());
                     for (EpochPlan plan : plans) {
                         if (caughtUp.contains(plan.partition())) {
@@ -212,9 +215,9 @@ final class EpochKeeper {
                         }
                     }
                     wake();
-                    return catchUp(forHandovers);
                 })
-                .thenCompose(handedOver -> send(plans, handedOver, polled));
+                .thenAcceptBoth(
+                        catchUp(forHandovers).thenCompose(handedOver -> send(plans, handedOver, polled)), (_, _) -> {});
     }
 
     /** @param donors by home and partition */

@@ -21,7 +21,9 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -35,12 +37,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DatabaseRouter {
 
+    /** A blocking pop removes its element with a further command, just after its reply. */
+    private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final RequestPorts requests;
     private final ReplicationPorts ports;
     private final CommandRequests own;
     private final Homes homes;
     private final HeldCommands held;
     private final AtomicIntegerArray running = new AtomicIntegerArray(DatabaseKeys.COUNT);
+    private final AtomicLongArray endedNanos = new AtomicLongArray(DatabaseKeys.COUNT);
     private final SortedMap<String, GuestRoute> guests = new ConcurrentSkipListMap<>();
 
     /** Null in a cluster without regions. */
@@ -100,7 +106,9 @@ public final class DatabaseRouter {
     }
 
     boolean isIdle(int database) {
-        return running.get(database) == 0;
+        return running.get(database) == 0
+                && (endedNanos.get(database) == 0
+                        || ports.clock().monotonicNanos() - endedNanos.get(database) >= QUIET_NANOS);
     }
 
     public CompletionStage<Result<List<Result<Executed>>>> run(RunCommands operation) {
@@ -114,10 +122,13 @@ public final class DatabaseRouter {
         }
         int database = databaseOf(operation);
         running.incrementAndGet(database);
-        Runnable leave = () -> running.decrementAndGet(database);
+        Runnable leave = () -> {
+            endedNanos.set(database, ports.clock().monotonicNanos());
+            running.decrementAndGet(database);
+        };
         Topology current = Objects.requireNonNull(regional);
-        if (!isOpen(current, database)) {
-            leave.run();
+        if (!isOpen(current, database) && !(program == null && operation.isFollowUp())) {
+            running.decrementAndGet(database);
             return held.hold(operation);
         }
         String region = current.agreement().settings().region(database).region();

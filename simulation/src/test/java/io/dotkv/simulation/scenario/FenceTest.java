@@ -16,7 +16,6 @@ import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.CommandHome;
-import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ProgramEpochs;
 import io.dotkv.replication.api.Result;
@@ -422,7 +421,7 @@ class FenceTest {
         String home = homeOfKey();
         String other = home.equals("n1") ? "n2" : "n1";
         run(other, "del");
-        ProgramEpochs epochs = new ProgramEpochs(CommitMode.SCRIPT);
+        ProgramEpochs epochs = new ProgramEpochs();
         assertThat(c.await(begin(other, "get", epochs))).isEqualTo(Reply.NIL);
         c.node(home).kill();
         assertThat(run(other, "set theirs nx")).isEqualTo(Reply.OK);
@@ -445,6 +444,22 @@ class FenceTest {
 
         assertThat(c.holdersOf("k")).containsAnyOf("n4", "n5");
         assertThat(replies).hasOnlyElementsOfType(Reply.Int.class).doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void overloadedDisksChangeNoHome(int nodes) {
+        start(nodes);
+        drawThroughAllBut("");
+        c.nodes().forEach(node -> node.machine().disk().slowDown(2 * SECOND));
+        c.pass(30 * SECOND);
+        c.nodes().forEach(node -> node.machine().disk().slowDown(0));
+        c.pass(5 * SECOND);
+
+        assertThat(hasDuplicates()).isFalse();
+        assertThat(c.nodes())
+                .map(node -> node.replication().home().changes())
+                .containsOnly(new CommandHome.Changes(0, 0, 0));
     }
 
     @Test

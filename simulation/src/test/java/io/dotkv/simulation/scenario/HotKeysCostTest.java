@@ -114,12 +114,7 @@ class HotKeysCostTest {
         }
         cluster.done(node.replication()
                 .commit(new CommitCommands(
-                        staged,
-                        Consistency.QUORUM,
-                        HOLDER,
-                        0,
-                        node.deadlineNanos(),
-                        new ProgramEpochs(CommitMode.TRANSACTION))));
+                        staged, Consistency.QUORUM, HOLDER, 0, node.deadlineNanos(), new ProgramEpochs())));
     }
 
     /** The line has a verb, a key and further words. */

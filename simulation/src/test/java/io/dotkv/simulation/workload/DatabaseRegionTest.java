@@ -16,7 +16,6 @@ import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.CommandHome;
-import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ProgramEpochs;
 import io.dotkv.replication.api.Result;
@@ -210,7 +209,7 @@ class DatabaseRegionTest {
     @Test
     void aProgramStaysInItsRegionAndAHandoverThatItOutlastsIsAborted() {
         start("eu=1,us=1", "eu");
-        ProgramEpochs program = new ProgramEpochs(CommitMode.EACH_STEP);
+        ProgramEpochs program = new ProgramEpochs();
         c.done(get(Consistency.DEFAULT, program));
 
         begin("us");

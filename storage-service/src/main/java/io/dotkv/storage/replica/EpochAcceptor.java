@@ -121,12 +121,6 @@ public final class EpochAcceptor {
         }
     }
 
-    /** The oldest epoch whose commands still count. */
-    public HomeEpoch oldest() {
-        List<HomeEpoch> held = epochs;
-        return held.isEmpty() ? HomeEpoch.NONE : held.getLast();
-    }
-
     public HomeEpoch promised() {
         List<HomeEpoch> held = epochs;
         return held.isEmpty() ? HomeEpoch.NONE : held.getFirst();

@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
@@ -35,6 +36,7 @@ public final class RetriedCommands {
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final RowWriter rows;
+    private final PeerProgress peers;
     private final DuplicateWrites duplicates;
 
     /** The keys of the latest retries, each with the events that its commands do not wait for. */
@@ -44,7 +46,8 @@ public final class RetriedCommands {
 
     private record Retried(DotSet known, OptionalLong waitsSinceNanos) {}
 
-    RetriedCommands(RowWriter rows, HistoryWriter history) {
+    RetriedCommands(RowWriter rows, HistoryWriter history, PeerProgress peers) {
+        this.peers = peers;
         this.rows = rows;
         this.duplicates = new DuplicateWrites(rows, history);
     }
@@ -73,6 +76,7 @@ public final class RetriedCommands {
         for (Leaf leaf : row.leaves()) {
             if ((Cancels.isShare(leaf) || LargeCollections.headOf(leaf) != null)
                     && !leaf.dot().actor().equals(own)
+                    && isNear(leaf.dot().actor())
                     && !whole.contains(leaf.dot())) {
                 throw new NotServedException(
                         Refusal.Reason.CONDITION_FAILED,
@@ -106,12 +110,17 @@ public final class RetriedCommands {
         DotSet unnamed = rows.writeIds().unknown().minus(retry.known);
         long sinceNanos = retry.waitsSinceNanos.orElse(nowNanos);
         if (!unnamed.isEmpty()
-                && !rows.row(key).dots().intersect(unnamed).isEmpty()
+                && Iterables.any(rows.row(key).dots().intersect(unnamed).actors(), this::isNear)
                 && nowNanos - sinceNanos < WAIT_NANOS) {
             retried.put(key, new Retried(retry.known, OptionalLong.of(sinceNanos)));
             throw new NotServedException(Refusal.Reason.OVERLOADED, "the key may have two attempts of one write");
         } else if (retry.waitsSinceNanos.isPresent()) {
             retry(key);
         }
+    }
+
+    /** A former home is in this region. The writes of other regions can lack their ids all the time. */
+    private boolean isNear(Actor actor) {
+        return !peers.isFar(actor.node());
     }
 }

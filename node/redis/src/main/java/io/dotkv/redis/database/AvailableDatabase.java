@@ -90,7 +90,8 @@ final class AvailableDatabase implements Database {
             if (!run.hasGivenWay() || runsLeft == 1) {
                 return CompletableFuture.completedFuture(reply);
             }
-            if (run.hasLeftItsHome()) {
+            // After a move, keys that prefer one home can have different ones for some seconds.
+            if (run.hasLeftItsHome() || (path.reach() == ProgramPath.Reach.ONE_FOR_NAMED && runsLeft < MAX_RUNS - 2)) {
                 return runLatched(
                         caller,
                         new ProgramPath(path.scope(), ProgramPath.Reach.SEVERAL),

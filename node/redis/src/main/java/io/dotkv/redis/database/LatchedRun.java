@@ -63,7 +63,7 @@ final class LatchedRun {
     private record Asked(ProgramStep step, CompletableFuture<List<Executed>> results) {}
 
     LatchedRun(Databases databases, int database, Requester caller, ProgramPath path, DeadlockHistory deadlocks) {
-        this.epochs = new ProgramEpochs(path.commit());
+        this.epochs = new ProgramEpochs();
         this.sender =
                 new CommandSender(databases, database, caller, caller.newId().high() | 1, epochs);
         this.path = path;

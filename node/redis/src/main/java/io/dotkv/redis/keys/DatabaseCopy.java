@@ -45,6 +45,7 @@ final class DatabaseCopy {
     private final Location target;
     private final Mode mode;
     private boolean hasWritten;
+    private boolean isCopyDurable;
 
     /** Deletes the source of a move, once the source is copied. */
     private @Nullable Command delete;
@@ -83,6 +84,11 @@ final class DatabaseCopy {
     }
 
     private CompletionStage<Reply> copy(Keyspace from, Keyspace to) {
+        if (isCopyDurable && !from.isTentative()) {
+            // A fault has made the source's program begin again, which would take the copy for another client's key.
+            return CompletableFuture.completedFuture(
+                    Reply.Failed.unknown("The key was copied, and a fault has then ended the command."));
+        }
         boolean holdsOwnCopy = hasWritten && from.isTentative();
         return describe(source, from)
                 .thenCompose(original -> describe(target, to).thenCompose(present -> {
@@ -104,6 +110,7 @@ final class DatabaseCopy {
                                                 .thenAccept(_ -> {});
                             })
                             .thenCompose(_ -> to.commitSoFar())
+                            .thenRun(() -> isCopyDurable = !to.isTentative())
                             .thenApply(_ -> DONE);
                 }));
     }

@@ -25,8 +25,6 @@ final class UncommittedChanges {
 
     private static final long MAX_HELD_BYTES = 1 << 20;
 
-    private CommitMode mode;
-
     /** The keys with staged changes other than postponed removals. */
     private final Set<Key> written = new HashSet<>();
 
@@ -40,17 +38,17 @@ final class UncommittedChanges {
     private record Planned(int index, Key key, Removal removal) {}
 
     UncommittedChanges(CommitMode mode) {
-        this.mode = mode;
+
         this.staged = new StagedWrites(mode);
     }
 
     CommitMode mode() {
-        return mode;
+        return staged.mode();
     }
 
     /** No change may be staged. */
     void changeTo(CommitMode other) {
-        mode = other;
+
         staged = new StagedWrites(other);
     }
 
@@ -114,7 +112,7 @@ final class UncommittedChanges {
             return null;
         }
         ProgramEffect commit = new ProgramEffect.Commit(staged, instantMillis);
-        staged = new StagedWrites(mode);
+        staged = new StagedWrites(mode());
         return commit;
     }
 

@@ -95,9 +95,9 @@ final class EpochCalls {
                     && (poll.placement() > state.placement() || poll.life() != life);
             if (replica != null && poll.placement() >= replica.placement() && !isUnsafe) {
                 replica.epochs().placed(replica.placement(), nowNanos);
-                HomeEpoch oldest = replica.epochs().oldest();
+                HomeEpoch before = replica.epochs().promised();
                 replica.epochs().take(request, isStopping, nowNanos);
-                needsFlush |= !oldest.isNone() && replica.epochs().hasEnded(oldest);
+                needsFlush |= !before.equals(replica.epochs().promised());
                 replica.unconfirmed().look(nowNanos);
                 if (request.action() == EpochRequest.Action.RESIGN) {
                     resigning.put(replica, request.expected());

@@ -209,11 +209,11 @@ class CallsOnTheWireTest {
                 .isEqualTo(Outcome.done(comparable(answer)));
     }
 
-    /** Packed writes are compared by their bytes. */
+    /** Programs are compared by their bytes. */
     private static Object comparable(Object answer) {
         return answer instanceof List<?> programs
                 ? programs.stream()
-                        .map(each -> each instanceof PackedWrites writes ? writes.encode() : each)
+                        .map(each -> each instanceof CommittedProgram program ? program.encode() : each)
                         .toList()
                 : answer;
     }
