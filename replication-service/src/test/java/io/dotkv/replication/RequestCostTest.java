@@ -87,10 +87,11 @@ class RequestCostTest {
         assertThat(syncsInARow(List.of(sets(0, 1, 0, null)))).isEqualTo(1);
     }
 
+    /** The reply does not wait for the report, and concurrent writes share one. */
     @Test
-    void aSetAtAnotherNodeMakesOneCallToTheHome() {
+    void aSetAtAnotherNodeMakesOneCallToTheHomeAndReportsItsMajority() {
         nodeOf = request -> 1 + request % 2;
-        assertCost("SET at another node", number -> sets(number, 1, 0, null), new Cost(3, 9, 3_600, 2.1, 22_000));
+        assertCost("SET at another node", number -> sets(number, 1, 0, null), new Cost(3, 9, 3_600, 3.1, 22_000));
     }
 
     @Test

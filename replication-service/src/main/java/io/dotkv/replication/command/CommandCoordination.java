@@ -28,7 +28,7 @@ import io.dotkv.storage.api.Requests.Execute.Mode;
 import io.dotkv.storage.api.Requests.Execute.Option;
 import io.dotkv.storage.api.Requests.Execute.Retries;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -205,7 +205,7 @@ final class CommandCoordination {
     }
 
     private void noteDependents(int from, List<Execution> executions) {
-        Set<Key> changed = new HashSet<>();
+        Set<Key> changed = new LinkedHashSet<>();
         for (int at = 0; at < executions.size(); at++) {
             Key key = commands.get(from + at).key();
             boolean hasChanged = executions.get(at).delta() != null;

@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.DotSet;
@@ -58,7 +59,7 @@ public final class RetriedCommands {
         if (retried.size() > MAX_KEYS) {
             retried.pollFirstEntry();
         }
-        retriedKeys = Set.copyOf(retried.sequencedKeySet());
+        retriedKeys = ImmutableSet.copyOf(retried.sequencedKeySet());
     }
 
     /** Whether a read of the key has to {@link #settle} it first. Any thread. */

@@ -97,7 +97,8 @@ final class EpochCalls {
                 replica.epochs().placed(replica.placement(), nowNanos);
                 HomeEpoch before = replica.epochs().promised();
                 replica.epochs().take(request, isStopping, nowNanos);
-                needsFlush |= !before.equals(replica.epochs().promised());
+                needsFlush |= !before.equals(replica.epochs().promised())
+                        && !(before.isNone() && request.next().counter() == 1);
                 replica.unconfirmed().look(nowNanos);
                 if (request.action() == EpochRequest.Action.RESIGN) {
                     resigning.put(replica, request.expected());
