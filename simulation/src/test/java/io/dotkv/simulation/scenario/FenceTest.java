@@ -415,6 +415,44 @@ class FenceTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"set mine nx", "set mine nx px 600000", "setnx mine"})
+    void aLockThatOnlyTheFirstAttemptOfACommandHasWonNeverAppears(String line) {
+        start(3);
+        run("n1", "set theirs");
+        leaveAtTheHome("n1", "del");
+        c.cutOneWay("n1", "n2");
+        c.cutOneWay("n1", "n3");
+        losesDeltas = false;
+        assertThat(run("n2", line)).isIn(Reply.NIL, Reply.of(0));
+        assertThat(c.node("n1").has("k")).containsExactly("mine");
+        run("n2", "del");
+
+        c.heal();
+        for (int read = 0; read < 300; read++) {
+            assertThat(run("n2", "get")).isEqualTo(Reply.NIL);
+            c.pass(20 * MILLI);
+        }
+    }
+
+    @Test
+    void aCommandThatHasWaitedAtAReplacedHomeDoesNotTakeALockFromItsOwner() {
+        start(3);
+        run("n2", "get");
+        assertThat(c.await(begin("n1", "get", new ProgramEpochs()))).isEqualTo(Reply.NIL);
+        var _ = begin("n1", "set late nx", null);
+        c.cut("n1", "n2", "n3");
+        assertThat(run("n2", "set owner nx")).isEqualTo(Reply.OK);
+        assertThat(c.node("n1").has("k")).isEmpty();
+        c.pass(3 * SECOND);
+        assertThat(c.node("n1").has("k")).containsExactly("late");
+
+        c.heal();
+        c.settle();
+
+        assertThat(run("n2", "get")).isEqualTo(Reply.text("owner"));
+    }
+
     @Test
     void aScriptDoesNotWriteByWhatItHasReadAtAHomeThatWasReplaced() {
         start(5);

@@ -11,6 +11,7 @@ import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.HybridTime;
@@ -80,6 +81,11 @@ public final class CommandRunner {
             long nowMillis,
             long wallMillis,
             boolean mayAdd) {
+
+        /** Whether a former home may have run the command, although a quorum knows nothing of that. */
+        private boolean isRepeatedByHome() {
+            return mode.has(Requests.Execute.Option.HAS_ASKED) && !mode.epoch().isNone();
+        }
 
         private Attempt atPresent() {
             return new Attempt(id, mode, own, time, wallMillis, wallMillis, mayAdd);
@@ -166,7 +172,12 @@ public final class CommandRunner {
                 reply = Reply.of(version.concat(Bytes.wrap(Longs.toByteArray(stamp))));
             }
             if (reply instanceof Reply.Failed || edit.isEmpty()) {
-                return Execution.unchanged(reply);
+                return attempt.isRepeatedByHome()
+                                && !attempt.mode.isDeferred()
+                                && setsString(command)
+                                && !ports.history().keeps(key)
+                        ? stageEmptyAttempt(command, reply, attempt)
+                        : Execution.unchanged(reply);
             }
             return renewsTooLate(edit, state, attempt)
                     ? stage(command, attempt.atPresent())
@@ -178,6 +189,25 @@ public final class CommandRunner {
             ports.indexes().touched(e.index);
             throw beingCounted();
         }
+    }
+
+    private static boolean setsString(Command command) {
+        return command.verb().name().equals("set") || command.verb().name().equals("setnx");
+    }
+
+    /**
+     * Notes a repeated {@code SET NX} that has lost, as an attempt whose value is gone. If the first attempt has won at
+     * the former home, the rules for retries then remove its value, which would be a lock without an owner.
+     */
+    private Execution stageEmptyAttempt(Command command, Reply reply, Attempt attempt) {
+        Key key = command.key();
+        Row row = ports.row(key);
+        Dot dot = ports.rows().next(attempt.own);
+        String requestId = requestIdOf(command, attempt);
+        Delta delta = new Delta(key, List.of(), DotSet.of(dot), List.of(dot))
+                .withAttempt(new OwnAttempt(Ranking.ASKED, 0, true, false).ofPut(attempt.time.get(), HybridTime.ZERO));
+        ports.rows().join(delta, row, WriteId.of(requestId, key));
+        return Execution.staged(reply, Executed.Effect.NONE, delta, requestId);
     }
 
     /**
@@ -441,8 +471,7 @@ public final class CommandRunner {
                             : Ranking.BY_REPLACED,
                     0,
                     !mayDiffer,
-                    attempt.mode.has(Requests.Execute.Option.HAS_ASKED)
-                            && !attempt.mode.epoch().isNone());
+                    attempt.isRepeatedByHome());
         }
     }
 }

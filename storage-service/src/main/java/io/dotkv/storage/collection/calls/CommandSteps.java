@@ -3,12 +3,14 @@ package io.dotkv.storage.collection.calls;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.ConfirmRequest;
+import io.dotkv.commands.Executed;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.key.ObjectVerbs;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Refusal;
@@ -27,14 +29,18 @@ import io.dotkv.storage.replica.store.NotServedException;
 import io.dotkv.storage.shard.Shard;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the requests of one {@link CommandTask} at their replicas, one at a time. Used only by the task's thread. */
 final class CommandSteps {
+    private static final long LONG_WAIT_MILLIS = 250;
+
     private final StorageState.Found first;
     private final Requests.Execute request;
     private final CommandTask.Shared shared;
     private final boolean mayAdd;
+    private final long arrivedMillis;
     private boolean awaitsBatch;
     private @Nullable Blocker blocker;
 
@@ -43,6 +49,7 @@ final class CommandSteps {
         this.request = request;
         this.shared = shared;
         this.mayAdd = mayAdd;
+        this.arrivedMillis = first.shard().clock().wallMillis();
     }
 
     /** Whether a command has seen or made a change that is not durable yet. */
@@ -152,6 +159,10 @@ final class CommandSteps {
             if (execution.delta() != null && request.mode().isDeferred()) {
                 latches.written(key);
             }
+            if (execution.delta() != null && execution.effect() == Executed.Effect.NONE) {
+                awaitsBatch = true;
+                shard.alsoChanged(replica);
+            }
             holds.claims().ran(command, execution.reply(), shard.clock().monotonicNanos());
             return execution;
         } finally {
@@ -190,7 +201,7 @@ final class CommandSteps {
                 id,
                 request.mode(),
                 own,
-                shard::nextTime,
+                timeOf(shard, wallMillis),
                 instantOf(request, wallMillis, TimeUnit.NANOSECONDS.toMillis(heldNanos)),
                 wallMillis,
                 mayAdd && shared.caches().admits(command.key()));
@@ -209,6 +220,17 @@ final class CommandSteps {
             shared.recent().add(id, command, new RecentExecutions.Remembered(execution, digest));
         }
         return execution;
+    }
+
+    /**
+     * A command that has waited for long gets the time of its arrival. This home may have been replaced meanwhile, and
+     * the write must not win over those of the next one. A write is always later than the values that it has seen.
+     */
+    private Supplier<HybridTime> timeOf(Shard shard, long wallMillis) {
+        return wallMillis - arrivedMillis > LONG_WAIT_MILLIS
+                        && !request.mode().epoch().isNone()
+                ? () -> HybridTime.ofMillis(arrivedMillis)
+                : shard::nextTime;
     }
 
     /** @throws NotServedException if the id belongs to a command with other arguments */

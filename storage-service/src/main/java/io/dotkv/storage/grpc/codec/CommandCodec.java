@@ -173,6 +173,7 @@ public final class CommandCodec {
                                 PayloadArguments.leaveOut(execution.delta(), arguments, encoded::addPayloadArguments)))
                         .setRequestId(execution.requestId())
                         .setUndoBytes(execution.undoBytes())
+                        .setUnchanged(execution.effect() == Executed.Effect.NONE)
                         .setDeleted(execution.effect() == Executed.Effect.DELETED);
             }
         }
@@ -205,7 +206,9 @@ public final class CommandCodec {
         if (delta.events().isEmpty()) {
             throw new MalformedException("the change of a command has no event");
         }
-        Executed.Effect effect = execution.getDeleted() ? Executed.Effect.DELETED : Executed.Effect.CHANGED;
+        Executed.Effect effect = execution.getDeleted()
+                ? Executed.Effect.DELETED
+                : execution.getUnchanged() ? Executed.Effect.NONE : Executed.Effect.CHANGED;
         return new Execution(
                 reply,
                 effect,
