@@ -61,7 +61,8 @@ async function add(producer) {
   jobs.adding++;
   producer.adding++;
   try {
-    const { id } = await producer.queue.add("job", fields);
+    // As the guide advises: BullMQ takes an error of the command that completes a job for a failure of the job.
+    const { id } = await producer.queue.add("job", fields, { attempts: 10 });
     tell("added", { ...fields, id });
     jobs.added++;
   } catch (error) {
