@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A consumer group has acknowledged the entries up to 50. It delivers the entry 51 in a read that reaches no other
- * replica, and the entry 52 in one that does. Then the node of both reads is lost.
+ * replica, and the entry 52 in one that does. The node of both reads is lost before either has its reply.
  */
 @Tag("simulation")
 class LostDeliveryTest {
@@ -67,7 +67,8 @@ class LostDeliveryTest {
         cluster.cutOneWay(lost.name(), caller.name());
         var _ = caller.replication().run(request(".xreadgroup g c > 1", caller));
         cluster.pass(20 * MILLI);
-        assertThat(ids(run(other, ".xreadgroup g c > 1"))).containsExactly("52-0");
+        var _ = other.replication().run(request(".xreadgroup g c > 1", other));
+        cluster.pass(20 * MILLI);
         lost.kill();
         cluster.disconnect(lost.name(), caller.name());
         cluster.pass(10 * SECOND);

@@ -105,14 +105,6 @@ class CallsOnTheWireTest {
                 List.of(
                         CommittedProgram.ofFinal(writes),
                         new CommittedProgram(writes, new HomeEpoch(3, 2), 4, new LinkedHashMap<>())));
-        cross(
-                new HomeCall.Decide(
-                        1, PROGRAM, HomeCall.Decision.ADOPT, new TreeMap<>(Map.of(PROGRAM.key(), Row.EMPTY)), DEADLINE),
-                false);
-        List<KeyDot> named =
-                List.of(new KeyDot(PROGRAM.key(), PROGRAM.event()), new KeyDot(Key.of("other"), PROGRAM.event()));
-        cross(new HomeCall.Confirmed(1, named, true, DEADLINE), true);
-        cross(new HomeCall.AwaitConfirmed(1, named, DEADLINE), false);
         cross(new HomeCall.Drain(1, DEADLINE), true);
         cross(new HomeCall.Drain(1, DEADLINE), false);
         cross(new HomeCall.ReportLoad(1, 2, 300, DEADLINE), 400L);
@@ -126,6 +118,18 @@ class CallsOnTheWireTest {
                         ".drain",
                         ".drain",
                         ".reportload 2 300");
+    }
+
+    @Test
+    void decisionsAndConfirmationsCross() {
+        cross(
+                new HomeCall.Decide(
+                        1, PROGRAM, HomeCall.Decision.ADOPT, new TreeMap<>(Map.of(PROGRAM.key(), Row.EMPTY)), DEADLINE),
+                false);
+        List<KeyDot> named =
+                List.of(new KeyDot(PROGRAM.key(), PROGRAM.event()), new KeyDot(Key.of("other"), PROGRAM.event()));
+        cross(new HomeCall.Confirmed(1, named, true, DEADLINE), true);
+        cross(new HomeCall.AwaitConfirmed(1, named, DEADLINE), false);
     }
 
     @Test

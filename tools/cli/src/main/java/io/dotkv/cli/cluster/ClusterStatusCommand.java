@@ -185,11 +185,10 @@ final class ClusterStatusCommand extends ConsoleCommand {
         String verdict = health.verdict().text();
         switch (output.form()) {
             case RAW -> console.out().println(verdict);
-            case JSON ->
-                console.out()
-                        .println(Json.of(ClusterStatusJson.of(health, security, regions)
-                                .with("homes", homes)
-                                .with("databaseNotes", databases)));
+            case JSON -> {
+                var status = ClusterStatusJson.of(health, security, regions).with("homes", homes);
+                console.out().println(Json.of(databases.isEmpty() ? status : status.with("databaseNotes", databases)));
+            }
             case TABLE -> {
                 if (watch) {
                     console.clearScreen();
