@@ -12,7 +12,6 @@ import io.dotkv.replication.api.AnswerSpace;
 import io.dotkv.replication.api.BackupOperation;
 import io.dotkv.replication.api.BatchOperation;
 import io.dotkv.replication.api.CommitCommands;
-import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.CountCopies;
@@ -64,10 +63,7 @@ final class SampleOperations {
                                 new AdminOperation.GetRegionLag(),
                                 new CountCopies(new TreeMap<>(), 1, 0),
                                 new CommitCommands(
-                                        new StagedWrites(CommitMode.TRANSACTION),
-                                        Consistency.ONE,
-                                        1,
-                                        0,
+                                        new StagedWrites(false), Consistency.ONE, 1,
                                         0,
                                         new ProgramEpochs()),
                                 new Operation.Session()))

@@ -10,7 +10,6 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.replication.CountingNodes.Cost;
 import io.dotkv.replication.api.CommitCommands;
-import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Principal;
@@ -102,7 +101,7 @@ class RequestCostTest {
 
     @Test
     void theWritesOfAScriptWaitForNoSyncAndItsCommitForTwo() {
-        StagedWrites staged = new StagedWrites(CommitMode.TRANSACTION);
+        StagedWrites staged = new StagedWrites(false);
 
         assertThat(syncsInARow(IntStream.range(0, 10)
                         .mapToObj(number -> sets(number, 1, 7, staged))
@@ -110,13 +109,13 @@ class RequestCostTest {
                 .isZero();
         assertThat(staged.all()).hasSize(10);
         assertThat(syncsInARow(
-                        List.of(new CommitCommands(staged, Consistency.QUORUM, 7, 0, deadline(), new ProgramEpochs()))))
+                        List.of(new CommitCommands(staged, Consistency.QUORUM, 7, deadline(), new ProgramEpochs()))))
                 .isEqualTo(2);
     }
 
     @Test
     void theHomeRunsAllCommands() {
-        StagedWrites staged = new StagedWrites(CommitMode.TRANSACTION);
+        StagedWrites staged = new StagedWrites(false);
         run(List.of(sets(0, KEYS, 7, staged)));
 
         assertThat(staged.all())

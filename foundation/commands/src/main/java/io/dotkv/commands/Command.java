@@ -40,11 +40,11 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) implements KeyR
     }
 
     /**
-     * Whether a command of a script may run again at another replica. An increment may not: if it is applied twice, the
+     * Whether two attempts at different replicas do no harm. Those of an increment do: if it is applied twice, the
      * replicas later subtract one of the two additions, and the counter then returns a number for the second time. The
      * scripts of job queues use such numbers as job ids, so one job would overwrite another.
      */
-    public boolean isRepeatableInScript() {
+    public boolean isSafeToApplyTwice() {
         return verb.behavior(arguments).retry == Behavior.Retry.ANY_REPLICA;
     }
 

@@ -4,7 +4,9 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 
 /**
- * Waits until a change of a key is durable. It is sent to a replica that has made the change and has replied without
+ * Waits until a change of a key is durable. Only coordinators of format 6 send it.
+ *
+ * <p>It is sent to a replica that has made the change and has replied without
  * waiting for the disk. The reply is nil if the change may be lost, as after a restart of the replica. Otherwise the
  * reply is the storage's number of shards, which the coordinator needs to split later pipelines by shard.
  *

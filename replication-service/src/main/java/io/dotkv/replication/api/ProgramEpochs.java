@@ -1,4 +1,6 @@
 package io.dotkv.replication.api;
+import java.util.function.Predicate;
+import java.util.Objects;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
@@ -24,7 +26,7 @@ public final class ProgramEpochs {
     private final BitSet partitions = new BitSet();
     private volatile List<Use> uses = List.of();
     private volatile boolean isBroken;
-    private volatile boolean mustFinish;
+    
     private boolean hasLatches;
     private long renewedNanos;
     private boolean haveLatchesExpired;
@@ -85,29 +87,18 @@ public final class ProgramEpochs {
         return uses;
     }
 
-    /** Notes that a command of the program has changed something. */
-    public void wrote(CommitMode mode) {
-        mustFinish = mode == CommitMode.TRANSACTION || mode == CommitMode.EACH_STEP;
-    }
-
     /**
-     * Whether the program goes on after one of its epochs has ended, and only then reports an unknown outcome. So does
-     * a transaction that cannot be undone, because stopping would leave a part of it. A script stops, because its
-     * further writes could follow from outdated reads, such as an id that another client has got since.
+     * The epoch with which the writes of these partitions are sent. It is none if the partitions have different ones, as
+     * just after a move, because a replica could take the epoch of one partition for an ended one of another.
      */
-    public boolean mustFinish() {
-        return mustFinish;
-    }
-
-    /**
-     * The epoch with which the writes of a program at one home are sent. It is none if the partitions have different
-     * ones, as just after a move, because a replica could take the epoch of one partition for an ended one of another.
-     */
-    public HomeEpoch common() {
-        List<Use> all = uses;
-        return !all.isEmpty() && Iterables.all(all, use -> use.epoch.equals(all.getFirst().epoch))
-                ? all.getFirst().epoch
-                : HomeEpoch.NONE;
+    public HomeEpoch common(Predicate<PartitionId> isWritten) {
+        HomeEpoch common = null;
+        for (Use use : uses) {
+            if (isWritten.test(use.partition)) {
+                common = common == null || common.equals(use.epoch) ? use.epoch : HomeEpoch.NONE;
+            }
+        }
+        return Objects.requireNonNullElse(common, HomeEpoch.NONE);
     }
 
     /** Notes that the program was stopped before its commit, because one of its epochs has ended. */

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  */
 record AnsweredCall(
         CommandEffect.Execute call,
-        List<Execution> executions,
+        
         TopologyTargets targets,
         List<Use> uses,
         CompletionStage<Boolean> seen) {
@@ -31,7 +31,7 @@ record AnsweredCall(
             "The command has an unknown outcome (" + SeenWrites.TROUBLE
                     + "). It may have been applied, or may still be."));
 
-    /** The epoch in which a key was changed, by this call or by the one that this call confirms or repeats. */
+    /** The epoch in which a key was changed, by this call or by the one that this call repeats. */
     HomeEpoch epochOf(Key key) {
         if (!call.mode().epoch().isNone()) {
             return call.mode().epoch();
@@ -57,7 +57,7 @@ record AnsweredCall(
             taker.accept(copies);
             return;
         }
-        if (executions.get(changes.getFirst().index() - call.from()).delta() != null) {
+        
             targets.topology()
                     .replica(call.node())
                     .confirmed(
@@ -66,9 +66,7 @@ record AnsweredCall(
                                     changes,
                                     change -> KeyDot.of(Objects.requireNonNull(
                                             change.execution().delta()))),
-                            deadlineNanos);
-        }
-        var _ = seen.thenAccept(isAtMajority -> targets.homes()
+                            deadlineNanos); var _ = seen.thenAccept(isAtMajority -> targets.homes()
                 .confirmWrite(
                         isAtMajority ? copies : AFTER_UNCONFIRMED, uses, deadlineNanos, () -> "The command", taker));
     }

@@ -233,7 +233,7 @@ final class CommandCoordination {
                                 ? unknown(each.index, SeenWrites.TROUBLE)
                                 : new Result.NotApplied<>(new Failure(
                                         Failure.Reason.REFUSED_BY_REPLICAS,
-                                        subjectOf(sequence.original(each.index)) + " was not done ("
+                                        subjectOf(commands.get(each.index)) + " was not done ("
                                                 + SeenWrites.TROUBLE + ").")));
             }
         }
@@ -302,12 +302,16 @@ final class CommandCoordination {
         return stop(failure);
     }
 
-    /** Whether the commands of the present call could run at another replica than this one, which misses heartbeats. */
+    /** Whether the present call should be given up, because its replica misses heartbeats. */
     boolean canDoWithout(NodeId silent) {
         int from = results.size();
         return !beginsNoMore
                 && commands.subList(from, from + Math.max(1, sent)).stream().allMatch(command -> {
-                    NodeId next = replicaOf(targets.partitionOf(command.key()), command);
+                    PartitionId partition = targets.partitionOf(command.key());
+if (targets.isFenced(partition, command)) {
+// No reply of a home that was replaced may be given.
+NodeId home = targets.homeOf(partition); return home != null && !home.equals(silent); }
+NodeId next = replicaOf(partition, command);
                     // A command that must not be repeated waits, because a replica that wakes up may still refuse it.
                     return next != null && !next.equals(silent) && (sent == 0 || mayRepeat(command));
                 });
@@ -367,8 +371,7 @@ final class CommandCoordination {
         } else if (home != null && route.mayHaveRunBeside(home) && !mayRepeat(command)) {
             trouble = "its home was replaced before it had answered";
             fail(notDone(), 0);
-        } else if (isBetterBegunElsewhere(partition, home)) {
-            Objects.requireNonNull(sequence.operation().staged()).giveUp();
+        } else if (isBetterBegunElsewhere(partition, originOf(command), home)) { Objects.requireNonNull(sequence.operation().staged()).giveUp(Objects.requireNonNull(originOf(command)));
             fail(notDone(), 0);
         } else if (route.exhausted() == CommandRoute.Next.AFTER_PAUSE) {
             NodeId origin = originOf(command);
@@ -423,15 +426,13 @@ final class CommandCoordination {
     }
 
     /**
-     * Whether an atomic program should begin again at another replica. Asked when the replica that has its staged
+     * Whether a program should begin again at another replica. Asked when the replica that has its staged
      * writes cannot run the next command. Those writes cannot move, but the whole program can run again if another
      * replica takes programs: one that answers heartbeats, and has not recently failed to finish an atomic program.
      *
      * @param home the only replica that may run the command; null if the command is not fenced
      */
-    private boolean isBetterBegunElsewhere(PartitionId partition, @Nullable NodeId home) {
-        StagedWrites staged = sequence.operation().staged();
-        NodeId origin = staged == null ? null : staged.onlyOrigin();
+    private boolean isBetterBegunElsewhere(PartitionId partition, @Nullable NodeId origin, @Nullable NodeId home) {
         return origin != null
                 && (home != null
                         ? !home.equals(origin)
@@ -440,11 +441,7 @@ final class CommandCoordination {
     }
 
     /** Whether a request may run again at another replica after its answer was lost. */
-    private boolean mayRepeat(KeyRequest request) {
-        StagedWrites staged = sequence.operation().staged();
-        return !(request instanceof Command command)
-                || (staged == null ? command.isRepeatable() : staged.mayRepeat(command));
-    }
+    private boolean mayRepeat(KeyRequest request) { return !(request instanceof Command command) || sequence.isStaged() || command.isRepeatable(); }
 
     /**
      * The replica that must run a command because it has the program's staged changes; null if any replica may. This
@@ -452,12 +449,12 @@ final class CommandCoordination {
      */
     private @Nullable NodeId originOf(KeyRequest command) {
         StagedWrites staged = sequence.operation().staged();
-        return staged == null ? null : staged.isAtomic() ? staged.onlyOrigin() : staged.originOf(command.key());
+        return staged == null ? null : staged.originFor(command.key());
     }
 
     private boolean hasWritten(Key key) {
         StagedWrites staged = sequence.operation().staged();
-        return staged != null && staged.originOf(key) != null;
+        return staged != null && staged.hasWritten(key);
     }
 
     private boolean needsCatchUp(PartitionId partition, NodeId node, KeyRequest command) {
@@ -471,13 +468,13 @@ final class CommandCoordination {
         return (sequence.operation().isRetry() || route.mayHaveRunBeside(node))
                 && command.writes()
                 && !targets.isSingleNode()
-                && !sequence.isAtomic();
+                && !sequence.isStaged();
     }
 
     /** The request id under which earlier attempts of the next command are sought; empty if it can have none. */
     private String idToAskFor(KeyRequest command) {
         boolean mayHaveRun = sequence.operation().mayBeRetry() || route.doubtful() > 0;
-        return mayHaveRun && command.writes() && !sequence.isAtomic()
+        return mayHaveRun && command.writes() && !sequence.isStaged()
                 ? sequence.operation().id().plus(results.size()).toString()
                 : "";
     }
@@ -563,26 +560,21 @@ final class CommandCoordination {
     }
 
     private Result<Executed> take(
-            int index, NodeId node, Execution answered, CommandPath.Delivery delivery, List<CommandEffect> effects) {
-        Execution execution = answered;
-        replyBytes += Reply.weightBytes(answered.reply());
-        if (Reply.hasCause(answered.reply(), Reply.Cause.TOO_LONG)) {
+            int index, NodeId node, Execution execution, CommandPath.Delivery delivery, List<CommandEffect> effects) {
+        
+        replyBytes += Reply.weightBytes(execution.reply());
+        if (Reply.hasCause(execution.reply(), Reply.Cause.TOO_LONG)) {
             keysOfLong.add(commands.get(index).key());
         }
-        if (!sequence.confirmed().isEmpty()) {
-            if (!(answered.reply() instanceof Reply.Int)) {
-                return unknown(index, node + " has restarted since it ran the command");
-            }
-            execution = sequence.confirmed().get(index).execution().durable(answered.fence());
-        }
+        
         if (execution.delta() == null) {
             return new Result.Done<>(executed(execution, 0));
         }
         return switch (delivery) {
             case AT_COMMIT -> {
-                CommandId id = sequence.operation().id().plus(index);
+                
                 effects.add(new CommandEffect.Stage(
-                        new StagedWrites.Write((Command) commands.get(index), id, node, execution)));
+                        new StagedWrites.Write((Command) commands.get(index), node, execution)));
                 yield new Result.Done<>(executed(execution, 0));
             }
             case NONE -> new Result.Done<>(executed(execution, 1));
@@ -615,7 +607,7 @@ final class CommandCoordination {
     private Result<Executed> unknown(int index, String why) {
         return new Result.Unknown<>(new Failure(
                 Failure.Reason.LEVEL_LOST,
-                subjectOf(sequence.original(index)) + " has an unknown outcome (" + why
+                subjectOf(commands.get(index)) + " has an unknown outcome (" + why
                         + "). It may have been applied, or may still be."));
     }
 
@@ -624,7 +616,7 @@ final class CommandCoordination {
     }
 
     private String subjectOfNext() {
-        return subjectOf(sequence.original(results.size()));
+        return subjectOf(commands.get(results.size()));
     }
 
     private List<CommandEffect> answerIfComplete(List<CommandEffect> effects) {

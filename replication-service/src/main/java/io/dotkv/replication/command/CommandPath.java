@@ -30,13 +30,13 @@ sealed interface CommandPath {
     record Sequence(int required) implements CommandPath {}
 
     /**
-     * The commands of a pipeline run at several shards side by side, by a {@link SplitPipeline}. It latches their keys
+     * The commands of a pipeline run at several homes side by side, by a {@link SplitPipeline}. It latches their keys
      * first, so that other clients still see the commands take effect in order.
      *
-     * @param shards the shard of each command that takes part. These are the first commands, and later commands are not
+     * @param homes the home of each command that takes part. These are the first commands, and later commands are not
      *     begun
      */
-    record Split(List<TopologyTargets.Shard> shards) implements CommandPath {}
+    record Split(List<NodeId> homes) implements CommandPath {}
 
     /**
      * Latch requests that may wait. They go to one replica after the other, in an order that all nodes share, so that
@@ -75,50 +75,40 @@ sealed interface CommandPath {
         } else if (requests.size() == 1) {
             return new Sequence(1);
         } else if (requests.getFirst() instanceof LatchRequest first) {
-            if (targets.isSingleNode() || targets.hasHome()) {
+            if (targets.isSingleNode() || targets.hasCommonHome()) {
                 return new Sequence(requests.size());
             }
             return first.action() == LatchRequest.Action.ACQUIRE ? new LatchesInOrder() : new LatchesSideBySide();
-        } else if (targets.hasHome() || targets.isSingleShard() || operation.mayBeRetry()) {
+        } else if (targets.hasCommonHome() || operation.mayBeRetry() || new CommandSequence(operation, 1).isAtomic()) {
             return new Sequence(1);
         }
         // A split must first acquire latches, which costs a round trip. With only two commands, it would save no time.
-        List<TopologyTargets.Shard> shards = CommandSplit.placesOfFirst(requests, targets::shardOf);
-        return shards.size() > 2 && !shards.stream().allMatch(shards.getFirst()::equals)
-                ? new Split(shards)
+        List<NodeId> homes = CommandSplit.placesOfFirst(requests, targets::nodeOf); return homes.size() > 2 && !homes.stream().allMatch(homes.getFirst()::equals) ? new Split(homes)
                 : new Sequence(1);
     }
 
     /**
      * Null unless one call to the storage in this process can run the requests, without waiting for another replica.
-     * This node must be the home. The requests must renew or release latches, or belong to an atomic program, whose
-     * writes reach the other replicas only at its commit. Such a program must have no writes at another node, enough
+     * This node must be the home. The requests must renew or release latches, or belong to a program, whose
+     * writes reach the other replicas only at its commit. Such a program must not be bound to another node, enough
      * replicas of its keys must be reachable, and the own replicas must not be suspected of lacking acknowledged
      * writes.
      */
     private static @Nullable Direct direct(RunCommands operation, TopologyTargets targets) {
-        List<ReplicaClient> order = targets.topology().homeOrder(operation.level());
-        if (order.isEmpty()
-                || !order.getFirst().isOwn()
-                || !order.getFirst().storage().isInProcess()) {
-            return null;
-        }
-        NodeId own = order.getFirst().node();
+        ReplicaClient storage = targets.topology().all().getFirst(); NodeId own = storage.node();
+if (!storage.isOwn() || !storage.storage().isInProcess() || !targets.isFirstForAll(own, operation.requests())) { return null; }
         StagedWrites staged = operation.staged();
         if (staged == null) {
             return operation.requests().getFirst() instanceof LatchRequest && operation.isFollowUp()
                     ? new Direct(HomeEpoch.NONE)
                     : null;
         }
-        NodeId origin = staged.onlyOrigin();
-        if (!staged.isAtomic() || !(origin == null ? targets.takesPrograms(own) : origin.equals(own))) {
-            return null;
-        }
+        
         HomeEpoch epoch = null;
         for (KeyRequest command : operation.requests()) {
             PartitionId partition = targets.partitionOf(command.key());
             HomeEpoch its = targets.epochOf(partition, command);
-            if (targets.tooFew(partition, command) != null
+            NodeId origin = staged.originFor(command.key()); if (!(origin == null ? targets.takesPrograms(own) : origin.equals(own)) || targets.tooFew(partition, command) != null
                     || targets.mayLag(partition, own)
                     || (!its.isNone() && !own.equals(targets.homeOf(partition)))
                     || (epoch != null && !epoch.equals(its))) {
@@ -135,7 +125,7 @@ sealed interface CommandPath {
      */
     static Delivery deliveryOf(CommandSequence sequence, CommandEffect.Execute call, CommandTargets targets) {
         RunCommands operation = sequence.operation();
-        if (sequence.isDeferred()) {
+        if (sequence.isStaged()) {
             return Delivery.AT_COMMIT;
         } else if (targets.isSingleNode()) {
             return Delivery.NONE;
@@ -144,6 +134,6 @@ sealed interface CommandPath {
                 && call.mode().retries() == Requests.Execute.Retries.NONE) {
             return Delivery.EARLY;
         }
-        return targets.hasHome() ? Delivery.PACKED : Delivery.EACH;
+        return targets.packsChanges() ? Delivery.PACKED : Delivery.EACH;
     }
 }

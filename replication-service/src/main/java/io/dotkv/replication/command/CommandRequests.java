@@ -95,7 +95,7 @@ public final class CommandRequests {
         return switch (CommandPath.of(operation, targets, maySkipAdmission)) {
             case CommandPath.Direct(HomeEpoch epoch) -> DirectStep.start(operation, epoch, targets, port, runner);
             case CommandPath.Sequence(int required) -> runner.run(new CommandSequence(operation, required));
-            case CommandPath.Split(var shards) -> new SplitPipeline(operation, shards, runner, port.clock()).start();
+            case CommandPath.Split(var homes) -> new SplitPipeline(operation, homes, runner, port.clock()).start();
             case CommandPath.LatchesInOrder _ -> acquireInOrder(operation, targets);
             case CommandPath.LatchesSideBySide _ ->
                 runner.runUnordered(operation, Lists.transform(requests, each -> targets.firstOf(each.key())))
@@ -113,13 +113,11 @@ public final class CommandRequests {
         return new CommandRequests(other, homes, lag);
     }
 
-    /** Runs commands on valid keys at all their shards side by side, without latches, and gives the result of each. */
+    /** Runs commands on valid keys in all their partitions side by side, without latches, and gives the result of each. */
     public CompletionStage<List<Result<Executed>>> runInAnyOrder(RunCommands operation) {
         TopologyTargets targets = targetsAt(operation.level());
         List<? extends KeyRequest> commands = operation.requests();
-        CommandSplit split = new CommandSplit(commands.stream()
-                .map(each -> targets.shardOf(targets.partitionOf(each.key()), targets.firstOf(each.key())))
-                .toList());
+        CommandSplit split = new CommandSplit(Lists.transform(commands, each -> targets.partitionOf(each.key())));
         return runner.runShares(split, number -> {
                     List<KeyRequest> share = split.share(number, commands);
                     return new CommandSequence(
@@ -129,18 +127,7 @@ public final class CommandRequests {
     }
 
     public CompletionStage<Result<Integer>> commit(CommitCommands commit) {
-        TopologyTargets targets = targetsAt(commit.level());
-        if (commit.staged().isAtomic()) {
-            return AtomicCommit.start(commit, port, targets);
-        }
-        List<StagedWrites.Write> writes = commit.staged().all();
-        return new StagedCommit(commit, runner)
-                .start(
-                        writes,
-                        Lists.transform(
-                                writes,
-                                write -> targets.shardOf(
-                                        targets.partitionOf(write.command().key()), write.origin())));
+        return new ProgramCommit(commit, targetsAt(commit.level())).start(port);
     }
 
     /**

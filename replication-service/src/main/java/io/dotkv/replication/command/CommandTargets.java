@@ -37,7 +37,7 @@ interface CommandTargets {
     boolean mayLag(PartitionId partition, NodeId node);
 
     /**
-     * Whether this replica may store the changes of commands without write ids. That is so if commands have a home, and
+     * Whether this replica may store the changes of commands without write ids. That is so if
      * the replica is in the coordinator's own process: the two fail together, so no coordinator is left to retry.
      * Nobody may retry a command stored that way, because no replica would recognize the retry.
      */
@@ -55,11 +55,8 @@ interface CommandTargets {
     /** Whether a replica answers heartbeats, and has not recently failed to run an atomic program to its end. */
     boolean takesPrograms(NodeId node);
 
-    /**
-     * Whether the commands have a home. All partitions then have the same replicas, so one call to such a replica can
-     * carry the changes of any keys.
-     */
-    boolean hasHome();
+    /** Whether changes with the same replicas may travel to each of them in one call. */
+boolean packsChanges();
 
     /** Whether the cluster has one node, so that a change is sent nowhere. */
     boolean isSingleNode();
@@ -76,7 +73,7 @@ interface CommandTargets {
 
     /** Whether a request is fenced. One that only ends or continues something goes to the replica at which it began. */
     default boolean isFenced(PartitionId partition, KeyRequest request) {
-        return !(request instanceof ConfirmRequest) && !LatchRequest.keepsOrReleases(request) && isFenced(partition);
+        return  !LatchRequest.keepsOrReleases(request) && isFenced(partition);
     }
 
     default HomeEpoch epochOf(PartitionId partition, KeyRequest request) {

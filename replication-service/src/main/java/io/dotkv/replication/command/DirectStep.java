@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Runs some requests of a program, a <i>step</i>, as one call to this node's storage. It is used if this node is the
- * home and has its storage in this process. The step consists of commands of an atomic program, or renews or releases
+ * home and has its storage in this process. The step consists of commands of a program, or renews or releases
  * latches. So it waits for no other replica: writes are sent on only at the commit. The step skips admission control,
  * which the program passed when it acquired its latches. If the storage refuses the call, nothing has run, and a
  * {@link CommandCoordination} takes over.
@@ -55,7 +55,7 @@ final class DirectStep extends Timers.Alarm {
             SequenceRunner otherwise) {
         Topology topology = targets.topology();
         DirectStep step =
-                new DirectStep(operation, topology.homeOrder(operation.level()).getFirst(), port, otherwise);
+                new DirectStep(operation, topology.all().getFirst(), port, otherwise);
         step.own.execute(
                 new Requests.Execute(
                         topology.placement(),
@@ -102,7 +102,6 @@ final class DirectStep extends Timers.Alarm {
         check.confirmAfter(
                 SeenWrites.await(
                         SeenWrites.of(operation.requests(), executions), own, targets, port, operation.deadlineNanos()),
-                ofCall,
                 check.with(ofCall),
                 trouble -> answered(trouble == null ? outcome : Outcome.unknown(trouble)));
     }
@@ -131,10 +130,7 @@ final class DirectStep extends Timers.Alarm {
                         .add(
                                 new StagedWrites.Write(
                                         (Command) operation.requests().get(at),
-                                        operation.id().plus(at),
-                                        own.node(),
-                                        execution),
-                                false);
+                                        own.node(), execution));
             }
             results.add(new Result.Done<>(new Executed(execution.reply(), execution.effect(), 0, execution.delta())));
         }

@@ -28,14 +28,14 @@ record EpochCheck(RunCommands operation, Homes homes) {
     }
 
     /**
-     * Confirms epochs before a commit has begun, so that an atomic program can run again if they have ended.
+     * Confirms epochs before a commit has begun, so that a program can run again if they have ended.
      *
      * @param uses those of the call, and of its program
      * @param taker gets null, or why the replies must not be given
      */
-    void confirm(List<Use> ofCall, List<Use> uses, Consumer<@Nullable String> taker) {
+    void confirm(List<Use> uses, Consumer<@Nullable String> taker) {
         ProgramEpochs program = operation.epochs();
-        homes.confirm(program != null && program.mustFinish() ? ofCall : uses, operation.deadlineNanos(), verdict -> {
+        homes.confirm(uses, operation.deadlineNanos(), verdict -> {
             if (verdict == EpochVerdict.ENDED && program != null) {
                 program.broken();
             }
@@ -45,10 +45,10 @@ record EpochCheck(RunCommands operation, Homes homes) {
 
     /** Confirms epochs when a majority has the {@link SeenWrites} of a call. */
     void confirmAfter(
-            CompletionStage<Boolean> seen, List<Use> ofCall, List<Use> uses, Consumer<@Nullable String> taker) {
+            CompletionStage<Boolean> seen, List<Use> uses, Consumer<@Nullable String> taker) {
         var _ = seen.thenAccept(isAtMajority -> {
             if (isAtMajority) {
-                confirm(ofCall, uses, taker);
+                confirm(uses, taker);
             } else {
                 taker.accept(SeenWrites.TROUBLE);
             }

@@ -9,7 +9,6 @@ import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.ProgramEpochs;
@@ -114,11 +113,11 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             bytes += command.sizeBytes();
         }
         Function<String, Failure> refusal = port.admit(bytes, operation.deadlineNanos());
-        if (refusal != null
-                && !(sequence.isFollowUp()
+        // A follow-up may exceed the limits, because a refusal would cost its program the latches or the changes.
+if (refusal != null && !(operation.isFollowUp()
                         && port.topology().get() != null
                         && port.admission().enterFollowUp(bytes))) {
-            return Result.refused(refusal.apply(CommandCoordination.subjectOf(sequence.original(0))));
+            return Result.refused(refusal.apply(CommandCoordination.subjectOf(operation.requests().get(0))));
         }
         long nowNanos = port.clock().monotonicNanos();
         TopologyTargets targets = targetsAt.apply(operation.level());
@@ -148,7 +147,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             case CommandEffect.Spread spread -> spread(spread);
             case CommandEffect.SpreadAll spread -> spread(spread);
             case CommandEffect.Stage(StagedWrites.Write write) ->
-                Objects.requireNonNull(operation.staged()).add(write, targets.isSingleShard());
+                Objects.requireNonNull(operation.staged()).add(write);
             case CommandEffect.Answer(List<Result<Executed>> results) -> answer(results);
         }
     }
@@ -215,7 +214,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             execute(call);
             return;
         }
-        epochs.confirm(List.of(), epochs.with(List.of()), trouble -> {
+        epochs.confirm( epochs.with(List.of()), trouble -> {
             if (trouble == null) {
                 execute(call);
             } else {
@@ -253,7 +252,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             if (sending != null) {
                 sending.originAnswered(outcome);
             }
-            noteShards(replica, request.requests().getFirst(), outcome);
+            
             if (!(outcome instanceof Outcome.Done<List<Execution>>(List<Execution> executions))) {
                 answered(answer, () -> failed(call, request, outcome));
             } else if (awaited.compareAndSet(answer, null)) {
@@ -300,11 +299,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                         ? Stream.concat(lostUses.get(call.node()).stream(), ofCall.stream())
                                 .toList()
                         : ofCall);
-        ProgramEpochs program = operation.epochs();
-        if (hasChanged && program != null) {
-            StagedWrites staged = operation.staged();
-            program.wrote(staged == null ? CommitMode.EACH_STEP : staged.mode());
-        }
+        
         CompletionStage<Boolean> seen = SeenWrites.await(
                 SeenWrites.of(ran, executions),
                 targets.topology().replica(call.node()),
@@ -312,19 +307,19 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                 port,
                 operation.deadlineNanos());
         Consumer<@Nullable String> taker = trouble -> {
-            lastAnswered = new AnsweredCall(call, executions, targets, uses, seen);
+            lastAnswered = new AnsweredCall(call,  targets, uses, seen);
             long nowNanos = port.clock().monotonicNanos();
             ended(() -> trouble == null
                     ? coordination.executed(call, Outcome.done(executions), nowNanos)
                     : coordination.unconfirmed(executions, trouble, nowNanos));
         };
         if (!Iterables.any(ran, Command.class::isInstance)) {
-            // A latch tells nothing about data, and the changes of a commit are sent on in any case.
+            // A latch tells nothing about data.
             taker.accept(null);
-        } else if (hasChanged && !sequence.isDeferred()) {
-            epochs.confirm(ofCall, uses, taker);
+        } else if (hasChanged && !sequence.isStaged()) {
+            epochs.confirm(uses, taker);
         } else {
-            epochs.confirmAfter(seen, ofCall, uses, taker);
+            epochs.confirmAfter(seen, uses, taker);
         }
     }
 
@@ -367,7 +362,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
      * Reserves memory for the replies so far, as far as they exceed {@link CommandCoordination#CALL_BYTES}. Returns
      * false if the node has no room. A sequence normally stops at that size. But it must go on with its
      * {@linkplain CommandSequence#required required} commands, because later commands of the same pipeline may already
-     * have run at other shards.
+     * have run at other homes.
      */
     private synchronized boolean holdReplies() {
         long moreBytes = Math.max(0, coordination.replyBytes() - countedBytes);
@@ -375,17 +370,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         return moreBytes == 0 || hold(moreBytes);
     }
 
-    /**
-     * Notes how many shards a replica has, by which later pipelines are split. The replies to {@code TRY_ACQUIRE} and
-     * to a {@link ConfirmRequest} tell that number.
-     */
-    private static void noteShards(ReplicaClient replica, KeyRequest first, Outcome<List<Execution>> outcome) {
-        if ((LatchRequest.is(LatchRequest.Action.TRY_ACQUIRE, first) || first instanceof ConfirmRequest)
-                && outcome instanceof Outcome.Done<List<Execution>>(List<Execution> executions)
-                && executions.getFirst().reply() instanceof io.dotkv.commands.Reply.Int(long shards)) {
-            replica.shards(Math.clamp(shards, 1, PartitionId.MAX_PARTITIONS));
-        }
-    }
+    
 
     private void catchUp(CommandEffect.CatchUp call) {
         Topology topology = targets.topology();
@@ -425,7 +410,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                 execution.requestId(),
                 operation.deadlineNanos(),
                 SpreadRequest.OnFailure.RESEND,
-                () -> CommandCoordination.subjectOf(sequence.original(index)),
+                () -> CommandCoordination.subjectOf(operation.requests().get(index)),
                 null,
                 epoch);
     }

@@ -20,8 +20,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Runs the commands of a pipeline at several shards side by side, so that other clients still see them take effect in
- * order. The pipeline first latches their keys. Then each shard runs its part of the commands and releases their keys.
+ * Runs the commands of a pipeline at several homes side by side, so that other clients still see them take effect in
+ * order. The pipeline first latches their keys. Then each home runs its part of the commands and releases their keys.
  * For example, {@code SET b} may run before the earlier {@code SET a}. But a client that sees the new {@code b} and
  * then reads {@code a} waits for the latch on {@code a}, so it sees the new {@code a} too.
  *
@@ -34,18 +34,18 @@ final class SplitPipeline {
     private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(RunCommands.LATCH_MILLIS) / 2;
 
     private final RunCommands operation;
-    private final List<TopologyTargets.Shard> shards;
+    private final List<NodeId> homes;
     private final SequenceRunner runner;
     private final Clock clock;
     private final long holder;
 
     /**
-     * @param shards the shard of each command that takes part. These are the pipeline's first commands, and later
+     * @param homes the home of each command that takes part. These are the pipeline's first commands, and later
      *     commands are not begun
      */
-    SplitPipeline(RunCommands operation, List<TopologyTargets.Shard> shards, SequenceRunner runner, Clock clock) {
+    SplitPipeline(RunCommands operation, List<NodeId> homes, SequenceRunner runner, Clock clock) {
         this.operation = operation;
-        this.shards = shards;
+        this.homes = homes;
         this.runner = runner;
         this.clock = clock;
         this.holder = ownsLatches() ? operation.id().high() | 1 : operation.holder();
@@ -57,7 +57,10 @@ final class SplitPipeline {
     }
 
     CompletionStage<Result<List<Result<Executed>>>> start() {
-        long beganNanos = clock.monotonicNanos();
+        if (operation.staged() != null) {
+// The commands latch their keys themselves, and nobody sees their changes before the commit.
+return run(operation.requests().subList(0, homes.size())); }
+long beganNanos = clock.monotonicNanos();
         return onLatches(Action.TRY_ACQUIRE, _ -> true).thenCompose(held -> {
             int count = 0;
             while (count < held.size()
@@ -75,11 +78,11 @@ final class SplitPipeline {
     }
 
     private CompletionStage<Result<List<Result<Executed>>>> run(List<? extends KeyRequest> latched) {
-        if (latched.size() < shards.size()) {
+        if (latched.size() < homes.size()) {
             Set<Key> needed = latched.stream().map(KeyRequest::key).collect(Collectors.toSet());
             release(key -> !needed.contains(key));
         }
-        CommandSplit split = new CommandSplit(shards.subList(0, latched.size()));
+        CommandSplit split = new CommandSplit(homes.subList(0, latched.size()));
         int required = CommandSplit.required(latched);
         return runner.runShares(split, number -> {
                     List<KeyRequest> share = split.share(number, latched);
@@ -117,13 +120,13 @@ final class SplitPipeline {
     }
 
     private CompletionStage<List<Result<Executed>>> onLatches(Action action, Predicate<Key> isMeant) {
-        List<KeyRequest> commands = new ArrayList<>(shards.size());
-        List<NodeId> nodes = new ArrayList<>(shards.size());
-        for (int index = 0; index < shards.size(); index++) {
+        List<KeyRequest> commands = new ArrayList<>(homes.size());
+        List<NodeId> nodes = new ArrayList<>(homes.size());
+        for (int index = 0; index < homes.size(); index++) {
             Key key = operation.requests().get(index).key();
             if (isMeant.test(key)) {
                 commands.add(new LatchRequest(action, key));
-                nodes.add(shards.get(index).node());
+                nodes.add(homes.get(index));
             }
         }
         return runner.runUnordered(operation.with(commands, operation.id(), holder), nodes);

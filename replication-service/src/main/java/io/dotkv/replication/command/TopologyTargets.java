@@ -1,4 +1,5 @@
 package io.dotkv.replication.command;
+import com.google.common.collect.Iterables;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.KeyRequest;
@@ -23,8 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Chooses the replicas at which commands run, under one topology. Any thread. */
 record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes homes) implements CommandTargets {
 
-    /** A shard of a storage. The commands for one shard go in one call, and share one sync of the disk. */
-    record Shard(NodeId node, int number) {}
+    
 
     @Override
     public PartitionId partitionOf(Key key) {
@@ -79,7 +79,7 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes
         return own.node().equals(node)
                 && own.isOwn()
                 && own.storage().isInProcess()
-                && !topology.homeOrder(level).isEmpty();
+                && topology.hasHomes(level);
     }
 
     @Override
@@ -98,7 +98,10 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes
     }
 
     @Override
-    public boolean hasHome() {
+    public boolean packsChanges() { return topology.hasHomes(level); }
+
+/** Whether all partitions have the same home. */
+boolean hasCommonHome() {
         return !topology.homeOrder(level).isEmpty();
     }
 
@@ -141,28 +144,24 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes
         return new TopologyTargets(newest, level, lag, homes);
     }
 
-    boolean isSingleShard() {
-        return isSingleNode() && topology.all().getFirst().shards() == 1;
-    }
+    /** Whether this node comes first for the keys of all requests. */
+boolean isFirstForAll(NodeId node, List<? extends KeyRequest> requests) {
+return hasCommonHome() ? topology.homeOrder(level).getFirst().node().equals(node) : Iterables.all(requests, each -> firstOf(each.key()).equals(node)); }
 
     /**
-     * The shard at which a command runs. Null if too few replicas are reachable. Also null if the preferred replica may
+     * The node at which a command runs. Null if too few replicas are reachable. Also null if the preferred replica may
      * lack acknowledged writes, so that the key has to be copied to it first.
      */
     @Nullable
-    Shard shardOf(KeyRequest command) {
+    NodeId nodeOf(KeyRequest command) {
         PartitionId partition = partitionOf(command.key());
         NodeId node = preferred(partition, _ -> true);
         return node == null || tooFew(partition, command) != null || mayLag(partition, node)
                 ? null
-                : shardOf(partition, node);
+                : node;
     }
 
-    /** Until a storage has told the number of its shards, each partition counts as a shard. */
-    Shard shardOf(PartitionId partition, NodeId node) {
-        int shards = topology.find(node).map(ReplicaClient::shards).orElse(0);
-        return new Shard(node, shards == 0 ? partition.number() : partition.number() % shards);
-    }
+    
 
     /** The replica that comes first for a key, reachable or not, so that all nodes choose the same replica. */
     NodeId firstOf(Key key) {

@@ -12,7 +12,7 @@
  * </ul>
  *
  * <p>{@link CommandPath.Delivery} tells how the changes reach the other replicas. The staged changes of a program wait
- * for an {@link AtomicCommit} or a {@link StagedCommit}. {@link ProgramResend} sends the writes of an atomic program
+ * for a {@link ProgramCommit}. {@link ProgramResend} sends the writes of an atomic program
  * again if no second replica has got them.
  */
 @NullMarked

@@ -1,4 +1,8 @@
 package io.dotkv.replication.coordinate;
+import java.util.ArrayList;
+import java.util.SequencedMap;
+import java.util.LinkedHashMap;
+import io.dotkv.replication.route.ReplicaClient;
 
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
@@ -23,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <i>replicas of the home</i> gets all writes packed in one call, and stores them in one batch.
  *
  * <p>A partition can have further replicas: in other regions, or because it moves. Such replicas get the writes one by
- * one, after the replicas of the home have confirmed. If there is no home, or one call would be too large, all replicas
- * get the writes one by one.
+ * one, after the replicas of the home have confirmed. Writes with different replicas are packed apart. If one
+ * call would be too large, or the level spans regions, all replicas get the writes one by one.
  *
  * @param subject names the writes in messages
  * @param owner the admitted request, which watches the deadline
@@ -83,9 +87,7 @@ public record PackedSpread(
      * @param onEnd is told once, on any thread. The value is the least number of replicas that have confirmed a write
      */
     public void start(Topology topology, NodeId origin, long fence, Holder home, Consumer<Result<Integer>> onEnd) {
-        if (!isPackedUnder(topology)) {
-            spreadEach(writes.all(), topology, single -> single.startDurable(origin, fence), onEnd);
-            return;
+        if (!isPackedUnder(topology)) { spreadApart(topology, origin, fence, onEnd); return;
         }
         PendingSpread.ofPacked(requestOf(writes.first(), writes), topology, owner, (result, round) -> {
                     Topology newest =
@@ -118,7 +120,21 @@ public record PackedSpread(
                 .startDurable(origin, fence);
     }
 
-    private boolean hasFurtherReplicas(PackedWrites.Write write, Topology topology) {
+    private void spreadApart(Topology topology, NodeId origin, long fence, Consumer<Result<Integer>> onEnd) {
+SequencedMap<List<ReplicaClient>, List<PackedWrites.Write>> byReplicas = new LinkedHashMap<>();
+for (PackedWrites.Write write : writes.all()) {
+byReplicas.computeIfAbsent(topology.sharedOrder(List.of(write.delta().key()), level), _ -> new ArrayList<>()).add(write); }
+if (byReplicas.size() == 1) { spreadEach(writes.all(), topology, single -> single.startDurable(origin, fence), onEnd); return; }
+CompletionStage<Result<Integer>> all = Result.done(Integer.MAX_VALUE);
+for (List<PackedWrites.Write> some : byReplicas.sequencedValues()) {
+CompletableFuture<Result<Integer>> ended = new CompletableFuture<>();
+new PackedSpread(new PackedWrites(some), epoch, level, deadlineNanos, subject, owner).start(topology, origin, fence, Holder.NONE, ended::complete);
+all = all.thenCombine(ended, PackedSpread::least); }
+var _ = all.thenAccept(onEnd); }
+
+private static Result<Integer> least(Result<Integer> some, Result<Integer> other) { return some.flatMap(copies -> other.map(its -> Math.min(copies, its))); }
+
+private boolean hasFurtherReplicas(PackedWrites.Write write, Topology topology) {
         PartitionId partition = topology.partitionOf(write.delta().key());
         return isOfZone(topology, level)
                 || topology.layout().placementOf(partition).isMoving()
@@ -137,8 +153,7 @@ public record PackedSpread(
             start.accept(new PendingSpread(requestOf(write, null), topology, owner, ended::complete));
             all = all.thenCombine(
                     ended,
-                    (others, one) -> others.flatMap(least ->
-                            one.map(copies -> Math.min(least, copies.replicas().size()))));
+                    (others, one) -> least(others, one.map(copies -> copies.replicas().size())));
         }
         var _ = all.thenAccept(onEnd);
     }

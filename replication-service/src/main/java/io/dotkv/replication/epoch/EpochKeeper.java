@@ -157,7 +157,8 @@ final class EpochKeeper {
         progress = poll.hasNewEpoch() ? Progress.MADE : Progress.NONE;
         observations.polled(group.responding(), poll.tallies(), nowNanos);
         changes.polled(poll.tallies(), poll.sentNanos(), nowNanos);
-        List<EpochPlan> plans = EpochPlan.ofAll(poll.tallies(), observations.circumstances(poll, nowNanos));
+        poll.tallies().stream().filter(tally -> tally.isServed(tally.inForce())).map(PromiseTally::inForce).distinct().forEach(leases::served);
+List<EpochPlan> plans = EpochPlan.ofAll(poll.tallies(), observations.circumstances(poll, nowNanos), leases::latestOf);
         renewLater();
         // Commands wait while a home has resigned, and the replicas were compared before it did.
         return observations.knowsWhoIsBehind(nowNanos)
@@ -230,13 +231,15 @@ final class EpochKeeper {
         return all;
     }
 
-    private CompletionStage<Void> send(List<EpochPlan> plans, Set<PartitionId> handedOver, Canvass<PollAnswer> polled) {
+    private HomeEpoch nextEpochOf(int home) { return observations.highest().next(home).max(leases.latestOf(home)); }
+
+private CompletionStage<Void> send(List<EpochPlan> plans, Set<PartitionId> handedOver, Canvass<PollAnswer> polled) {
         ListMultimap<Integer, EpochRequest> requests =
                 MultimapBuilder.treeKeys().arrayListValues().build();
         for (EpochPlan plan : plans) {
             for (int replica = 0; replica < group.replicas().size(); replica++) {
                 EpochRequest request =
-                        plan.requestTo(replica, observations.highest(), handedOver.contains(plan.partition()));
+                        plan.requestTo(replica, this::nextEpochOf, handedOver.contains(plan.partition()));
                 if (request != null) {
                     requests.put(replica, request);
                 }

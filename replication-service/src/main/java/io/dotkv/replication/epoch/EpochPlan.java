@@ -1,4 +1,5 @@
 package io.dotkv.replication.epoch;
+import java.util.function.IntFunction;
 
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.EpochRequest;
@@ -37,16 +38,17 @@ record EpochPlan(PromiseTally tally, Step step, int home) {
 
     /**
      * Plans for the partitions of a group. Those with the same home get the same epoch, so that they can share calls.
+     *
+     * @param latestOf gives the latest epoch of a home in all groups
      */
-    static List<EpochPlan> ofAll(List<PromiseTally> tallies, Circumstances circumstances) {
-        List<EpochPlan> plans =
+    static List<EpochPlan> ofAll(List<PromiseTally> tallies, Circumstances circumstances, IntFunction<HomeEpoch> latestOf) { List<EpochPlan> plans =
                 tallies.stream().map(tally -> of(tally, circumstances)).toList();
         List<HomeEpoch> kept = plans.stream()
                 .filter(plan -> plan.step == Step.KEEP)
                 .map(plan -> plan.tally.inForce())
                 .distinct()
                 .toList();
-        boolean areAlike = kept.stream().mapToInt(HomeEpoch::home).distinct().count() == kept.size();
+        boolean areAlike = kept.stream().mapToInt(HomeEpoch::home).distinct().count() == kept.size() && kept.stream().noneMatch(epoch -> latestOf.apply(epoch.home()).isAfter(epoch));
         return areAlike || circumstances.isPatient || !tallies.stream().allMatch(PromiseTally::isEstablished)
                 ? plans
                 : plans.stream()
@@ -108,11 +110,11 @@ record EpochPlan(PromiseTally tally, Step step, int home) {
     /**
      * What to ask of a replica; null for nothing.
      *
-     * @param highest the highest epoch of all partitions of the group
+     * @param nextOf gives the epoch to propose for a home
      * @param isHandedOver whether the next home has all events of its {@link #predecessors}
      */
     @Nullable
-    EpochRequest requestTo(int replica, HomeEpoch highest, boolean isHandedOver) {
+    EpochRequest requestTo(int replica, IntFunction<HomeEpoch> nextOf, boolean isHandedOver) {
         HomePromise promise = tally.of(replica);
         HomeEpoch inForce = tally.inForce();
         return switch (step) {
@@ -135,7 +137,7 @@ record EpochPlan(PromiseTally tally, Step step, int home) {
                                 partition(),
                                 inherits(promise, isHandedOver) ? Action.INHERIT : Action.PROMISE,
                                 promise.promised(),
-                                highest.next(tally.electorate().members().get(home)))
+                                nextOf.apply(tally.electorate().members().get(home)))
                         : null;
             }
         };

@@ -126,7 +126,10 @@ public final class Homes {
         return lease.isOlderThan(KNOWN_NANOS, clock.monotonicNanos()) ? null : homeOf(lease, under);
     }
 
-    /** Keeps the home {@link #known} at a node that may send it no commands. */
+    /** Whether the last poll has found that the home of a partition no longer runs its epoch, as after a restart. */
+public boolean isVacant(PartitionId partition) { return !leases.of(partition).isWanted(); }
+
+/** Keeps the home {@link #known} at a node that may send it no commands. */
     public void follow(Topology under, PartitionId partition) {
         if (areFenced(under, partition, Consistency.DEFAULT)
                 && leases.of(partition).isOlderThan(KNOWN_NANOS / 3, clock.monotonicNanos())) {

@@ -1,4 +1,7 @@
 package io.dotkv.replication.epoch;
+import io.dotkv.storage.api.HomeEpoch;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 import io.dotkv.kernel.PartitionId;
 import java.util.Collections;
@@ -11,6 +14,7 @@ final class LeaseTable {
 
     private final AtomicReferenceArray<HomeLease> leases;
     private final AtomicLong polls = new AtomicLong();
+private final Map<Integer, HomeEpoch> latestByHome = new ConcurrentHashMap<>();
 
     LeaseTable(int partitions) {
         this.leases = new AtomicReferenceArray<>(
@@ -33,4 +37,10 @@ final class LeaseTable {
     long lastPoll() {
         return polls.get();
     }
+
+/** Notes an epoch that a home serves. */
+void served(HomeEpoch epoch) { latestByHome.merge(epoch.home(), epoch, HomeEpoch::max); }
+
+/** The latest epoch that the member with this number has served in any partition. */
+HomeEpoch latestOf(int home) { return latestByHome.getOrDefault(home, HomeEpoch.NONE); }
 }

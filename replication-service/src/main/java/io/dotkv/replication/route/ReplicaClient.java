@@ -76,7 +76,7 @@ public final class ReplicaClient {
     private volatile boolean heard;
     private volatile long changedNanos;
     private volatile int lookedState;
-    private volatile int shards;
+    
     private @Nullable CompletableFuture<Outcome<List<PartitionClock>>> clocks;
 
     ReplicaClient(NodeId node, Storage storage, boolean own, ReplicationSettings.Calls settings) {
@@ -238,14 +238,7 @@ public final class ReplicaClient {
         return nowNanos - changedNanos;
     }
 
-    /** The number of shards that the storage has reported; 0 before its first report. */
-    public int shards() {
-        return shards;
-    }
-
-    public void shards(int count) {
-        shards = count;
-    }
+    
 
     public int unanswered() {
         return calls.get();

@@ -1,4 +1,7 @@
 package io.dotkv.replication.route;
+import io.dotkv.cluster.api.layout.HomeSpread;
+import com.google.common.base.Suppliers;
+import java.util.function.Supplier;
 
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.layout.Layout;
@@ -51,7 +54,8 @@ public final class Topology {
 
     private final List<Fallback> fallbacks;
     private final List<ReplicaClient> homeOrder;
-    private volatile boolean outdated;
+    private final Supplier<int[]> plannedHomes;
+private volatile boolean outdated;
 
     /**
      * A member that keeps hints: writes for unreachable replicas on other members.
@@ -86,7 +90,8 @@ public final class Topology {
                         .filter(RegisteredMember::isFallback)
                         .map(member -> new Fallback(replica, member.fallback())))
                 .toList();
-        this.homeOrder = agreement.homeOrder(region).stream().map(replicas::get).toList();
+        this.plannedHomes = Suppliers.memoize(() -> HomeSpread.of(agreement.state().layout(), agreement.state().regions(), from.region));
+this.homeOrder = agreement.homeOrder(region).stream().map(replicas::get).toList();
     }
 
     private ReplicaSet setOf(PartitionId partition) {
@@ -166,12 +171,18 @@ public final class Topology {
 
     /**
      * The replicas that can run commands, in an order that is the same at all nodes: the {@link #homeOrder} if there is
-     * one, and otherwise the {@link #rotated} order.
+     * one. Otherwise it is the {@link #rotated} order, which begins with the home that {@link HomeSpread} gives.
      */
     public List<ReplicaClient> ranked(PartitionId partition, Consistency level) {
         List<ReplicaClient> homeFirst = homeOrder(level);
-        return homeFirst.isEmpty() ? rotated(partition, level) : homeFirst;
-    }
+        if (!homeFirst.isEmpty()) { return homeFirst; }
+return hasHomes(level) ? setOf(partition).homeFirst() : rotated(partition, level); }
+
+/** Whether all nodes of the region use the same home for each partition at this level. */
+public boolean hasHomes(Consistency level) { return (!hasRegions || isLocal(level)) && (!homeOrder.isEmpty() || supports(Feature.HOME_EPOCHS)); }
+
+/** The member that should be the home of a partition once all moves have ended. */
+int plannedHome(PartitionId partition) { return plannedHomes.get()[partition.number()]; }
 
     /**
      * The storages that hold all partitions, with the home first. The list is empty if commands at this level have no
@@ -189,12 +200,10 @@ public final class Topology {
     public List<ReplicaClient> sharedOrder(List<Key> keys, Consistency level) {
         if (!homeOrder.isEmpty()
                 || keys.isEmpty()
-                || !supports(Feature.HOME_EPOCHS)
-                || (hasRegions && !isLocal(level))) {
-            return homeOrder(level);
+                || !hasHomes(level)) { return homeOrder(level);
         }
-        List<ReplicaClient> first = rotated(partitionOf(keys.getFirst()), level);
-        return keys.stream().allMatch(key -> rotated(partitionOf(key), level).equals(first)) ? first : List.of();
+        List<ReplicaClient> first = ranked(partitionOf(keys.getFirst()), level);
+        return keys.stream().allMatch(key -> ranked(partitionOf(key), level).equals(first)) ? first : List.of();
     }
 
     /**

@@ -20,7 +20,6 @@ import io.dotkv.kernel.MultiValueRegister;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.VersionVector;
-import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
@@ -100,7 +99,7 @@ class CommandCoordinationTest {
         }
 
         @Override
-        public boolean hasHome() {
+        public boolean packsChanges() {
             return false;
         }
 
@@ -287,7 +286,7 @@ class CommandCoordinationTest {
 
     @Test
     void aStagedChangeIsAnsweredAtOnceAndSentNowhere() {
-        CommandCoordination run = of(1, new StagedWrites(CommitMode.TRANSACTION), "incr a");
+        CommandCoordination run = of(1, new StagedWrites(false), "incr a");
         run.proceed(targets, 0);
 
         assertThat(run.executed(call(A, 0, 1), done(CHANGE), 0))
@@ -301,29 +300,16 @@ class CommandCoordinationTest {
     void aTransactionReadsAKeyOnlyWhereItHasWrittenIt() {
         assertThat(of(1, stagedAt(B), "get a").proceed(targets, 0))
                 .containsExactly(new Execute(
-                        B, 0, 1, new Mode(Retries.ANYWHERE, Durability.DEFERRED).with(Option.MAY_LACK_EXPIRY)));
+                        B, 0, 1, new Mode(Retries.ANYWHERE, Durability.UNDOABLE).with(Option.MAY_LACK_EXPIRY)));
         down.add(B);
         assertThat(endings(of(1, stagedAt(B), "get a").proceed(targets, 0))).isEqualTo("NotApplied");
     }
 
-    @Test
-    void aStagedChangeIsSentOnlyIfItsReplicaConfirmsIt() {
-        assertThat(confirmedWith(Execution.unchanged(Reply.of(1)).durable(9)))
-                .containsExactly(new Spread(0, A, CHANGE.durable(9)));
-        assertThat(endings(confirmedWith(READ))).isEqualTo("Unknown");
-    }
-
-    private List<CommandEffect> confirmedWith(Execution answer) {
-        StagedWrites staged = stagedAt(A);
-        CommandCoordination run = new CommandCoordination(
-                new CommandSequence(operation(staged, "confirm a"), 1, staged.all()), targets, 0);
-        run.proceed(targets, 0);
-        return run.executed(call(A, 0, 1), done(answer), 0);
-    }
+    
 
     private static StagedWrites stagedAt(NodeId node) {
-        StagedWrites staged = new StagedWrites(CommitMode.TRANSACTION);
-        staged.add(new StagedWrites.Write(Command.of(Verbs.named("incr"), Key.of("a")), ID, node, CHANGE), false);
+        StagedWrites staged = new StagedWrites(false);
+        staged.add(new StagedWrites.Write(Command.of(Verbs.named("incr"), Key.of("a")), node, CHANGE));
         return staged;
     }
 
@@ -340,9 +326,7 @@ class CommandCoordinationTest {
     static RunCommands operation(@Nullable StagedWrites staged, String... lines) {
         List<KeyRequest> commands = Stream.of(lines)
                 .map(line -> line.split(" "))
-                .<KeyRequest>map(words -> words[0].equals("confirm")
-                        ? new ConfirmRequest(Key.of(words[1]), new Dot(new Actor(1, 1), 1))
-                        : Command.of(Verbs.named(words[0]), Key.of(words[1])))
+                .<KeyRequest>map(words -> Command.of(Verbs.named(words[0]), Key.of(words[1])))
                 .toList();
         return new RunCommands(commands, Consistency.QUORUM, ID, 0, 0, staged, false, DEADLINE);
     }

@@ -1,4 +1,5 @@
 package io.dotkv.replication.command;
+import io.dotkv.storage.shard.Shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -81,11 +82,9 @@ class SplitPipelineTest {
 
     private List<String> run(String... lines) {
         RunCommands operation = CommandCoordinationTest.operation(null, lines);
-        List<TopologyTargets.Shard> shards = operation.requests().stream()
-                .map(command ->
-                        new TopologyTargets.Shard(new NodeId(keyOf(command).substring(0, 1)), 0))
+        List<NodeId> homes = operation.requests().stream().map(command -> new NodeId(keyOf(command).substring(0, 1)))
                 .toList();
-        return new SplitPipeline(operation, shards, this::answer, time)
+        return new SplitPipeline(operation, homes, this::answer, time)
                 .start().toCompletableFuture().join().orElseThrow().stream()
                         .map(result -> result instanceof Result.Done
                                 ? ((Reply.Status) result.orElseThrow().reply()).text()

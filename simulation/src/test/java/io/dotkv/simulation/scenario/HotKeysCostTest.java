@@ -9,7 +9,6 @@ import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.CommitCommands;
-import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ProgramEpochs;
 import io.dotkv.replication.api.RunCommands;
@@ -108,13 +107,13 @@ class HotKeysCostTest {
 
     /** The number of the job replaces each {@code #}. */
     private void script(int job, String lines) {
-        StagedWrites staged = new StagedWrites(CommitMode.SCRIPT);
+        StagedWrites staged = new StagedWrites(true);
         for (String line : lines.lines().toList()) {
             run(line.replace("#", Integer.toString(job)), HOLDER, staged);
         }
         cluster.done(node.replication()
                 .commit(new CommitCommands(
-                        staged, Consistency.QUORUM, HOLDER, 0, node.deadlineNanos(), new ProgramEpochs())));
+                        staged, Consistency.QUORUM, HOLDER, node.deadlineNanos(), new ProgramEpochs())));
     }
 
     /** The line has a verb, a key and further words. */

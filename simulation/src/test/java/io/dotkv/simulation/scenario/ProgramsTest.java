@@ -1,4 +1,5 @@
 package io.dotkv.simulation.scenario;
+import java.util.stream.IntStream;
 
 import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
@@ -103,11 +104,7 @@ class ProgramsTest {
     }
 
     @Test
-    void theStagedWritesOfAReplicaThatDiesAreMadeAgainAtAnother() {
-        // The transaction has lost its latches there, so it is finished, but not acknowledged.
-        assertThat(incrementAllAnd(Bytes.EMPTY, () -> c.node("n3").kill()))
-                .asString()
-                .contains("UNKNOWN");
+    void aTransactionWhoseReplicaDiesBeforeTheCommitRunsAgain() { assertThat(incrementAllAnd(Bytes.EMPTY, () -> { c.node("n3").kill(); c.pass(10 * MILLI); })).isEqualTo(Reply.of(1));
         c.node("n3").start();
         c.pass(40 * SECOND);
 
@@ -126,16 +123,16 @@ class ProgramsTest {
             assertThat(c.await(first.pipeline("get", KEYS))).doesNotContain(Reply.text("2"));
         }
 
-        assertThat(reply).asString().contains("UNKNOWN");
+        assertThat(reply).isEqualTo(Reply.of(1));
     }
 
     @Test
-    void aScriptWhoseLatchesHaveExpiredInAPauseOfItsNodeWritesNothing() {
-        CompletableFuture<Void> resumed = new CompletableFuture<>();
+    void aScriptWhoseLatchesHaveExpiredInAPauseOfItsNodeRunsAgain() {
+        CompletableFuture<Void> resumed = new CompletableFuture<>(); AtomicInteger runs = new AtomicInteger();
         CompletionStage<Reply> script = first.script(
                 KEYS,
                 keyspace -> each(keyspace, "get", KEYS)
-                        .thenCompose(_ -> resumed)
+                        .thenRun(runs::incrementAndGet).thenCompose(_ -> resumed)
                         .thenCompose(_ -> each(keyspace, "incr", KEYS)));
         c.pass(300 * MILLI);
         c.node("n1").pause(3 * SECOND);
@@ -143,19 +140,18 @@ class ProgramsTest {
 
         resumed.complete(null);
 
-        assertThat(c.await(script)).asString().contains("its latches have expired");
-        assertThat(c.await(first.pipeline("get", KEYS))).containsOnly(Reply.NIL);
+        assertThat(c.await(script)).isEqualTo(Reply.of(1)); assertThat(runs).hasValue(2); assertThat(c.await(first.pipeline("get", KEYS))).containsOnly(Reply.text("1"));
     }
 
     @Test
-    void aScriptWhoseReplicaHasRestartedIsNotAcknowledged() {
+    void aScriptWhoseReplicaHasRestartedRunsAgain() {
         Reply reply = incrementAllAnd(() -> {
             c.node("n3").kill();
             c.node("n3").start();
             c.pass(20 * SECOND);
         });
 
-        assertThat(reply).asString().contains("UNKNOWN", "n3 has restarted");
+        assertThat(reply).isEqualTo(Reply.of(1)); assertThat(c.await(first.pipeline("get", KEYS))).containsOnly(Reply.text("1"));
     }
 
     @Test
@@ -224,8 +220,7 @@ class ProgramsTest {
                     return each(keyspace, "rpush", KEYS, "job");
                 })));
 
-        assertThat(reply).asString().contains("UNKNOWN");
-        assertThat(c.await(clients.getLast().pipeline("llen", list))).containsExactly(Reply.of(1));
+        assertThat(reply).asString().contains("TRYAGAIN"); assertThat(c.await(clients.getLast().pipeline("llen", list))).containsExactly(Reply.of(1));
     }
 
     @Test
@@ -328,14 +323,26 @@ class ProgramsTest {
     }
 
     @Test
-    void ofTwoWritersInADeadlockOneIsEndedAtOnceAndThenTheyTakeTurns() {
-        assertThat(crossing(1, "incr"))
-                .filteredOn(Reply.Failed.class::isInstance)
-                .singleElement()
-                .asString()
-                .contains("UNKNOWN", "deadlock");
-        assertThat(crossing(1, "incr")).allMatch(Reply.Int.class::isInstance);
-    }
+    void ofTwoWritersInADeadlockOneIsUndoneAndRunsAgain() { assertThat(crossing(1, "incr")).containsExactlyInAnyOrder(Reply.of(2), Reply.of(4)); }
+
+@Test
+void aScriptWhoseNodeDiesBeforeTheCommitLeavesNothingAtAnyHome() {
+var _ = first.script(KEYS, keyspace -> each(keyspace, "incr", KEYS).thenCompose(_ -> new CompletableFuture<>()));
+c.pass(SECOND); c.node("n1").kill(); c.node("n1").start(); c.pass(20 * SECOND);
+
+assertThat(c.await(clients.getLast().pipeline("get", KEYS))).containsOnly(Reply.NIL); }
+
+@Test
+void aTransactionWithAThousandKeysAtAllHomesIsNeverSeenInPart() {
+List<String> keys = IntStream.range(0, 1_000).mapToObj(number -> "k" + number).toList();
+CompletableFuture<Reply> writer = first.script(Bytes.EMPTY, keys,
+ keyspace -> keyspace.require(commands("append", keys.subList(0, 500), "v")).thenCompose(_ -> keyspace.require(commands("append", keys.subList(500, 1_000), "v"))).thenApply(_ -> Reply.OK)).toCompletableFuture();
+do {
+assertThat(c.await(clients.getLast().pipeline("strlen", List.of("k0", "k999")))).isNotEqualTo(List.of(Reply.of(1), Reply.of(0)));
+c.pass(MILLI);
+} while (!writer.isDone());
+
+assertThat(writer).isCompletedWithValue(Reply.OK); }
 
     /** Two scripts go through the keys in opposite orders, first with this verb and then with increments. */
     private List<Reply> crossing(int declared, String verb) {

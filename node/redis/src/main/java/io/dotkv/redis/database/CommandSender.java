@@ -70,22 +70,16 @@ record CommandSender(
     }
 
     /**
-     * Commits staged changes, and passes the result to {@code onEnd} on any thread. Changes that are not atomic can
-     * take effect even after a refusal, so their failure is reported as an unknown outcome.
+     * Commits staged changes, and passes the result to {@code onEnd} on any thread. 
      */
-    void commit(StagedWrites staged, long instantMillis, Consumer<Result<Integer>> onEnd) {
+    void commit(StagedWrites staged, Consumer<Result<Integer>> onEnd) {
         caller.start(
                 new CommitCommands(
                         staged,
                         databases.settings().level(),
-                        holder,
-                        instantMillis,
-                        databases.deadlineNanos(),
+                        holder, databases.deadlineNanos(),
                         Objects.requireNonNull(epochs)),
-                result -> onEnd.accept(
-                        result instanceof Result.Failed<Integer> failed && !staged.isAtomic()
-                                ? new Result.Unknown<>(failed.failure())
-                                : result));
+                onEnd);
     }
 
     private RunCommands operation(

@@ -16,7 +16,6 @@ import io.dotkv.redis.program.ProgramStep;
 import io.dotkv.redis.program.RunFacts;
 import io.dotkv.redis.program.RunTerms;
 import io.dotkv.replication.api.Access;
-import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.ProgramEpochs;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -74,7 +73,7 @@ final class LatchedRun {
         this.deadlocks = deadlocks;
         this.run = new ProgramRun(
                 new RunTerms(
-                        path.commit(),
+                        path.hasHome(), path.scope().form() == Scope.Form.SCRIPT,
                         path.takesCommonLatch(deadlocks, beganNanos),
                         deadlocks.hasRecentDeadlock(beganNanos),
                         path.scope().instantMillis()),
@@ -125,7 +124,9 @@ final class LatchedRun {
                 || (epochs.isBroken() && (run.isUndoable() || !path.scope().writes()));
     }
 
-    synchronized boolean hasLeftItsHome() {
+    synchronized boolean wasGivenUp() { return run.wasGivenUp(); }
+
+synchronized boolean hasLeftItsHome() {
         return run.hasLeftItsHome();
     }
 
@@ -218,7 +219,7 @@ final class LatchedRun {
             case ProgramEffect.Commit commit ->
                 sender.commit(
                         commit.staged(),
-                        commit.instantMillis(),
+                        
                         copies -> decide(nowNanos -> run.committed(Errors.orThrow(copies), nowNanos)));
             case ProgramEffect.Announce announce -> announce(announce);
             case ProgramEffect.AcquireCommonLatch(LatchRequest acquire) ->
@@ -292,17 +293,14 @@ final class LatchedRun {
         }
 
         @Override
-        public @Nullable CommitMode modeFor(List<Command> commands) {
-            if (path.reach() != ProgramPath.Reach.ONE_FOR_NAMED) {
-                return null;
+        public boolean areAtHome(List<Command> commands) { if (path.reach() != ProgramPath.Reach.ONE_FOR_NAMED) { return true;
             }
             List<Bytes> keys = Stream.concat(
                             Stream.of(path.scope().keys().getFirst()),
                             commands.stream().map(command -> command.key().bytes()))
                     .toList();
             return sender.databases().hasHome(sender.database(), keys)
-                    ? null
-                    : path.scope().commit();
+                    ;
         }
 
         @Override

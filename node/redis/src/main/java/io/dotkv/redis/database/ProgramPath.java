@@ -1,6 +1,5 @@
 package io.dotkv.redis.database;
 
-import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.StagedWrites;
 
 /**
@@ -21,10 +20,10 @@ record ProgramPath(Scope scope, Reach reach) {
     }
 
     /**
-     * The most groups of keys (keys with the same hash tag, the part of a key in braces) that a program latches if
-     * commands have no home. A program with more groups runs without isolation.
+     * The most groups of keys (keys with the same hash tag, the part of a key in braces) that a program latches. A program
+     * with more groups runs without isolation.
      */
-    static final int MAX_LATCHED_GROUPS = 256;
+static final int MAX_LATCHED_GROUPS = StagedWrites.MAX_ATOMIC_WRITES;
 
     /**
      * Whether a program with this number of groups acquires latches. If not, it is not isolated as a whole. A program
@@ -32,24 +31,18 @@ record ProgramPath(Scope scope, Reach reach) {
      * latched only if its keys are in one group. With a single key it is one command, which needs no latch.
      */
     boolean isLatched(int groups) {
-        return scope.isSeparable() ? groups <= 1 && scope.keys().size() != 1 : groups <= maxGroups();
+        return scope.isSeparable() ? groups <= 1 && scope.keys().size() != 1 : groups <= MAX_LATCHED_GROUPS;
     }
 
-    int maxGroups() {
-        return hasHome() ? StagedWrites.MAX_ATOMIC_WRITES : MAX_LATCHED_GROUPS;
-    }
-
-    CommitMode commit() {
-        return hasHome() ? CommitMode.ATOMIC : scope.commit();
-    }
+    
 
     /**
      * Whether a program first acquires the common latch. A script or transaction that writes does so if it may deadlock
      * over keys that it does not name. That is assumed if it names no keys at all, or if the same script has lately
-     * risked a deadlock. A program that is neither a script nor a transaction has the mode {@code EACH_STEP}.
+     * risked a deadlock. 
      */
     boolean takesCommonLatch(DeadlockHistory deadlocks, long nowNanos) {
-        return scope.commit() != CommitMode.EACH_STEP
+        return scope.form() != Scope.Form.COMMAND
                 && scope.writes()
                 && (scope.keys().isEmpty()
                         || (!scope.script().isEmpty() && deadlocks.contains(scope.script(), nowNanos)));

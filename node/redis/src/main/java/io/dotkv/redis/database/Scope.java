@@ -1,7 +1,6 @@
 package io.dotkv.redis.database;
 
 import io.dotkv.kernel.Bytes;
-import io.dotkv.replication.api.CommitMode;
 import io.dotkv.storage.api.strict.KeySpace;
 import java.util.List;
 import java.util.SortedMap;
@@ -18,11 +17,14 @@ import java.util.TreeMap;
  * @param instantMillis the wall time at which the commands take place, if the program is a part of something larger,
  *     such as a transaction without isolation. All parts get the same time, so that no key expires between them. 0 if
  *     no time is given
- * @param commit how the program commits if the cluster has no home. With a home, the commit is atomic instead
  * @param script the text or SHA-1 of a script, or the name of a function; empty for any other program
  */
 public record Scope(
-        List<Bytes> keys, boolean isSeparable, boolean writes, long instantMillis, CommitMode commit, Bytes script) {
+        List<Bytes> keys, boolean isSeparable, boolean writes, long instantMillis, Form form, Bytes script) {
+/** A transaction of commands on single keys counts as a {@code COMMAND}, because it names all its keys. */
+public enum Form { COMMAND, TRANSACTION, SCRIPT }
+
+
 
     /** Leaves out invalid key names, since no key with such a name exists that would have to be isolated. */
     public Scope {
@@ -36,21 +38,21 @@ public record Scope(
 
     /** The scope of a program that is not a script or part of a transaction. */
     public Scope(List<Bytes> keys, boolean isSeparable, boolean writes) {
-        this(keys, isSeparable, writes, 0, CommitMode.EACH_STEP, Bytes.EMPTY);
+        this(keys, isSeparable, writes, 0, Form.COMMAND, Bytes.EMPTY);
     }
 
     /** This scope for a step of a transaction that takes place at this wall time. */
     public Scope at(long millis) {
-        return new Scope(keys, isSeparable, writes, millis, commit, script);
+        return new Scope(keys, isSeparable, writes, millis, form, script);
     }
 
     public Scope ofScript(Bytes name) {
-        return new Scope(keys, isSeparable, writes, instantMillis, CommitMode.SCRIPT, name);
+        return new Scope(keys, isSeparable, writes, instantMillis, Form.SCRIPT, name);
     }
 
-    /** This scope for a transaction of several steps, whose changes become durable together. */
+    /** This scope for a transaction of several steps. */
     public Scope ofTransaction() {
-        return new Scope(keys, isSeparable, writes, instantMillis, CommitMode.TRANSACTION, Bytes.EMPTY);
+        return new Scope(keys, isSeparable, writes, instantMillis, Form.TRANSACTION, Bytes.EMPTY);
     }
 
     /** One key of each group, by the group's name. */

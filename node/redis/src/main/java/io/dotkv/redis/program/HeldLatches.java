@@ -124,34 +124,14 @@ final class HeldLatches {
         tickLater(nowNanos);
     }
 
-    /**
-     * Adds the keys of commands that are about to run. Usually a command latches its key as it runs. But once a write
-     * has been sent, the program can no longer give way in a deadlock. So for the program's first write, the latches of
-     * keys outside its groups are put into {@link #untaken}, to be acquired before the write is sent.
-     */
-    void addKeys(List<Command> commands, boolean writes, long nowNanos) {
-        requireHeld();
-        untaken = writes && !hasWritten ? new ArrayList<>() : List.of();
-        for (Command command : commands) {
-            if (add(command.key(), nowNanos)
-                    && writes
-                    && !hasWritten
-                    && groups.size() + keys.size() > 1
-                    && !groups.containsKey(KeySpace.groupOf(command.key().bytes()))) {
-                untaken.add(new LatchRequest(Action.ACQUIRE, command.key()));
-            }
-        }
+    /** Adds the keys of commands that are about to run. A command latches its key as it runs. */
+void addKeys(List<Command> commands, long nowNanos) { requireHeld(); commands.forEach(command -> add(command.key(), nowNanos));
         CommandException.unless(
                 heldBytes <= MAX_BYTES,
                 "ERR the script or transaction uses too many keys, and was ended part way; give it fewer at once");
     }
 
-    private boolean add(Key key, long nowNanos) {
-        if (key.equals(groups.get(key.bytes())) || !keys.add(key)) {
-            return false;
-        }
-        heldBytes += KEY_OVERHEAD_BYTES + limitReader(key, nowNanos).bytes().length();
-        return true;
+    private void add(Key key, long nowNanos) { if (!key.equals(groups.get(key.bytes())) && keys.add(key)) { heldBytes += KEY_OVERHEAD_BYTES + limitReader(key, nowNanos).bytes().length(); }
     }
 
     private Key limitReader(Key key, long nowNanos) {
@@ -221,7 +201,7 @@ final class HeldLatches {
         underWay = underWay == Maintenance.PROBE ? Maintenance.LATE_PROBE : underWay;
     }
 
-    /** Whether the program was ended by a deadlock before it had written, so that it can run again. */
+    /** Whether the program was ended by a deadlock before it had committed, so that it can run again. */
     boolean hasGivenWay() {
         return hasGivenWay;
     }

@@ -46,15 +46,7 @@ final class PostponedRemovals {
         bytes += removal.on(key).sizeBytes();
     }
 
-    boolean isEmpty() {
-        return byKey.isEmpty();
-    }
-
-    /** Whether this removal is still postponed. Compares by identity, since a later removal can be equal. */
-    @SuppressWarnings("ReferenceEquality")
-    boolean has(Key key, Removal removal) {
-        return byKey.get(key) == removal;
-    }
+    
 
     /** Takes out the removals that must be carried out before these commands. {@link #due} then returns them. */
     List<Command> takeBefore(List<Command> commands) {

@@ -20,8 +20,7 @@ public sealed interface ProgramEffect {
      * stop after any request.
      *
      * @param instantMillis the wall time at which the commands take place; 0 for latch requests
-     * @param staged collects the changes of the commands for a later {@link Commit}; null if each command waits until
-     *     its change is durable
+     * @param staged collects the changes of the commands for a later {@link Commit}; null for latch requests
      */
     record Send(
             List<? extends KeyRequest> requests,
@@ -29,7 +28,7 @@ public sealed interface ProgramEffect {
             @Nullable StagedWrites staged) implements ProgramEffect {}
 
     /** Makes staged changes durable, and then calls {@link ProgramRun#committed} or {@link ProgramRun#failed}. */
-    record Commit(StagedWrites staged, long instantMillis) implements ProgramEffect {}
+    record Commit(StagedWrites staged) implements ProgramEffect {}
 
     /**
      * Tells listeners and blocked clients of the committed changes, and sends the messages that the program has
@@ -52,7 +51,7 @@ public sealed interface ProgramEffect {
     record Release(List<LatchRequest> requests) implements ProgramEffect {}
 
     /**
-     * Reports that this program and the one that it waits for have both written and are both waiting. In a deadlock,
+     * Reports that this program and the one that it waits for have both committed, and are both waiting. In a deadlock,
      * neither could simply run again, so later runs of the script should take the {@link CommonLatch}.
      */
     record RisksDeadlock() implements ProgramEffect {}

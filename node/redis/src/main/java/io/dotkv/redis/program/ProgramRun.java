@@ -6,7 +6,6 @@ import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.verbs.Removal;
 import io.dotkv.kernel.Key;
-import io.dotkv.replication.api.CommitMode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,16 +14,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a program in an available database, under its {@link HeldLatches}. The commands of a script only stage
- * their changes. The run waits for disks and other replicas once, at its end, and keeps its latches until then.
+ * One run of a program in an available database, under its {@link HeldLatches}. Its commands only stage their
+ * changes. The run waits for disks and other replicas once, at its end, and keeps its latches until then. After a fault,
+ * all further steps fail and the run ends without a commit, so its changes are undone. Until it commits, it can therefore
+ * give way in a deadlock.
  *
- * <p>A script's removals of elements, as by {@code LPOP}, are {@linkplain PostponedRemovals postponed}: the script gets
- * the reply at once, but the elements are removed after its other changes, with a second commit. So if a script moves
- * an element to another key, a fault can leave the element in both keys, but cannot lose it.
- *
- * <p>An {@linkplain CommitMode#ATOMIC atomic} run postpones nothing. After a fault, all its further steps fail and it
- * ends without a commit, so its changes are undone. Until it commits, it can therefore give way in a deadlock as if it
- * had not written.
+ * <p>An <i>atomic</i> run has one home. Any other run has a part at each home, and a fault during its commit can leave
+ * only some parts. Such a script's removals of elements, as by {@code LPOP}, are {@linkplain PostponedRemovals postponed}:
+ * the script gets the reply at once, but the elements are removed after its other changes, with a second commit. So if it
+ * moves an element to another key, a fault can leave the element in both keys, but cannot lose it.
  *
  * <p>The run takes one {@link ProgramStep} at a time, and turns it into an agenda of tasks. It does the tasks in order
  * until a task has a {@link ProgramEffect}, which is something that the caller must do, such as to send commands. The
@@ -61,7 +59,7 @@ public final class ProgramRun {
          */
         TAKE_SEEN_REMOVALS,
         ADD_KEYS,
-        /** Acquires the latches that the step needs before it sends its commands. */
+        /** Acquires the latches of the groups. */
         HOLD,
         /** Asks the replica which elements the step's command would remove, so that the removal can be postponed. */
         PLAN,
@@ -69,8 +67,7 @@ public final class ProgramRun {
         /** Stages the postponed removals that were picked to be carried out now. */
         REMOVE,
         COMMIT,
-        ANNOUNCE,
-        REQUIRE_HELD
+        ANNOUNCE
     }
 
     private final RunTerms terms;
@@ -89,10 +86,10 @@ public final class ProgramRun {
 
     private List<Executed> results = List.of();
 
-    /** The error of a failed commit or removal. It fails all later steps, even if the script catches it. */
+    /** The error of a failed step. It fails all later steps, even if the script catches it. */
     private Reply.@Nullable Failed fatalError;
 
-    private boolean hasMetFault;
+    
     private boolean hasLeftItsHome;
 
     /**
@@ -105,7 +102,7 @@ public final class ProgramRun {
         this.terms = terms;
         this.facts = facts;
         this.latches = new HeldLatches(facts, terms.expectsDeadlock());
-        this.uncommitted = new UncommittedChanges(terms.mode());
+        this.uncommitted = new UncommittedChanges(terms.isAtomic());
         this.instantMillis = terms.instantMillis();
     }
 
@@ -139,7 +136,7 @@ public final class ProgramRun {
                         Task.ADD_KEYS);
             case ProgramStep.CommitSoFar _ -> commitMidway();
             case ProgramStep.Barrier _ -> {
-                if (!uncommitted.staged().isOrdered()) {
+                if (!isAtomic()) {
                     doNext(Task.COMMIT);
                 }
             }
@@ -160,24 +157,9 @@ public final class ProgramRun {
         removeNext(removals.takeAll());
     }
 
-    /**
-     * Ends the run. If a fault has ended the script, its postponed removals are dropped, because the script may not yet
-     * have added the removed elements to another key.
-     */
-    private void finish(Reply reply) {
-        if (latches.hasGivenWay() || (isAtomic() && Reply.isFault(reply))) {
-            return;
-        }
-        doNext(Task.COMMIT, Task.ANNOUNCE);
-        if (latches.isReleased() && !removals.isEmpty()) {
-            agenda.addLast(Task.REQUIRE_HELD);
-        } else if (!(hasMetFault && Reply.isFault(reply))) {
-            removeNext(removals.takeAll());
-        }
-    }
+    private void finish(Reply reply) { if (!latches.hasGivenWay() && !Reply.isFault(reply)) { doNext(Task.COMMIT, Task.ANNOUNCE); removeNext(removals.takeAll()); } }
 
-    private boolean isAtomic() {
-        return uncommitted.mode() == CommitMode.ATOMIC;
+private boolean isAtomic() { return uncommitted.staged().isAtomic();
     }
 
     /**
@@ -234,21 +216,17 @@ public final class ProgramRun {
             }
             case HOLD ->
                 latches.untaken().isEmpty() ? null : awaited(new ProgramEffect.Send(latches.untaken(), 0, null));
-            case PLAN -> stage(List.of(Removal.planOf(run().commands().getFirst())), true);
-            case SEND -> stage(run().commands(), writes(run().commands()));
-            case REMOVE -> stage(removals.due(), true);
+            case PLAN -> stage(List.of(Removal.planOf(run().commands().getFirst())));
+            case SEND -> stage(run().commands());
+            case REMOVE -> stage(removals.due());
             case COMMIT -> {
-                ProgramEffect commit = uncommitted.commit(instantMillis);
-                if (commit != null && isAtomic()) {
+                ProgramEffect commit = uncommitted.commit();
+                if (commit != null) {
                     latches.written();
                 }
                 yield commit;
             }
-            case ANNOUNCE -> uncommitted.announce(removals);
-            case REQUIRE_HELD -> {
-                latches.requireHeld();
-                yield null;
-            }
+            case ANNOUNCE -> uncommitted.announce();
         };
     }
 
@@ -278,12 +256,7 @@ public final class ProgramRun {
 
     /** A run that has written begins again if it can, so that its removals come last. */
     private void checkHome() {
-        CommitMode other = isAtomic() ? facts.modeFor(run().commands()) : null;
-        if (other != null && uncommitted.staged().onlyOrigin() == null) {
-            uncommitted.changeTo(other);
-        } else if (other != null && hasCommitted) {
-            doNext(Task.COMMIT, Task.CHECK_HOME);
-        } else if (other != null) {
+        if (!isAtomic() || facts.areAtHome(run().commands())) { return; } else if (uncommitted.staged().isEmpty()) { uncommitted.allowParts(); } else if (hasCommitted) { doNext(Task.COMMIT, Task.CHECK_HOME); } else {
             hasLeftItsHome = true;
             throw new CommandException(Reply.Failed.notApplied("The script has reached a key at another node."));
         }
@@ -298,22 +271,14 @@ public final class ProgramRun {
     }
 
     private void addKeys(List<Command> commands, long nowNanos) {
-        latches.addKeys(commands, !isAtomic() && writes(commands), nowNanos);
-        doNext(Task.HOLD, commands.size() == 1 && postpones(commands.getFirst()) ? Task.PLAN : Task.SEND);
+        latches.addKeys(commands, nowNanos); doNext( commands.size() == 1 && postpones(commands.getFirst()) ? Task.PLAN : Task.SEND);
     }
 
-    private static boolean writes(List<Command> commands) {
-        for (Command command : commands) {
-            if (command.verb().writes()) {
-                return true;
-            }
-        }
-        return false;
-    }
+    
 
     /** Whether this command is a removal that would be {@linkplain PostponedRemovals postponed}. */
     public boolean postpones(Command command) {
-        return uncommitted.mode() == CommitMode.SCRIPT
+        return terms.isScript() && !isAtomic()
                 && Removal.canPlan(command)
                 && removals.hasRoom()
                 && facts.mayPlanRemoval(command.key());
@@ -323,15 +288,12 @@ public final class ProgramRun {
      * Sends commands. All commands of a program run at one wall time. If possible, that time comes from the replica's
      * clock, because commands outside of programs use that clock too.
      */
-    private ProgramEffect stage(List<Command> commands, boolean writes) {
-        if (writes && !isAtomic()) {
-            latches.written();
-        }
+    private ProgramEffect stage(List<Command> commands) { latches.requireHeld();
         if (instantMillis == 0) {
             instantMillis = latches.takenAtMillis() != 0 ? latches.takenAtMillis() : facts.wallMillis();
         }
         return awaited(new ProgramEffect.Send(
-                commands, instantMillis, uncommitted.mode() == CommitMode.EACH_STEP ? null : uncommitted.staged()));
+                commands, instantMillis,  uncommitted.staged()));
     }
 
     private ProgramEffect awaited(ProgramEffect.Send send) {
@@ -368,15 +330,12 @@ public final class ProgramRun {
         results = removals.corrected(run.commands(), some);
         for (int at = 0; at < results.size(); at++) {
             uncommitted.executed(run.commands().get(at), results.get(at), run.origin());
-            hasMetFault |= Reply.isFault(results.get(at).reply());
-            if (hasMetFault && isAtomic()) {
-                throw new CommandException(undone((Reply.Failed) results.get(at).reply()));
-            }
-        }
-    }
+            requireNoFault(results.get(at).reply()); } }
+
+private static void requireNoFault(Reply reply) { if (Reply.isFault(reply)) { throw new CommandException(undone((Reply.Failed) reply)); } }
 
     /**
-     * The error of an atomic run that has met a fault. A write with an unknown outcome is undone with the others, so
+     * The error of a run that has met a fault. A write with an unknown outcome is undone with the others, so
      * "unknown" becomes "not applied". The reason in parentheses at the end of the original text is kept.
      */
     private static Reply.Failed undone(Reply.Failed fault) {
@@ -402,7 +361,7 @@ public final class ProgramRun {
             }
         } else if (reply instanceof Reply.Failed) {
             results = plan;
-            hasMetFault |= Reply.isFault(reply);
+            requireNoFault(reply);
         } else {
             doNext(Task.SEND);
         }
@@ -428,8 +387,7 @@ public final class ProgramRun {
     public List<ProgramEffect> failed(Reply.Failed error) {
         latches.endWait();
         agenda.clear();
-        fatalError = task == Task.COMMIT || task == Task.REMOVE || isAtomic() ? error : fatalError;
-        hasMetFault |= step instanceof ProgramStep.Run;
+        fatalError = error;
         return endStep(new ProgramEffect.Fail(error));
     }
 
@@ -484,8 +442,10 @@ public final class ProgramRun {
     public boolean hasGivenWay() {
         return hasLeftItsHome
                 || latches.hasGivenWay()
-                || (!hasCommitted && uncommitted.staged().givenUpAt() != null);
-    }
+                || wasGivenUp(); }
+
+/** Whether the run has given way because a node with its writes could not run its next command. */
+public boolean wasGivenUp() { return !hasCommitted && uncommitted.staged().givenUpAt() != null; }
 
     /** Whether the run has given way because it cannot be atomic. */
     public boolean hasLeftItsHome() {
@@ -502,7 +462,7 @@ public final class ProgramRun {
 
     /** Whether a fault would undo all that the commands have done so far. */
     public boolean isUndoable() {
-        return isAtomic() && !hasCommitted;
+        return !hasCommitted;
     }
 
     /** The keys that commands have latched. */

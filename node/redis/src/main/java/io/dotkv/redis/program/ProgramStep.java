@@ -38,7 +38,7 @@ public sealed interface ProgramStep {
      * The last step. It commits, and releases the latches even if it fails.
      *
      * @param reply the program's reply. If it is an error that a {@linkplain Reply#isFault fault of the cluster} has
-     *     caused, an atomic program is undone instead of committed
+     *     caused, the program is undone instead of committed
      */
     record Finish(Reply reply) implements ProgramStep {}
 }

@@ -2,7 +2,6 @@ package io.dotkv.redis.program;
 
 import io.dotkv.commands.Command;
 import io.dotkv.kernel.Key;
-import io.dotkv.replication.api.CommitMode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +16,8 @@ public interface RunFacts {
      */
     boolean mayPlanRemoval(Key key);
 
-    /** The mode in which an atomic run has to go on, because these commands have another home; otherwise null. */
-    @Nullable
-    CommitMode modeFor(List<Command> commands);
+    /** Whether these commands have the home of an atomic run. */
+boolean areAtHome(List<Command> commands);
 
     long wallMillis();
 

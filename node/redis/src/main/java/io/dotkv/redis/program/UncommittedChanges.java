@@ -5,7 +5,6 @@ import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.verbs.Removal;
 import io.dotkv.kernel.Key;
-import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.StagedWrites;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,57 +15,39 @@ import org.jspecify.annotations.Nullable;
 /**
  * The changes of a program that are not durable yet, and its announcements. An announcement is the notice of a change
  * for listeners and blocked clients, or a published message. It is sent only after the commit.
- *
- * <p>A <i>postponed removal</i> is a removal of elements, as by {@code LPOP}, whose reply a script has got, but which
- * is carried out after the script's other changes. So a fault cannot lose an element that the script moves between
- * keys.
  */
 final class UncommittedChanges {
 
-    private static final long MAX_HELD_BYTES = 1 << 20;
+    
 
     /** The keys with staged changes other than postponed removals. */
     private final Set<Key> written = new HashSet<>();
 
-    private final List<Planned> planned = new ArrayList<>();
+    
     private List<Announcement> announcements = new ArrayList<>();
     private StagedWrites staged;
     private long heldBytes;
     private int copies = Integer.MAX_VALUE;
 
-    /** A postponed removal, and the index of its announcement in {@link #announcements}. */
-    private record Planned(int index, Key key, Removal removal) {}
+    UncommittedChanges(boolean isAtomic) { this.staged = new StagedWrites(isAtomic); }
 
-    UncommittedChanges(CommitMode mode) {
-
-        this.staged = new StagedWrites(mode);
-    }
-
-    CommitMode mode() {
-        return staged.mode();
-    }
-
-    /** No change may be staged. */
-    void changeTo(CommitMode other) {
-
-        staged = new StagedWrites(other);
-    }
+/** Lets the program have several parts from now on. No change may be staged. */
+void allowParts() { staged = new StagedWrites(false); }
 
     StagedWrites staged() {
         return staged;
     }
 
     boolean hasRoomForAnnouncements() {
-        return heldBytes < (staged.isAtomic() ? StagedWrites.MAX_ATOMIC_BYTES : MAX_HELD_BYTES);
+        return heldBytes < StagedWrites.MAX_ATOMIC_BYTES;
     }
 
     /**
      * Whether a change by one of these commands could survive a fault that loses the staged change of another key. That
-     * is possible unless the staged changes are ordered, which they are if they are atomic or all at the cluster's only
-     * shard.
+     * is possible if the program can have several parts.
      */
     boolean canBeOvertakenBy(List<Command> commands) {
-        if (!staged.isOrdered()) {
+        if (!staged.isAtomic()) {
             for (Command command : commands) {
                 if (written.size() > (written.contains(command.key()) ? 1 : 0)) {
                     return true;
@@ -84,14 +65,13 @@ final class UncommittedChanges {
     void executed(Command command, Executed executed, @Nullable String origin) {
         if (executed.effect() != Executed.Effect.NONE) {
             written.add(command.key());
-            // For a staged change, copies() is 0: its number of confirming replicas comes with the commit.
-            copies = executed.copies() == 0 ? copies : Math.min(copies, executed.copies());
+            
             holdBack(command, executed, origin);
         }
     }
 
     void planned(Command command, Removal removal, @Nullable String origin) {
-        planned.add(new Planned(announcements.size(), command.key(), removal));
+        
         holdBack(command, removal.executed(), origin);
     }
 
@@ -106,13 +86,13 @@ final class UncommittedChanges {
      * there are no changes.
      */
     @Nullable
-    ProgramEffect commit(long instantMillis) {
+    ProgramEffect commit() {
         written.clear();
-        if (staged.all().isEmpty()) {
+        if (staged.isEmpty()) {
             return null;
         }
-        ProgramEffect commit = new ProgramEffect.Commit(staged, instantMillis);
-        staged = new StagedWrites(mode());
+        ProgramEffect commit = new ProgramEffect.Commit(staged);
+        staged = new StagedWrites(staged.isAtomic());
         return commit;
     }
 
@@ -122,18 +102,11 @@ final class UncommittedChanges {
 
     /**
      * Takes out the announcements after the commit, and returns the effect that sends them. Null if there are none.
-     *
-     * @param givenUp the removals that were not carried out; their announcements are dropped
      */
     @Nullable
-    ProgramEffect announce(PostponedRemovals givenUp) {
-        for (Planned each : planned.reversed()) {
-            if (givenUp.has(each.key, each.removal)) {
-                announcements.remove(each.index);
-            }
-        }
+    ProgramEffect announce() {
         ProgramEffect announce = announcements.isEmpty() ? null : new ProgramEffect.Announce(announcements, copies);
-        planned.clear();
+        
         announcements = new ArrayList<>();
         heldBytes = 0;
         copies = Integer.MAX_VALUE;

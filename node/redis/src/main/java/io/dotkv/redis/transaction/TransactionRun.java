@@ -26,11 +26,13 @@ import java.util.stream.Stream;
 /**
  * Runs one {@code EXEC}, on the session's scheduler. A transaction is one program in the database of its keys. Without
  * watched keys, it runs as a pipeline instead, with no isolation, in two cases: if it uses several available databases,
- * or if its keys in one available database have different hash tags. In the second case it is still one program if it
- * writes and the cluster has a home.
+ * or if it only reads, and has very many keys.
  */
 final class TransactionRun {
-    private static final String DISCARDED = "EXECABORT Transaction discarded because ";
+    /** A user who may only read holds latches for a limited time, which more keys could exceed. */
+private static final int MAX_READ_GROUPS = 1_024;
+
+private static final String DISCARDED = "EXECABORT Transaction discarded because ";
 
     private final Session session;
     private final List<Queued> all;
@@ -87,8 +89,7 @@ final class TransactionRun {
         if (used.size() > 1
                 || (!database.isStrict()
                         && watched.keys().isEmpty()
-                        && !(scope.writes() && session.databases().hasHome(database.number(), scope.keys()))
-                        && scope.groups().size() > 1)) {
+                        && !scope.writes() && scope.groups().size() > MAX_READ_GROUPS)) {
             session.databases().requireOpen(session.caller(), database.number());
             long millis = session.databases().clock().wallMillis();
             return inOrder(commands -> runApart(commands, millis), each -> runApart(each, millis));

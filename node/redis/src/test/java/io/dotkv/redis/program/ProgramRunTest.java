@@ -12,7 +12,6 @@ import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
-import io.dotkv.replication.api.CommitMode;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.storage.api.Execution;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +34,7 @@ class ProgramRunTest {
     private static final Reply LATCHED = Reply.of(7_000);
     private static final Reply.Failed LOST = Reply.Failed.unknown("lost");
 
-    private ProgramRun run = runOf(CommitMode.SCRIPT, false);
+    private ProgramRun run = runOf(true, false);
     private ProgramEffect.@Nullable Send sent;
     private ProgramEffect.@Nullable Maintain maintained;
     private long nowNanos;
@@ -43,8 +42,7 @@ class ProgramRunTest {
     /** A user who may write all keys but one. */
     private static final class Facts implements RunFacts {
         @Override
-        public @Nullable CommitMode modeFor(List<Command> commands) {
-            return null;
+        public boolean areAtHome(List<Command> commands) { return true;
         }
 
         @Override
@@ -96,13 +94,10 @@ class ProgramRunTest {
     }
 
     @Test
-    void aCommandOnSeveralKeysStagesNothing() {
-        run = runOf(CommitMode.EACH_STEP, false);
-        latch("a");
+    void aTransactionPostponesNoRemoval() { run = runOf(false, false); latch("a");
 
-        assertThat(call("lpop a")).containsExactly("send lpop a at 7000");
-        changed(Reply.of(1));
-        assertThat(finish(Reply.OK)).startsWith("announce lpop a with 3 copies");
+assertThat(call("lpop a")).containsExactly("stage lpop a at 7000"); changed(Reply.of(1));
+assertThat(finish(Reply.OK)).containsExactly("commit lpop a");
     }
 
     @Test
@@ -136,13 +131,9 @@ class ProgramRunTest {
     }
 
     @Test
-    void aScriptThatAFaultEndsRemovesNothingAndNobodyHearsOfItsRemoval() {
-        popAndPush();
-        call("incr b");
-        read(LOST);
+    void aScriptThatAFaultEndsCommitsNothingEvenIfItCatchesTheError() { popAndPush(); call("incr b"); read(LOST);
 
-        assertThat(finish(LOST)).containsExactly("commit rpush b");
-        assertThat(committed()).containsExactly("announce rpush b with 2 copies");
+assertThat(finish(Reply.OK)).containsExactly("release RELEASE b, RELEASE a", "fail TRYAGAIN");
     }
 
     @Test
@@ -178,10 +169,8 @@ class ProgramRunTest {
     }
 
     @Test
-    void aScriptGivesWayInADeadlockBeforeItsFirstWrite() {
-        latch("a");
+    void aScriptGivesWayInADeadlockBeforeItsFirstCommit() { latch("a"); call("incr a"); changed(Reply.of(1)); call("get b");
 
-        assertThat(call("incr b")).containsExactly("send ACQUIRE b");
         assertThat(pass(40)).containsExactly("maintain RENEW a, RENEW b");
         assertThat(ownNoteReturns()).containsExactly("release RELEASE b, RELEASE a");
         assertThat(read(LATCHED)).containsExactly("fail TRYAGAIN");
@@ -190,17 +179,13 @@ class ProgramRunTest {
     }
 
     @Test
-    void aDeadlockAfterAWriteEndsTheScriptAndItsWritesAreCommitted() {
-        latch("a");
-        call("incr a");
-        changed(Reply.of(1));
-        call("get b");
+    void aDeadlockAfterACommitEndsTheScript() { latch("a"); call("incr a"); changed(Reply.of(1)); var _ = run.start(new ProgramStep.Barrier(), nowNanos); committed(); call("get b");
         pass(40);
 
         assertThat(ownNoteReturns()).containsExactly("entangled", "release RELEASE b, RELEASE a");
         assertThat(read(Reply.NIL)).containsExactly("fail UNKNOWN");
         assertThat(run.hasGivenWay()).isFalse();
-        assertThat(finish(LOST)).containsExactly("commit incr a");
+        assertThat(finish(LOST)).endsWith("fail UNKNOWN");
     }
 
     @Test
@@ -216,7 +201,7 @@ class ProgramRunTest {
 
     @Test
     void aScriptWaitsOneSecondForItsTurnAndGivesALateTurnBack() {
-        run = runOf(CommitMode.SCRIPT, true);
+        run = runOf(true, true);
         begin();
 
         assertThat(call("get a")).containsExactly("take turn");
@@ -230,7 +215,7 @@ class ProgramRunTest {
 
     @Test
     void aUserWhoMayNotWriteTakesNoTurnAndLosesItsKeysAfterTwoSeconds() {
-        run = runOf(CommitMode.SCRIPT, true);
+        run = runOf(true, true);
 
         assertThat(begin("foreign")).containsExactly("send ACQUIRE foreign");
         read(LATCHED);
@@ -239,8 +224,8 @@ class ProgramRunTest {
         assertThat(call("get foreign")).containsExactly("fail ERR");
     }
 
-    private static ProgramRun runOf(CommitMode mode, boolean takesCommonLatch) {
-        return new ProgramRun(new RunTerms(mode, takesCommonLatch, false, 0), new Facts());
+    private static ProgramRun runOf(boolean isScript, boolean takesCommonLatch) {
+        return new ProgramRun(new RunTerms(false, isScript, takesCommonLatch, false, 0), new Facts());
     }
 
     private void popAndPush() {
@@ -290,10 +275,9 @@ class ProgramRunTest {
             staged.add(
                     new StagedWrites.Write(
                             (Command) sent.requests().getFirst(),
-                            new CommandId(1, 1),
+                            
                             new NodeId("n1"),
-                            Execution.unchanged(reply)),
-                    false);
+                            Execution.unchanged(reply)));
         }
         return lines(
                 run.executed(List.of(new Executed(reply, Executed.Effect.CHANGED, staged == null ? 3 : 0)), nowNanos));

@@ -192,7 +192,7 @@ final class CommandSteps {
         }
         if (!request.mode().epoch().isNone()
                 && request.mode().has(Requests.Execute.Option.HAS_ASKED)
-                && !command.isRepeatableInScript()) {
+                && !command.isSafeToApplyTwice()) {
             replica.retries().requireNoHiddenIncrement(runner.row(command.key()), own);
         }
         long wallMillis = shard.clock().wallMillis();

@@ -1,4 +1,6 @@
 package io.dotkv.replication.command;
+import static io.dotkv.replication.command.ProgramCommit.undone;
+import static io.dotkv.replication.command.ProgramCommit.SUBJECT;
 
 import com.google.common.collect.Lists;
 import io.dotkv.replication.api.CommitCommands;
@@ -27,7 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Carries out a {@link CommitCommands} of {@linkplain CommitMode#ATOMIC atomic} writes. The replica that has staged the
+ * Commits the writes that a program has made at one node. The replica that has staged the
  * writes commits them in one batch, and each other replica gets them in one call. The committing replica makes reads,
  * writes and pulls of the changed rows wait until it is told that a second replica has them. Pulls and read repairs
  * could otherwise copy only some of the writes, and the rest would be lost if the committing replica lost its disk.
@@ -35,9 +37,10 @@ import java.util.function.Consumer;
  * <p>The commit is sent again only after a refusal, and never after a lost answer. So no earlier call can still commit
  * the writes after a later call has reported them as not applied.
  */
-final class AtomicCommit extends RunningCoordination<Runnable> {
+final class PartCommit extends RunningCoordination<Runnable> {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final String SUBJECT = "The script or transaction";
+    
+private final ProgramCommit program;
 
     private final CommitCommands commit;
     private final List<StagedWrites.Write> writes;
@@ -48,29 +51,27 @@ final class AtomicCommit extends RunningCoordination<Runnable> {
     private final AtomicBoolean isAnswered = new AtomicBoolean();
     private final CompletableFuture<Result<Integer>> result = new CompletableFuture<>();
 
-    private AtomicCommit(CommitCommands commit, RequestPorts port, TopologyTargets targets) {
+    private PartCommit(ProgramCommit program, List<StagedWrites.Write> writes, RequestPorts port) {
         super("coordinate commit", port);
         long nowNanos = port.clock().monotonicNanos();
-        this.commit = commit;
-        this.targets = targets;
-        this.writes = commit.staged().all();
+        this.program = program; this.commit = program.request(); this.targets = program.targets(); this.writes = writes;
         this.first = writes.getFirst();
         this.heldUntilNanos = nowNanos + Math.min(HeldRequest.LONGEST_NANOS, (commit.deadlineNanos() - nowNanos) / 2);
         this.spread = new PackedSpread(
                 PackedWrites.joining(Lists.transform(writes, write -> new PackedWrites.Write(write.delta(), ""))),
-                commit.epochs().common(),
+                program.epochOf(writes),
                 commit.level(),
                 commit.deadlineNanos(),
                 () -> SUBJECT,
                 this);
     }
 
-    static CompletionStage<Result<Integer>> start(CommitCommands commit, RequestPorts port, TopologyTargets targets) {
+    static CompletionStage<Result<Integer>> start(ProgramCommit program, List<StagedWrites.Write> writes, RequestPorts port) {
         if (!port.admission().enterFollowUp(0)) {
             return Result.refused(FailureMessages.stopping(SUBJECT));
         }
-        AtomicCommit pending = new AtomicCommit(commit, port, targets);
-        pending.decide(() -> List.of(pending::confirm), commit.deadlineNanos());
+        PartCommit pending = new PartCommit(program, writes, port);
+        pending.decide(() -> List.of(pending::confirm), pending.commit.deadlineNanos());
         return pending.result;
     }
 
@@ -85,28 +86,18 @@ final class AtomicCommit extends RunningCoordination<Runnable> {
             switch (verdict) {
                 case COUNTS -> ask();
                 case ENDED -> {
-                    commit.epochs().broken();
-                    answer(new Result.NotApplied<>(undone("is no longer the home")));
+                    program.epochEnded();
+                    answer(new Result.NotApplied<>(undone("a node at which it has run is no longer the home")));
                 }
-                case UNKNOWN -> answer(new Result.NotApplied<>(undone("too few replicas have confirmed as the home")));
+                case UNKNOWN -> answer(new Result.NotApplied<>(undone("too few replicas have confirmed its home")));
             }
         });
     }
 
-    /**
-     * Asks for the commit, unless too few replicas are reachable. In that case it is better to let the writes be
-     * undone: after a commit, their keys would accept no further writes until a second replica has the committed ones.
-     */
+    
     private void ask() {
         Topology topology = Objects.requireNonNull(port.topology().get());
-        Failure tooFew = targets.under(topology)
-                .tooFew(topology.partitionOf(first.command().key()), first.command());
-        ReplicaClient origin =
-                topology.find(first.origin()).filter(ReplicaClient::isReachable).orElse(null);
-        if (tooFew != null || origin == null) {
-            askAgainOr(tooFew != null ? tooFew : undone("cannot be reached"));
-            return;
-        }
+        Failure obstacle = program.obstacleUnder(topology); if (obstacle != null) { askAgainOr(obstacle); return; } ReplicaClient origin = topology.replica(first.origin());
         HomeCall.Commit call = new HomeCall.Commit(
                 topology.placement(),
                 commit.holder(),
@@ -127,11 +118,11 @@ final class AtomicCommit extends RunningCoordination<Runnable> {
         switch (outcome) {
             case Outcome.Done<Verdict>(Verdict.Committed(long fence)) -> committed(fence, origin, topology);
             case Outcome.Done<Verdict> _ ->
-                answer(new Result.NotApplied<>(undone("has restarted, or has waited too long for its end")));
+                answer(new Result.NotApplied<>(undone("its writes were at node " + origin.node() + ", which has restarted, or has waited too long for its end")));
             case Outcome.Refused<Verdict>(Refusal refusal) ->
                 askAgainOr(FailureMessages.refused(SUBJECT, origin.node(), refusal));
             case Outcome.Unknown<Verdict> _ ->
-                answer(unknown(Failure.Reason.LEVEL_LOST, origin.node() + ": " + outcome.trouble()));
+                answer(program.unknown(Failure.Reason.LEVEL_LOST, origin.node() + ": " + outcome.trouble()));
         }
     }
 
@@ -188,20 +179,11 @@ final class AtomicCommit extends RunningCoordination<Runnable> {
         }
     }
 
-    private Failure undone(String why) {
-        return new Failure(
-                Failure.Reason.REFUSED_BY_REPLICAS,
-                SUBJECT + " was not done: its writes were at node " + first.origin() + ", which " + why + ".");
-    }
-
-    private static Result<Integer> unknown(Failure.Reason reason, String why) {
-        return new Result.Unknown<>(new Failure(
-                reason, SUBJECT + " has an unknown outcome (" + why + "). It takes effect as a whole, or not at all."));
-    }
+    
 
     @Override
     protected void ring() {
-        answer(unknown(Failure.Reason.DEADLINE, "too few replicas had confirmed it at its deadline"));
+        answer(program.unknown(Failure.Reason.DEADLINE, "too few replicas had confirmed it at its deadline"));
     }
 
     private void answer(Result<Integer> outcome) {
