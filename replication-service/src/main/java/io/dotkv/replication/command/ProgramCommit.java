@@ -85,9 +85,7 @@ final class ProgramCommit {
                 return tooFew;
             } else if (topology.find(first.origin()).filter(ReplicaClient::isReachable).isEmpty()) {
                 return undone("its writes were at node " + first.origin() + ", which cannot be reached");
-            } else if ( parts.size() > 1 && targets.isFenced(partition) && targets.homes().isVacant(partition)) {
-targets.homes().refresh(partition);
-return undone("its writes were at node " + first.origin() + ", which has failed"); }
+            } 
         }
         return null;
     }

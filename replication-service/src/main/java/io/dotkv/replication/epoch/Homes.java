@@ -126,8 +126,7 @@ public final class Homes {
         return lease.isOlderThan(KNOWN_NANOS, clock.monotonicNanos()) ? null : homeOf(lease, under);
     }
 
-    /** Whether the last poll has found that the home of a partition no longer runs its epoch, as after a restart. */
-public boolean isVacant(PartitionId partition) { return !leases.of(partition).isWanted(); }
+    
 
 /** Keeps the home {@link #known} at a node that may send it no commands. */
     public void follow(Topology under, PartitionId partition) {

@@ -144,14 +144,14 @@ class ProgramsTest {
     }
 
     @Test
-    void aScriptWhoseReplicaHasRestartedRunsAgain() {
+    void aScriptWhoseReplicaHasRestartedIsNotAcknowledged() {
         Reply reply = incrementAllAnd(() -> {
             c.node("n3").kill();
             c.node("n3").start();
             c.pass(20 * SECOND);
         });
 
-        assertThat(reply).isEqualTo(Reply.of(1)); assertThat(c.await(first.pipeline("get", KEYS))).containsOnly(Reply.text("1"));
+        assertThat(reply).asString().contains("UNKNOWN", "in part");
     }
 
     @Test
