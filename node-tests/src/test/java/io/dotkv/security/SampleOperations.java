@@ -62,10 +62,7 @@ final class SampleOperations {
                                 new FeedOperation.ListGroups(new ListRequest(Bytes.EMPTY, "", 1, 0)),
                                 new AdminOperation.GetRegionLag(),
                                 new CountCopies(new TreeMap<>(), 1, 0),
-                                new CommitCommands(
-                                        new StagedWrites(false), Consistency.ONE, 1,
-                                        0,
-                                        new ProgramEpochs()),
+                                new CommitCommands(new StagedWrites(false), Consistency.ONE, 1, 0, new ProgramEpochs()),
                                 new Operation.Session()))
                 .flatMap(List::stream)
                 .toList();

@@ -39,6 +39,7 @@ final class LocalRegister {
     private Optional<Accepted> chosen;
     private Optional<Agreement> agreement;
     private @Nullable Proposer proposer;
+    private long fetchedVersion;
     private long nextFetchNanos;
 
     /**
@@ -122,9 +123,10 @@ final class LocalRegister {
 
     /** Somebody knows that version; it is fetched there if it is newer. */
     List<RegisterEffect> heardOf(long version, String address, Now now) {
-        if (version <= version() || now.nanos() < nextFetchNanos || version() == 0) {
+        if (version <= version() || (version <= fetchedVersion && now.nanos() < nextFetchNanos) || version() == 0) {
             return List.of();
         }
+        fetchedVersion = version;
         nextFetchNanos = now.nanos() + FETCH_PAUSE_NANOS;
         return List.of(new RegisterEffect.Fetch(address, state().orElseThrow().clusterId(), version()));
     }

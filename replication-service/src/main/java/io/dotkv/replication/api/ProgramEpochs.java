@@ -1,9 +1,6 @@
 package io.dotkv.replication.api;
-import java.util.function.Predicate;
-import java.util.Objects;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Iterables;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.HomeEpoch;
 import java.util.BitSet;
@@ -26,7 +23,7 @@ public final class ProgramEpochs {
     private final BitSet partitions = new BitSet();
     private volatile List<Use> uses = List.of();
     private volatile boolean isBroken;
-    
+
     private boolean hasLatches;
     private long renewedNanos;
     private boolean haveLatchesExpired;
@@ -65,13 +62,14 @@ public final class ProgramEpochs {
         renewedNanos = sentNanos - renewedNanos > 0 ? sentNanos : renewedNanos;
     }
 
+    public synchronized boolean mayHaveLostLatches(long nowNanos) {
+        haveLatchesExpired |= hasLatches && nowNanos - renewedNanos >= LATCH_NANOS;
+        return haveLatchesExpired && !hasManyLatches;
+    }
+
     /** Before and after a command: if latches may have expired, adds an epoch that never counts. */
     public synchronized void checkLatches(long nowNanos) {
-        haveLatchesExpired |= hasLatches && nowNanos - renewedNanos >= LATCH_NANOS;
-        if (haveLatchesExpired
-                && !hasManyLatches
-                && !uses.isEmpty()
-                && uses.stream().noneMatch(use -> use.epoch.isNone())) {
+        if (mayHaveLostLatches(nowNanos) && !uses.isEmpty() && uses.stream().noneMatch(use -> use.epoch.isNone())) {
             append(new Use(uses.getFirst().partition, HomeEpoch.NONE));
         }
     }
@@ -85,20 +83,6 @@ public final class ProgramEpochs {
 
     public List<Use> uses() {
         return uses;
-    }
-
-    /**
-     * The epoch with which the writes of these partitions are sent. It is none if the partitions have different ones, as
-     * just after a move, because a replica could take the epoch of one partition for an ended one of another.
-     */
-    public HomeEpoch common(Predicate<PartitionId> isWritten) {
-        HomeEpoch common = null;
-        for (Use use : uses) {
-            if (isWritten.test(use.partition)) {
-                common = common == null || common.equals(use.epoch) ? use.epoch : HomeEpoch.NONE;
-            }
-        }
-        return Objects.requireNonNullElse(common, HomeEpoch.NONE);
     }
 
     /** Notes that the program was stopped before its commit, because one of its epochs has ended. */

@@ -1,17 +1,18 @@
 package io.dotkv.replication.api;
-import org.jspecify.annotations.Nullable;
-import io.dotkv.kernel.NodeId;
-import java.util.HashMap;
-import java.util.ArrayList;
-import java.util.SequencedMap;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Objects;
-import java.util.Map;
-import io.dotkv.storage.api.Execution;
+
+import io.dotkv.commands.Command;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
-import io.dotkv.commands.Command;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.storage.api.Execution;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of one program that replicas have made, and that wait for {@link CommitCommands}. The changes at one node
@@ -74,6 +75,10 @@ public final class StagedWrites {
         return isAtomic && !writes.isEmpty() ? writes.getFirst().origin : origins.get(key);
     }
 
+    public synchronized boolean hasPartAt(NodeId node) {
+        return origins.containsValue(node);
+    }
+
     public synchronized boolean isEmpty() {
         return writes.isEmpty();
     }
@@ -86,7 +91,8 @@ public final class StagedWrites {
     /** The writes of each node, in the order in which they were made. */
     public synchronized List<List<Write>> parts() {
         SequencedMap<NodeId, List<Write>> byOrigin = new LinkedHashMap<>();
-        writes.forEach(write -> byOrigin.computeIfAbsent(write.origin, _ -> new ArrayList<>()).add(write));
+        writes.forEach(write ->
+                byOrigin.computeIfAbsent(write.origin, _ -> new ArrayList<>()).add(write));
         return List.copyOf(byOrigin.sequencedValues());
     }
 

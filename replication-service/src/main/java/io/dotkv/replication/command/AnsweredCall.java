@@ -6,7 +6,6 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.ProgramEpochs.Use;
 import io.dotkv.replication.api.Result;
-import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.KeyDot;
 import java.util.List;
@@ -21,11 +20,8 @@ import java.util.function.Consumer;
  * @param seen whether a majority has the earlier writes that the commands have seen
  */
 record AnsweredCall(
-        CommandEffect.Execute call,
-        
-        TopologyTargets targets,
-        List<Use> uses,
-        CompletionStage<Boolean> seen) {
+        CommandEffect.Execute call, TopologyTargets targets, List<Use> uses, CompletionStage<Boolean> seen) {
+
     private static final Result<Integer> AFTER_UNCONFIRMED = new Result.Unknown<>(new Failure(
             Failure.Reason.LEVEL_LOST,
             "The command has an unknown outcome (" + SeenWrites.TROUBLE
@@ -57,16 +53,17 @@ record AnsweredCall(
             taker.accept(copies);
             return;
         }
-        
-            targets.topology()
-                    .replica(call.node())
-                    .confirmed(
-                            targets.topology().placement(),
-                            Lists.transform(
-                                    changes,
-                                    change -> KeyDot.of(Objects.requireNonNull(
-                                            change.execution().delta()))),
-                            deadlineNanos); var _ = seen.thenAccept(isAtMajority -> targets.homes()
+
+        targets.topology()
+                .replica(call.node())
+                .confirmed(
+                        targets.topology().placement(),
+                        Lists.transform(
+                                changes,
+                                change -> KeyDot.of(Objects.requireNonNull(
+                                        change.execution().delta()))),
+                        deadlineNanos);
+        var _ = seen.thenAccept(isAtMajority -> targets.homes()
                 .confirmWrite(
                         isAtMajority ? copies : AFTER_UNCONFIRMED, uses, deadlineNanos, () -> "The command", taker));
     }

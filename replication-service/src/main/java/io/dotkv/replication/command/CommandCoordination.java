@@ -3,7 +3,6 @@ package io.dotkv.replication.command;
 import com.google.common.collect.Iterables;
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Command;
-import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
@@ -233,8 +232,8 @@ final class CommandCoordination {
                                 ? unknown(each.index, SeenWrites.TROUBLE)
                                 : new Result.NotApplied<>(new Failure(
                                         Failure.Reason.REFUSED_BY_REPLICAS,
-                                        subjectOf(commands.get(each.index)) + " was not done ("
-                                                + SeenWrites.TROUBLE + ").")));
+                                        subjectOf(commands.get(each.index)) + " was not done (" + SeenWrites.TROUBLE
+                                                + ").")));
             }
         }
     }
@@ -308,10 +307,12 @@ final class CommandCoordination {
         return !beginsNoMore
                 && commands.subList(from, from + Math.max(1, sent)).stream().allMatch(command -> {
                     PartitionId partition = targets.partitionOf(command.key());
-if (targets.isFenced(partition, command)) {
-// No reply of a home that was replaced may be given.
-NodeId home = targets.homeOf(partition); return home != null && !home.equals(silent); }
-NodeId next = replicaOf(partition, command);
+                    if (targets.isFenced(partition, command)) {
+                        // No reply of a home that was replaced may be given.
+                        NodeId home = targets.homeOf(partition);
+                        return home != null && !home.equals(silent);
+                    }
+                    NodeId next = replicaOf(partition, command);
                     // A command that must not be repeated waits, because a replica that wakes up may still refuse it.
                     return next != null && !next.equals(silent) && (sent == 0 || mayRepeat(command));
                 });
@@ -371,7 +372,8 @@ NodeId next = replicaOf(partition, command);
         } else if (home != null && route.mayHaveRunBeside(home) && !mayRepeat(command)) {
             trouble = "its home was replaced before it had answered";
             fail(notDone(), 0);
-        } else if (isBetterBegunElsewhere(partition, originOf(command), home)) { Objects.requireNonNull(sequence.operation().staged()).giveUp(Objects.requireNonNull(originOf(command)));
+        } else if (isBetterBegunElsewhere(partition, originOf(command), home)) {
+            Objects.requireNonNull(sequence.operation().staged()).giveUp(Objects.requireNonNull(originOf(command)));
             fail(notDone(), 0);
         } else if (route.exhausted() == CommandRoute.Next.AFTER_PAUSE) {
             NodeId origin = originOf(command);
@@ -441,7 +443,9 @@ NodeId next = replicaOf(partition, command);
     }
 
     /** Whether a request may run again at another replica after its answer was lost. */
-    private boolean mayRepeat(KeyRequest request) { return !(request instanceof Command command) || sequence.isStaged() || command.isRepeatable(); }
+    private boolean mayRepeat(KeyRequest request) {
+        return !(request instanceof Command command) || sequence.isStaged() || command.isRepeatable();
+    }
 
     /**
      * The replica that must run a command because it has the program's staged changes; null if any replica may. This
@@ -449,7 +453,11 @@ NodeId next = replicaOf(partition, command);
      */
     private @Nullable NodeId originOf(KeyRequest command) {
         StagedWrites staged = sequence.operation().staged();
-        return staged == null ? null : staged.originFor(command.key());
+        NodeId doubted = route.doubted();
+        // An unanswered write may have joined the part at its replica, which could then not be committed without it.
+        return staged == null
+                ? null
+                : doubted != null && staged.hasPartAt(doubted) ? doubted : staged.originFor(command.key());
     }
 
     private boolean hasWritten(Key key) {
@@ -561,18 +569,17 @@ NodeId next = replicaOf(partition, command);
 
     private Result<Executed> take(
             int index, NodeId node, Execution execution, CommandPath.Delivery delivery, List<CommandEffect> effects) {
-        
+
         replyBytes += Reply.weightBytes(execution.reply());
         if (Reply.hasCause(execution.reply(), Reply.Cause.TOO_LONG)) {
             keysOfLong.add(commands.get(index).key());
         }
-        
+
         if (execution.delta() == null) {
             return new Result.Done<>(executed(execution, 0));
         }
         return switch (delivery) {
             case AT_COMMIT -> {
-                
                 effects.add(new CommandEffect.Stage(
                         new StagedWrites.Write((Command) commands.get(index), node, execution)));
                 yield new Result.Done<>(executed(execution, 0));

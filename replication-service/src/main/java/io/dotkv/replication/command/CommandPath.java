@@ -83,7 +83,9 @@ sealed interface CommandPath {
             return new Sequence(1);
         }
         // A split must first acquire latches, which costs a round trip. With only two commands, it would save no time.
-        List<NodeId> homes = CommandSplit.placesOfFirst(requests, targets::nodeOf); return homes.size() > 2 && !homes.stream().allMatch(homes.getFirst()::equals) ? new Split(homes)
+        List<NodeId> homes = CommandSplit.placesOfFirst(requests, targets::nodeOf);
+        return homes.size() > 2 && !homes.stream().allMatch(homes.getFirst()::equals)
+                ? new Split(homes)
                 : new Sequence(1);
     }
 
@@ -95,20 +97,25 @@ sealed interface CommandPath {
      * writes.
      */
     private static @Nullable Direct direct(RunCommands operation, TopologyTargets targets) {
-        ReplicaClient storage = targets.topology().all().getFirst(); NodeId own = storage.node();
-if (!storage.isOwn() || !storage.storage().isInProcess() || !targets.isFirstForAll(own, operation.requests())) { return null; }
+        ReplicaClient storage = targets.topology().all().getFirst();
+        NodeId own = storage.node();
+        if (!storage.isOwn() || !storage.storage().isInProcess() || !targets.isFirstForAll(own, operation.requests())) {
+            return null;
+        }
         StagedWrites staged = operation.staged();
         if (staged == null) {
             return operation.requests().getFirst() instanceof LatchRequest && operation.isFollowUp()
                     ? new Direct(HomeEpoch.NONE)
                     : null;
         }
-        
+
         HomeEpoch epoch = null;
         for (KeyRequest command : operation.requests()) {
             PartitionId partition = targets.partitionOf(command.key());
             HomeEpoch its = targets.epochOf(partition, command);
-            NodeId origin = staged.originFor(command.key()); if (!(origin == null ? targets.takesPrograms(own) : origin.equals(own)) || targets.tooFew(partition, command) != null
+            NodeId origin = staged.originFor(command.key());
+            if (!(origin == null ? targets.takesPrograms(own) : origin.equals(own))
+                    || targets.tooFew(partition, command) != null
                     || targets.mayLag(partition, own)
                     || (!its.isNone() && !own.equals(targets.homeOf(partition)))
                     || (epoch != null && !epoch.equals(its))) {

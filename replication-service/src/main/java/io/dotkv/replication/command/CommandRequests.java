@@ -15,7 +15,6 @@ import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
-import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.epoch.Homes;
 import io.dotkv.replication.route.Topology;
@@ -113,7 +112,9 @@ public final class CommandRequests {
         return new CommandRequests(other, homes, lag);
     }
 
-    /** Runs commands on valid keys in all their partitions side by side, without latches, and gives the result of each. */
+    /**
+     * Runs commands on valid keys in all their partitions side by side, without latches, and gives the result of each.
+     */
     public CompletionStage<List<Result<Executed>>> runInAnyOrder(RunCommands operation) {
         TopologyTargets targets = targetsAt(operation.level());
         List<? extends KeyRequest> commands = operation.requests();

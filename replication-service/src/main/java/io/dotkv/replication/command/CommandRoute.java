@@ -50,6 +50,12 @@ final class CommandRoute {
         return doubtful;
     }
 
+    /** The only replica at which the next command may have run; null if there is none, or several. */
+    @Nullable
+    NodeId doubted() {
+        return doubtful == 0 ? null : doubted;
+    }
+
     /** Whether the next command may have run at another replica than this one. */
     boolean mayHaveRunBeside(NodeId node) {
         return doubtful > 0 && !node.equals(doubted);

@@ -1,6 +1,7 @@
 package io.dotkv.replication.command;
-import io.dotkv.replication.api.StagedWrites;
+
 import io.dotkv.replication.api.RunCommands;
+import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.storage.api.Requests;
 
 /**

@@ -14,8 +14,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides a list into sublists, here called <i>shares</i>: one for each partition or node (its <i>place</i>) that serves
- * some of the items. It also puts the results back into the order of the list. Immutable.
+ * Divides a list into sublists, here called <i>shares</i>: one for each partition or node (its <i>place</i>) that
+ * serves some of the items. It also puts the results back into the order of the list. Immutable.
  */
 final class CommandSplit {
 

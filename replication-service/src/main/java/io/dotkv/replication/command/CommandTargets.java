@@ -1,6 +1,5 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.commands.ConfirmRequest;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.Key;
@@ -56,7 +55,7 @@ interface CommandTargets {
     boolean takesPrograms(NodeId node);
 
     /** Whether changes with the same replicas may travel to each of them in one call. */
-boolean packsChanges();
+    boolean packsChanges();
 
     /** Whether the cluster has one node, so that a change is sent nowhere. */
     boolean isSingleNode();
@@ -73,7 +72,7 @@ boolean packsChanges();
 
     /** Whether a request is fenced. One that only ends or continues something goes to the replica at which it began. */
     default boolean isFenced(PartitionId partition, KeyRequest request) {
-        return  !LatchRequest.keepsOrReleases(request) && isFenced(partition);
+        return !LatchRequest.keepsOrReleases(request) && isFenced(partition);
     }
 
     default HomeEpoch epochOf(PartitionId partition, KeyRequest request) {

@@ -54,8 +54,7 @@ final class DirectStep extends Timers.Alarm {
             RequestPorts port,
             SequenceRunner otherwise) {
         Topology topology = targets.topology();
-        DirectStep step =
-                new DirectStep(operation, topology.all().getFirst(), port, otherwise);
+        DirectStep step = new DirectStep(operation, topology.all().getFirst(), port, otherwise);
         step.own.execute(
                 new Requests.Execute(
                         topology.placement(),
@@ -127,10 +126,8 @@ final class DirectStep extends Timers.Alarm {
             int at = results.size();
             if (execution.delta() != null) {
                 Objects.requireNonNull(operation.staged())
-                        .add(
-                                new StagedWrites.Write(
-                                        (Command) operation.requests().get(at),
-                                        own.node(), execution));
+                        .add(new StagedWrites.Write(
+                                (Command) operation.requests().get(at), own.node(), execution));
             }
             results.add(new Result.Done<>(new Executed(execution.reply(), execution.effect(), 0, execution.delta())));
         }

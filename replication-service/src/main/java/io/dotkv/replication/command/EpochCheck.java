@@ -44,8 +44,7 @@ record EpochCheck(RunCommands operation, Homes homes) {
     }
 
     /** Confirms epochs when a majority has the {@link SeenWrites} of a call. */
-    void confirmAfter(
-            CompletionStage<Boolean> seen, List<Use> uses, Consumer<@Nullable String> taker) {
+    void confirmAfter(CompletionStage<Boolean> seen, List<Use> uses, Consumer<@Nullable String> taker) {
         var _ = seen.thenAccept(isAtMajority -> {
             if (isAtMajority) {
                 confirm(uses, taker);

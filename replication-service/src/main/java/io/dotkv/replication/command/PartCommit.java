@@ -1,6 +1,7 @@
 package io.dotkv.replication.command;
-import static io.dotkv.replication.command.ProgramCommit.undone;
+
 import static io.dotkv.replication.command.ProgramCommit.SUBJECT;
+import static io.dotkv.replication.command.ProgramCommit.undone;
 
 import com.google.common.collect.Lists;
 import io.dotkv.replication.api.CommitCommands;
@@ -29,18 +30,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Commits the writes that a program has made at one node. The replica that has staged the
- * writes commits them in one batch, and each other replica gets them in one call. The committing replica makes reads,
- * writes and pulls of the changed rows wait until it is told that a second replica has them. Pulls and read repairs
- * could otherwise copy only some of the writes, and the rest would be lost if the committing replica lost its disk.
+ * Commits the writes that a program has made at one node. The replica that has staged the writes commits them in one
+ * batch. If all have the same replicas, each other replica gets them in one call, and the committing replica makes
+ * reads, writes and pulls of the changed rows wait until it is told that a second replica has them. Pulls and read
+ * repairs could otherwise copy only some of the writes, and the rest would be lost if the committing replica lost its
+ * disk.
  *
  * <p>The commit is sent again only after a refusal, and never after a lost answer. So no earlier call can still commit
  * the writes after a later call has reported them as not applied.
  */
 final class PartCommit extends RunningCoordination<Runnable> {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    
-private final ProgramCommit program;
+
+    private final ProgramCommit program;
 
     private final CommitCommands commit;
     private final List<StagedWrites.Write> writes;
@@ -54,7 +56,10 @@ private final ProgramCommit program;
     private PartCommit(ProgramCommit program, List<StagedWrites.Write> writes, RequestPorts port) {
         super("coordinate commit", port);
         long nowNanos = port.clock().monotonicNanos();
-        this.program = program; this.commit = program.request(); this.targets = program.targets(); this.writes = writes;
+        this.program = program;
+        this.commit = program.request();
+        this.targets = program.targets();
+        this.writes = writes;
         this.first = writes.getFirst();
         this.heldUntilNanos = nowNanos + Math.min(HeldRequest.LONGEST_NANOS, (commit.deadlineNanos() - nowNanos) / 2);
         this.spread = new PackedSpread(
@@ -66,7 +71,8 @@ private final ProgramCommit program;
                 this);
     }
 
-    static CompletionStage<Result<Integer>> start(ProgramCommit program, List<StagedWrites.Write> writes, RequestPorts port) {
+    static CompletionStage<Result<Integer>> start(
+            ProgramCommit program, List<StagedWrites.Write> writes, RequestPorts port) {
         if (!port.admission().enterFollowUp(0)) {
             return Result.refused(FailureMessages.stopping(SUBJECT));
         }
@@ -82,7 +88,7 @@ private final ProgramCommit program;
 
     /** A home that was replaced must not commit, because the next home would get the writes too late. */
     private void confirm() {
-        targets.homes().confirm(commit.epochs().uses(), commit.deadlineNanos() - PAUSE_NANOS, verdict -> {
+        targets.homes().confirm(program.requiredFor(writes), commit.deadlineNanos() - PAUSE_NANOS, verdict -> {
             switch (verdict) {
                 case COUNTS -> ask();
                 case ENDED -> {
@@ -94,10 +100,14 @@ private final ProgramCommit program;
         });
     }
 
-    
     private void ask() {
         Topology topology = Objects.requireNonNull(port.topology().get());
-        Failure obstacle = program.obstacleUnder(topology); if (obstacle != null) { askAgainOr(obstacle); return; } ReplicaClient origin = topology.replica(first.origin());
+        Failure obstacle = program.begin(writes, topology);
+        if (obstacle != null) {
+            askAgainOr(obstacle);
+            return;
+        }
+        ReplicaClient origin = topology.replica(first.origin());
         HomeCall.Commit call = new HomeCall.Commit(
                 topology.placement(),
                 commit.holder(),
@@ -118,7 +128,8 @@ private final ProgramCommit program;
         switch (outcome) {
             case Outcome.Done<Verdict>(Verdict.Committed(long fence)) -> committed(fence, origin, topology);
             case Outcome.Done<Verdict> _ ->
-                answer(new Result.NotApplied<>(undone("its writes were at node " + origin.node() + ", which has restarted, or has waited too long for its end")));
+                answer(new Result.NotApplied<>(undone("its writes were at node " + origin.node()
+                        + ", which has restarted, or has waited too long for its end")));
             case Outcome.Refused<Verdict>(Refusal refusal) ->
                 askAgainOr(FailureMessages.refused(SUBJECT, origin.node(), refusal));
             case Outcome.Unknown<Verdict> _ ->
@@ -178,8 +189,6 @@ private final ProgramCommit program;
             port.timers().run(this::confirm, PAUSE_NANOS);
         }
     }
-
-    
 
     @Override
     protected void ring() {

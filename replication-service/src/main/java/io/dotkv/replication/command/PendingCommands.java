@@ -3,15 +3,12 @@ package io.dotkv.replication.command;
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.Iterables;
 import io.dotkv.commands.Command;
-import io.dotkv.commands.ConfirmRequest;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
-import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
-import io.dotkv.replication.api.ProgramEpochs;
 import io.dotkv.replication.api.ProgramEpochs.Use;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
@@ -114,10 +111,12 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         }
         Function<String, Failure> refusal = port.admit(bytes, operation.deadlineNanos());
         // A follow-up may exceed the limits, because a refusal would cost its program the latches or the changes.
-if (refusal != null && !(operation.isFollowUp()
+        if (refusal != null
+                && !(operation.isFollowUp()
                         && port.topology().get() != null
                         && port.admission().enterFollowUp(bytes))) {
-            return Result.refused(refusal.apply(CommandCoordination.subjectOf(operation.requests().get(0))));
+            return Result.refused(refusal.apply(
+                    CommandCoordination.subjectOf(operation.requests().get(0))));
         }
         long nowNanos = port.clock().monotonicNanos();
         TopologyTargets targets = targetsAt.apply(operation.level());
@@ -214,7 +213,7 @@ if (refusal != null && !(operation.isFollowUp()
             execute(call);
             return;
         }
-        epochs.confirm( epochs.with(List.of()), trouble -> {
+        epochs.confirm(epochs.with(List.of()), trouble -> {
             if (trouble == null) {
                 execute(call);
             } else {
@@ -252,7 +251,7 @@ if (refusal != null && !(operation.isFollowUp()
             if (sending != null) {
                 sending.originAnswered(outcome);
             }
-            
+
             if (!(outcome instanceof Outcome.Done<List<Execution>>(List<Execution> executions))) {
                 answered(answer, () -> failed(call, request, outcome));
             } else if (awaited.compareAndSet(answer, null)) {
@@ -299,7 +298,7 @@ if (refusal != null && !(operation.isFollowUp()
                         ? Stream.concat(lostUses.get(call.node()).stream(), ofCall.stream())
                                 .toList()
                         : ofCall);
-        
+
         CompletionStage<Boolean> seen = SeenWrites.await(
                 SeenWrites.of(ran, executions),
                 targets.topology().replica(call.node()),
@@ -307,7 +306,7 @@ if (refusal != null && !(operation.isFollowUp()
                 port,
                 operation.deadlineNanos());
         Consumer<@Nullable String> taker = trouble -> {
-            lastAnswered = new AnsweredCall(call,  targets, uses, seen);
+            lastAnswered = new AnsweredCall(call, targets, uses, seen);
             long nowNanos = port.clock().monotonicNanos();
             ended(() -> trouble == null
                     ? coordination.executed(call, Outcome.done(executions), nowNanos)
@@ -369,8 +368,6 @@ if (refusal != null && !(operation.isFollowUp()
         countedBytes += moreBytes;
         return moreBytes == 0 || hold(moreBytes);
     }
-
-    
 
     private void catchUp(CommandEffect.CatchUp call) {
         Topology topology = targets.topology();

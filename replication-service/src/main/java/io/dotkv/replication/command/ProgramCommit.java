@@ -1,21 +1,27 @@
 package io.dotkv.replication.command;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.CommitCommands;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.ProgramEpochs;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.StagedWrites;
+import io.dotkv.replication.coordinate.RequestPorts;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.HomeEpoch;
 import java.util.List;
-import java.util.BitSet;
-import io.dotkv.replication.route.Topology;
-import io.dotkv.replication.route.ReplicaClient;
-import org.jspecify.annotations.Nullable;
-import io.dotkv.replication.api.Failure;
-import io.dotkv.replication.api.Result;
-import io.dotkv.replication.coordinate.RequestPorts;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
-import io.dotkv.replication.api.StagedWrites;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out a {@link CommitCommands}, with one {@link PartCommit} for each node that has writes. The parts commit side
- * by side, and none begins while it is known that another one would fail. Any thread.
+ * Carries out a {@link CommitCommands}, with one {@link PartCommit} for each node that has writes. The parts commit
+ * side by side, and none begins while it is known that another one would fail. Once one has begun, each commits if it
+ * can. Any thread.
  */
 final class ProgramCommit {
     static final String SUBJECT = "The script or transaction";
@@ -24,6 +30,7 @@ final class ProgramCommit {
     private final TopologyTargets targets;
     private final List<List<StagedWrites.Write>> parts;
     private volatile boolean hasEpochEnded;
+    private volatile boolean hasBegun;
 
     ProgramCommit(CommitCommands request, TopologyTargets targets) {
         this.request = request;
@@ -32,6 +39,11 @@ final class ProgramCommit {
     }
 
     CompletionStage<Result<Integer>> start(RequestPorts port) {
+        if (parts.size() > 1 && request.epochs().mayHaveLostLatches(port.clock().monotonicNanos())) {
+            // After a pause of this node, the other homes have undone their parts, and the own storage has not.
+            request.epochs().broken();
+            return Result.refused(undone("its latches have expired"));
+        }
         CompletionStage<Result<Integer>> all = PartCommit.start(this, parts.getFirst(), port);
         for (List<StagedWrites.Write> part : parts.subList(1, parts.size())) {
             all = all.thenCombine(PartCommit.start(this, part, port), ProgramCommit::both);
@@ -65,28 +77,53 @@ final class ProgramCommit {
         return targets;
     }
 
-    /** The epoch with which the writes of a part are sent. */
+    /**
+     * The epoch with which the writes of a part are sent. It is none if their partitions have different ones, as just
+     * after a move, because a replica could take the epoch of one partition for an ended one of another.
+     */
     HomeEpoch epochOf(List<StagedWrites.Write> part) {
-        BitSet written = new BitSet();
-        part.forEach(write -> written.set(targets.partitionOf(write.command().key()).number()));
-        return request.epochs().common(partition -> written.get(partition.number()));
+        List<ProgramEpochs.Use> uses = usesOf(part);
+        return !uses.isEmpty()
+                        && Iterables.all(
+                                uses, use -> use.epoch().equals(uses.getFirst().epoch()))
+                ? uses.getFirst().epoch()
+                : HomeEpoch.NONE;
+    }
+
+    private List<ProgramEpochs.Use> usesOf(List<StagedWrites.Write> part) {
+        if (parts.size() == 1) {
+            return request.epochs().uses();
+        }
+        Set<PartitionId> written = new TreeSet<>(Lists.transform(
+                part, write -> targets.partitionOf(write.command().key())));
+        return request.epochs().uses().stream()
+                .filter(use -> written.contains(use.partition()))
+                .toList();
+    }
+
+    /** The epochs that must count before a part is committed. */
+    List<ProgramEpochs.Use> requiredFor(List<StagedWrites.Write> part) {
+        return hasBegun ? usesOf(part) : request.epochs().uses();
     }
 
     /**
-     * Why no part should be committed now; null if all nodes with writes, and enough replicas, can be reached. After a
+     * Why a part must not be committed now; null if the caller is to ask for that. After a
      * commit, keys would accept no further writes until a second replica has the committed ones.
      */
     @Nullable
-    Failure obstacleUnder(Topology topology) {
-        for (List<StagedWrites.Write> part : parts) {
-            StagedWrites.Write first = part.getFirst();
-            PartitionId partition = topology.partitionOf(first.command().key()); Failure tooFew = targets.under(topology).tooFew(partition, first.command());
+    Failure begin(List<StagedWrites.Write> part, Topology topology) {
+        TopologyTargets newest = targets.under(topology);
+        for (StagedWrites.Write write : parts.size() == 1 || hasBegun ? part.subList(0, 1) : Iterables.concat(parts)) {
+            Failure tooFew = newest.tooFew(topology.partitionOf(write.command().key()), write.command());
             if (tooFew != null) {
                 return tooFew;
-            } else if (topology.find(first.origin()).filter(ReplicaClient::isReachable).isEmpty()) {
-                return undone("its writes were at node " + first.origin() + ", which cannot be reached");
-            } 
+            } else if (topology.find(write.origin())
+                    .filter(ReplicaClient::responds)
+                    .isEmpty()) {
+                return undone("its writes were at node " + write.origin() + ", which cannot be reached");
+            }
         }
+        hasBegun = true;
         return null;
     }
 

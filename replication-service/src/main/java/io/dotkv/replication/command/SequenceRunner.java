@@ -20,8 +20,8 @@ interface SequenceRunner {
     /**
      * Runs several sequences side by side, and gives the results of each sequence.
      *
-     * @param split divides a list of commands into one sublist for each partition or node that serves some of them. Such a
-     *     sublist is called a <i>share</i> here, and has nothing to do with the share of a counter
+     * @param split divides a list of commands into one sublist for each partition or node that serves some of them.
+     *     Such a sublist is called a <i>share</i> here, and has nothing to do with the share of a counter
      * @param sequenceOf gives the sequence for the share with this number
      */
     default CompletionStage<List<Result<List<Result<Executed>>>>> runShares(

@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
  * For example, {@code SET b} may run before the earlier {@code SET a}. But a client that sees the new {@code b} and
  * then reads {@code a} waits for the latch on {@code a}, so it sees the new {@code a} too.
  *
- * <p>The pipeline never waits for a latch while it holds another, so it takes part in no deadlock. It runs only the
- * commands that come before the first key whose latch was not free.
+ * <p>Outside of a program, the pipeline never waits for a latch while it holds another, so it takes part in no
+ * deadlock. It runs only the commands that come before the first key whose latch was not free.
  */
 final class SplitPipeline {
 
@@ -58,9 +58,10 @@ final class SplitPipeline {
 
     CompletionStage<Result<List<Result<Executed>>>> start() {
         if (operation.staged() != null) {
-// The commands latch their keys themselves, and nobody sees their changes before the commit.
-return run(operation.requests().subList(0, homes.size())); }
-long beganNanos = clock.monotonicNanos();
+            // The commands latch their keys themselves, and nobody sees their changes before the commit.
+            return run(operation.requests().subList(0, homes.size()));
+        }
+        long beganNanos = clock.monotonicNanos();
         return onLatches(Action.TRY_ACQUIRE, _ -> true).thenCompose(held -> {
             int count = 0;
             while (count < held.size()

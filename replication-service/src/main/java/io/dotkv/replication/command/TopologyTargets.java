@@ -1,5 +1,4 @@
 package io.dotkv.replication.command;
-import com.google.common.collect.Iterables;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.KeyRequest;
@@ -23,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Chooses the replicas at which commands run, under one topology. Any thread. */
 record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes homes) implements CommandTargets {
-
-    
 
     @Override
     public PartitionId partitionOf(Key key) {
@@ -76,10 +73,7 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes
     @Override
     public boolean runsWithoutWriteIds(NodeId node) {
         ReplicaClient own = topology.all().getFirst();
-        return own.node().equals(node)
-                && own.isOwn()
-                && own.storage().isInProcess()
-                && topology.hasHomes(level);
+        return own.node().equals(node) && own.isOwn() && own.storage().isInProcess() && topology.hasHomes(level);
     }
 
     @Override
@@ -98,10 +92,12 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes
     }
 
     @Override
-    public boolean packsChanges() { return topology.hasHomes(level); }
+    public boolean packsChanges() {
+        return topology.hasHomes(level);
+    }
 
-/** Whether all partitions have the same home. */
-boolean hasCommonHome() {
+    /** Whether all partitions have the same home. */
+    boolean hasCommonHome() {
         return !topology.homeOrder(level).isEmpty();
     }
 
@@ -144,9 +140,17 @@ boolean hasCommonHome() {
         return new TopologyTargets(newest, level, lag, homes);
     }
 
-    /** Whether this node comes first for the keys of all requests. */
-boolean isFirstForAll(NodeId node, List<? extends KeyRequest> requests) {
-return hasCommonHome() ? topology.homeOrder(level).getFirst().node().equals(node) : Iterables.all(requests, each -> firstOf(each.key()).equals(node)); }
+    /** Whether a node comes first for the keys of all requests, and no other one is known to be their home still. */
+    boolean isFirstForAll(NodeId node, List<? extends KeyRequest> requests) {
+        for (KeyRequest request : hasCommonHome() ? requests.subList(0, 1) : requests) {
+            PartitionId partition = partitionOf(request.key());
+            if (!topology.ranked(partition, level).getFirst().node().equals(node)
+                    || !node.equals(preferred(partition, _ -> true))) {
+                return false;
+            }
+        }
+        return true;
+    }
 
     /**
      * The node at which a command runs. Null if too few replicas are reachable. Also null if the preferred replica may
@@ -156,12 +160,8 @@ return hasCommonHome() ? topology.homeOrder(level).getFirst().node().equals(node
     NodeId nodeOf(KeyRequest command) {
         PartitionId partition = partitionOf(command.key());
         NodeId node = preferred(partition, _ -> true);
-        return node == null || tooFew(partition, command) != null || mayLag(partition, node)
-                ? null
-                : node;
+        return node == null || tooFew(partition, command) != null || mayLag(partition, node) ? null : node;
     }
-
-    
 
     /** The replica that comes first for a key, reachable or not, so that all nodes choose the same replica. */
     NodeId firstOf(Key key) {

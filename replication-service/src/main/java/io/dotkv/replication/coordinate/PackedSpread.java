@@ -1,20 +1,20 @@
 package io.dotkv.replication.coordinate;
-import java.util.ArrayList;
-import java.util.SequencedMap;
-import java.util.LinkedHashMap;
-import io.dotkv.replication.route.ReplicaClient;
 
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.StagedWrites;
+import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.StampedWrite;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -87,7 +87,9 @@ public record PackedSpread(
      * @param onEnd is told once, on any thread. The value is the least number of replicas that have confirmed a write
      */
     public void start(Topology topology, NodeId origin, long fence, Holder home, Consumer<Result<Integer>> onEnd) {
-        if (!isPackedUnder(topology)) { spreadApart(topology, origin, fence, onEnd); return;
+        if (!isPackedUnder(topology)) {
+            spreadApart(topology, origin, fence, onEnd);
+            return;
         }
         PendingSpread.ofPacked(requestOf(writes.first(), writes), topology, owner, (result, round) -> {
                     Topology newest =
@@ -121,20 +123,31 @@ public record PackedSpread(
     }
 
     private void spreadApart(Topology topology, NodeId origin, long fence, Consumer<Result<Integer>> onEnd) {
-SequencedMap<List<ReplicaClient>, List<PackedWrites.Write>> byReplicas = new LinkedHashMap<>();
-for (PackedWrites.Write write : writes.all()) {
-byReplicas.computeIfAbsent(topology.sharedOrder(List.of(write.delta().key()), level), _ -> new ArrayList<>()).add(write); }
-if (byReplicas.size() == 1) { spreadEach(writes.all(), topology, single -> single.startDurable(origin, fence), onEnd); return; }
-CompletionStage<Result<Integer>> all = Result.done(Integer.MAX_VALUE);
-for (List<PackedWrites.Write> some : byReplicas.sequencedValues()) {
-CompletableFuture<Result<Integer>> ended = new CompletableFuture<>();
-new PackedSpread(new PackedWrites(some), epoch, level, deadlineNanos, subject, owner).start(topology, origin, fence, Holder.NONE, ended::complete);
-all = all.thenCombine(ended, PackedSpread::least); }
-var _ = all.thenAccept(onEnd); }
+        SequencedMap<List<ReplicaClient>, List<PackedWrites.Write>> byReplicas = new LinkedHashMap<>();
+        for (PackedWrites.Write write : writes.all()) {
+            byReplicas
+                    .computeIfAbsent(topology.sharedOrder(List.of(write.delta().key()), level), _ -> new ArrayList<>())
+                    .add(write);
+        }
+        if (byReplicas.size() == 1) {
+            spreadEach(writes.all(), topology, single -> single.startDurable(origin, fence), onEnd);
+            return;
+        }
+        CompletionStage<Result<Integer>> all = Result.done(Integer.MAX_VALUE);
+        for (List<PackedWrites.Write> some : byReplicas.sequencedValues()) {
+            CompletableFuture<Result<Integer>> ended = new CompletableFuture<>();
+            new PackedSpread(new PackedWrites(some), epoch, level, deadlineNanos, subject, owner)
+                    .start(topology, origin, fence, Holder.NONE, ended::complete);
+            all = all.thenCombine(ended, PackedSpread::least);
+        }
+        var _ = all.thenAccept(onEnd);
+    }
 
-private static Result<Integer> least(Result<Integer> some, Result<Integer> other) { return some.flatMap(copies -> other.map(its -> Math.min(copies, its))); }
+    private static Result<Integer> least(Result<Integer> some, Result<Integer> other) {
+        return some.flatMap(copies -> other.map(its -> Math.min(copies, its)));
+    }
 
-private boolean hasFurtherReplicas(PackedWrites.Write write, Topology topology) {
+    private boolean hasFurtherReplicas(PackedWrites.Write write, Topology topology) {
         PartitionId partition = topology.partitionOf(write.delta().key());
         return isOfZone(topology, level)
                 || topology.layout().placementOf(partition).isMoving()
@@ -153,7 +166,8 @@ private boolean hasFurtherReplicas(PackedWrites.Write write, Topology topology) 
             start.accept(new PendingSpread(requestOf(write, null), topology, owner, ended::complete));
             all = all.thenCombine(
                     ended,
-                    (others, one) -> least(others, one.map(copies -> copies.replicas().size())));
+                    (others, one) ->
+                            least(others, one.map(copies -> copies.replicas().size())));
         }
         var _ = all.thenAccept(onEnd);
     }

@@ -157,15 +157,22 @@ final class EpochKeeper {
         progress = poll.hasNewEpoch() ? Progress.MADE : Progress.NONE;
         observations.polled(group.responding(), poll.tallies(), nowNanos);
         changes.polled(poll.tallies(), poll.sentNanos(), nowNanos);
-        poll.tallies().stream().filter(tally -> tally.isServed(tally.inForce())).map(PromiseTally::inForce).distinct().forEach(leases::served);
-List<EpochPlan> plans = EpochPlan.ofAll(poll.tallies(), observations.circumstances(poll, nowNanos), leases::latestOf);
+        poll.tallies().stream()
+                .filter(tally -> tally.isServed(tally.inForce()))
+                .map(PromiseTally::inForce)
+                .distinct()
+                .forEach(leases::served);
+        List<EpochPlan> plans =
+                EpochPlan.ofAll(poll.tallies(), observations.circumstances(poll, nowNanos), leases::latestOf);
         renewLater();
         // Commands wait while a home has resigned, and the replicas were compared before it did.
-        return observations.knowsWhoIsBehind(nowNanos)
+        CompletionStage<Void> change = observations.knowsWhoIsBehind(nowNanos)
                         || plans.stream().anyMatch(plan -> plan.predecessors() != 0)
                         || plans.stream().noneMatch(EpochPlan::changesHome)
                 ? act(plans, poll.answers())
                 : compare(plans);
+        // The change may wait for a program, which may itself wait for the home of another partition.
+        return catchUpForCommands(plans).thenAcceptBoth(change, (_, _) -> {});
     }
 
     /** Before a home changes, finds the replicas that are far behind, or cannot take the events of the present home. */
@@ -190,8 +197,18 @@ List<EpochPlan> plans = EpochPlan.ofAll(poll.tallies(), observations.circumstanc
     }
 
     private CompletionStage<Void> act(List<EpochPlan> plans, Canvass<PollAnswer> polled) {
-        Table<Integer, PartitionId, Quorum> forCommands = TreeBasedTable.create();
         Table<Integer, PartitionId, Quorum> forHandovers = TreeBasedTable.create();
+        for (EpochPlan plan : plans) {
+            long resigned = plan.predecessors();
+            if (resigned != 0) {
+                forHandovers.put(plan.home(), plan.partition(), new Quorum(resigned, Long.bitCount(resigned)));
+            }
+        }
+        return catchUp(forHandovers).thenCompose(handedOver -> send(plans, handedOver, polled));
+    }
+
+    private CompletionStage<Void> catchUpForCommands(List<EpochPlan> plans) {
+        Table<Integer, PartitionId, Quorum> forCommands = TreeBasedTable.create();
         for (EpochPlan plan : plans) {
             HomeEpoch inForce = plan.tally().inForce();
             if (leases.of(plan.partition()).needsCatchUp(plan.tally())
@@ -201,24 +218,16 @@ List<EpochPlan> plans = EpochPlan.ofAll(poll.tallies(), observations.circumstanc
                         plan.partition(),
                         plan.tally().donors());
             }
-            long predecessors = plan.predecessors();
-            if (predecessors != 0) {
-                forHandovers.put(plan.home(), plan.partition(), new Quorum(predecessors, Long.bitCount(predecessors)));
-            }
         }
-        return catchUp(forCommands)
-                .thenAccept(caughtUp -> {
-                    observations.stillLacking(failed(forCommands, caughtUp), clock.monotonicNanos());
-                    for (EpochPlan plan : plans) {
-                        if (caughtUp.contains(plan.partition())) {
-                            leases.update(
-                                    plan.partition(), lease -> lease.isOf(plan.tally()) ? lease.caughtUp(true) : lease);
-                        }
-                    }
-                    wake();
-                })
-                .thenAcceptBoth(
-                        catchUp(forHandovers).thenCompose(handedOver -> send(plans, handedOver, polled)), (_, _) -> {});
+        return catchUp(forCommands).thenAccept(caughtUp -> {
+            observations.stillLacking(failed(forCommands, caughtUp), clock.monotonicNanos());
+            for (EpochPlan plan : plans) {
+                if (caughtUp.contains(plan.partition())) {
+                    leases.update(plan.partition(), lease -> lease.isOf(plan.tally()) ? lease.caughtUp(true) : lease);
+                }
+            }
+            wake();
+        });
     }
 
     /** @param donors by home and partition */
@@ -231,9 +240,11 @@ List<EpochPlan> plans = EpochPlan.ofAll(poll.tallies(), observations.circumstanc
         return all;
     }
 
-    private HomeEpoch nextEpochOf(int home) { return observations.highest().next(home).max(leases.latestOf(home)); }
+    private HomeEpoch nextEpochOf(int home) {
+        return observations.highest().next(home).max(leases.latestOf(home));
+    }
 
-private CompletionStage<Void> send(List<EpochPlan> plans, Set<PartitionId> handedOver, Canvass<PollAnswer> polled) {
+    private CompletionStage<Void> send(List<EpochPlan> plans, Set<PartitionId> handedOver, Canvass<PollAnswer> polled) {
         ListMultimap<Integer, EpochRequest> requests =
                 MultimapBuilder.treeKeys().arrayListValues().build();
         for (EpochPlan plan : plans) {

@@ -1,5 +1,4 @@
 package io.dotkv.replication.epoch;
-import java.util.function.IntFunction;
 
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.EpochRequest;
@@ -7,6 +6,7 @@ import io.dotkv.storage.api.EpochRequest.Action;
 import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.HomePromise;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,14 +41,17 @@ record EpochPlan(PromiseTally tally, Step step, int home) {
      *
      * @param latestOf gives the latest epoch of a home in all groups
      */
-    static List<EpochPlan> ofAll(List<PromiseTally> tallies, Circumstances circumstances, IntFunction<HomeEpoch> latestOf) { List<EpochPlan> plans =
+    static List<EpochPlan> ofAll(
+            List<PromiseTally> tallies, Circumstances circumstances, IntFunction<HomeEpoch> latestOf) {
+        List<EpochPlan> plans =
                 tallies.stream().map(tally -> of(tally, circumstances)).toList();
         List<HomeEpoch> kept = plans.stream()
                 .filter(plan -> plan.step == Step.KEEP)
                 .map(plan -> plan.tally.inForce())
                 .distinct()
                 .toList();
-        boolean areAlike = kept.stream().mapToInt(HomeEpoch::home).distinct().count() == kept.size() && kept.stream().noneMatch(epoch -> latestOf.apply(epoch.home()).isAfter(epoch));
+        boolean areAlike = kept.stream().mapToInt(HomeEpoch::home).distinct().count() == kept.size()
+                && kept.stream().noneMatch(epoch -> latestOf.apply(epoch.home()).isAfter(epoch));
         return areAlike || circumstances.isPatient || !tallies.stream().allMatch(PromiseTally::isEstablished)
                 ? plans
                 : plans.stream()

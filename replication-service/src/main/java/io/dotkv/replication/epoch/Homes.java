@@ -60,6 +60,7 @@ public final class Homes {
             } else if (topology == null) {
                 leases = new LeaseTable(newest.partitioning().partitions());
             }
+            leases.forgetServed();
             outdated = keepers;
             topology = newest;
             keepers = null;
@@ -126,9 +127,7 @@ public final class Homes {
         return lease.isOlderThan(KNOWN_NANOS, clock.monotonicNanos()) ? null : homeOf(lease, under);
     }
 
-    
-
-/** Keeps the home {@link #known} at a node that may send it no commands. */
+    /** Keeps the home {@link #known} at a node that may send it no commands. */
     public void follow(Topology under, PartitionId partition) {
         if (areFenced(under, partition, Consistency.DEFAULT)
                 && leases.of(partition).isOlderThan(KNOWN_NANOS / 3, clock.monotonicNanos())) {

@@ -1,10 +1,10 @@
 package io.dotkv.replication.epoch;
-import io.dotkv.storage.api.HomeEpoch;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.api.HomeEpoch;
 import java.util.Collections;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.UnaryOperator;
@@ -14,7 +14,7 @@ final class LeaseTable {
 
     private final AtomicReferenceArray<HomeLease> leases;
     private final AtomicLong polls = new AtomicLong();
-private final Map<Integer, HomeEpoch> latestByHome = new ConcurrentHashMap<>();
+    private final Map<Integer, HomeEpoch> latestByHome = new ConcurrentHashMap<>();
 
     LeaseTable(int partitions) {
         this.leases = new AtomicReferenceArray<>(
@@ -38,9 +38,17 @@ private final Map<Integer, HomeEpoch> latestByHome = new ConcurrentHashMap<>();
         return polls.get();
     }
 
-/** Notes an epoch that a home serves. */
-void served(HomeEpoch epoch) { latestByHome.merge(epoch.home(), epoch, HomeEpoch::max); }
+    /** Notes an epoch that a home serves. */
+    void served(HomeEpoch epoch) {
+        latestByHome.merge(epoch.home(), epoch, HomeEpoch::max);
+    }
 
-/** The latest epoch that the member with this number has served in any partition. */
-HomeEpoch latestOf(int home) { return latestByHome.getOrDefault(home, HomeEpoch.NONE); }
+    /** The latest epoch that the member with this number has served in any partition. */
+    HomeEpoch latestOf(int home) {
+        return latestByHome.getOrDefault(home, HomeEpoch.NONE);
+    }
+
+    void forgetServed() {
+        latestByHome.clear();
+    }
 }

@@ -68,6 +68,7 @@ public final class RebalanceWork {
     private final Cluster cluster;
     private final ReplicationPorts surroundings;
     private final RebalanceDecision decision = new RebalanceDecision();
+    private final EpochPacing pacing;
     private @Nullable ClusterView view;
     private @Nullable Topology topology;
     private boolean isBusy;
@@ -89,6 +90,7 @@ public final class RebalanceWork {
     public RebalanceWork(Cluster cluster, ReplicationPorts surroundings) {
         this.cluster = cluster;
         this.surroundings = surroundings;
+        this.pacing = new EpochPacing(surroundings);
     }
 
     public void viewed(ClusterView newer, Topology newerTopology) {
@@ -303,7 +305,17 @@ public final class RebalanceWork {
                         placement -> LocalMove.of(placement, state),
                         state::hasNumber)
                 : Optional.of(new LayoutChange.Abort(state.layout().version(), hopeless));
-        change.ifPresent(next -> propose(state, next));
+        if (change.orElse(null) instanceof LayoutChange.Advance(long version, List<PartitionId> ready)) {
+            isBusy = true;
+            pacing.filter(ready, known, free -> {
+                isBusy = false;
+                if (!free.isEmpty()) {
+                    propose(state, new LayoutChange.Advance(version, free));
+                }
+            });
+        } else {
+            change.ifPresent(next -> propose(state, next));
+        }
     }
 
     /**

@@ -76,7 +76,7 @@ public final class ReplicaClient {
     private volatile boolean heard;
     private volatile long changedNanos;
     private volatile int lookedState;
-    
+
     private @Nullable CompletableFuture<Outcome<List<PartitionClock>>> clocks;
 
     ReplicaClient(NodeId node, Storage storage, boolean own, ReplicationSettings.Calls settings) {
@@ -237,8 +237,6 @@ public final class ReplicaClient {
     public long unchangedForNanos(long nowNanos) {
         return nowNanos - changedNanos;
     }
-
-    
 
     public int unanswered() {
         return calls.get();

@@ -33,7 +33,7 @@ final class ReplicaSet {
     private final Layout layout;
     private final List<ReplicaClient> ranked;
     private final @Nullable Local local;
-private final List<ReplicaClient> homeFirst;
+    private final List<ReplicaClient> homeFirst;
 
     /**
      * The replicas that serve the local requests of this node: those in its region. If the region has none, they are
@@ -68,13 +68,19 @@ private final List<ReplicaClient> homeFirst;
                 ? new Local(
                         layout.named(regions.serving(placement.current(), topology.region())),
                         layout.named(regions.serving(placement.next(), topology.region())),
-                        rank(topology, regions.serving(placement.readers(), topology.region()), turn)) : null;
-this.homeFirst = new ArrayList<>(ranked(true));
-if (topology.homeOrder(Consistency.DEFAULT).isEmpty()) {
-Collections.rotate(homeFirst, -Math.max(0, homeFirst.indexOf(topology.numbered(topology.plannedHome(partition))))); } }
+                        rank(topology, regions.serving(placement.readers(), topology.region()), turn))
+                : null;
+        this.homeFirst = new ArrayList<>(ranked(true));
+        if (topology.homeOrder(Consistency.DEFAULT).isEmpty()) {
+            Collections.rotate(
+                    homeFirst, -Math.max(0, homeFirst.indexOf(topology.numbered(topology.plannedHome(partition)))));
+        }
+    }
 
-/** The replicas that can run the commands of the own region, beginning with the planned home if it is one. */
-List<ReplicaClient> homeFirst() { return homeFirst; }
+    /** The replicas that can run the commands of the own region, beginning with the planned home if it is one. */
+    List<ReplicaClient> homeFirst() {
+        return homeFirst;
+    }
 
     private static List<ReplicaClient> rank(Topology topology, int[] members, int turn) {
         List<NodeId> nodes = new ArrayList<>(

@@ -1,9 +1,8 @@
 package io.dotkv.replication.route;
-import io.dotkv.cluster.api.layout.HomeSpread;
-import com.google.common.base.Suppliers;
-import java.util.function.Supplier;
 
+import com.google.common.base.Suppliers;
 import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.layout.HomeSpread;
 import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.cluster.api.state.ClusterState;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +55,7 @@ public final class Topology {
     private final List<Fallback> fallbacks;
     private final List<ReplicaClient> homeOrder;
     private final Supplier<int[]> plannedHomes;
-private volatile boolean outdated;
+    private volatile boolean outdated;
 
     /**
      * A member that keeps hints: writes for unreachable replicas on other members.
@@ -90,8 +90,9 @@ private volatile boolean outdated;
                         .filter(RegisteredMember::isFallback)
                         .map(member -> new Fallback(replica, member.fallback())))
                 .toList();
-        this.plannedHomes = Suppliers.memoize(() -> HomeSpread.of(agreement.state().layout(), agreement.state().regions(), from.region));
-this.homeOrder = agreement.homeOrder(region).stream().map(replicas::get).toList();
+        this.plannedHomes = Suppliers.memoize(() ->
+                HomeSpread.of(agreement.state().layout(), agreement.state().regions(), from.region));
+        this.homeOrder = agreement.homeOrder(region).stream().map(replicas::get).toList();
     }
 
     private ReplicaSet setOf(PartitionId partition) {
@@ -175,14 +176,21 @@ this.homeOrder = agreement.homeOrder(region).stream().map(replicas::get).toList(
      */
     public List<ReplicaClient> ranked(PartitionId partition, Consistency level) {
         List<ReplicaClient> homeFirst = homeOrder(level);
-        if (!homeFirst.isEmpty()) { return homeFirst; }
-return hasHomes(level) ? setOf(partition).homeFirst() : rotated(partition, level); }
+        if (!homeFirst.isEmpty()) {
+            return homeFirst;
+        }
+        return hasHomes(level) ? setOf(partition).homeFirst() : rotated(partition, level);
+    }
 
-/** Whether all nodes of the region use the same home for each partition at this level. */
-public boolean hasHomes(Consistency level) { return (!hasRegions || isLocal(level)) && (!homeOrder.isEmpty() || supports(Feature.HOME_EPOCHS)); }
+    /** Whether all nodes of the region use the same home for each partition at this level. */
+    public boolean hasHomes(Consistency level) {
+        return (!hasRegions || isLocal(level)) && (!homeOrder.isEmpty() || supports(Feature.HOME_EPOCHS));
+    }
 
-/** The member that should be the home of a partition once all moves have ended. */
-int plannedHome(PartitionId partition) { return plannedHomes.get()[partition.number()]; }
+    /** The member that should be the home of a partition once all moves have ended. */
+    int plannedHome(PartitionId partition) {
+        return plannedHomes.get()[partition.number()];
+    }
 
     /**
      * The storages that hold all partitions, with the home first. The list is empty if commands at this level have no
@@ -198,9 +206,8 @@ int plannedHome(PartitionId partition) { return plannedHomes.get()[partition.num
      * one. Otherwise the list is empty unless the partitions of all keys prefer the same replicas in the same order.
      */
     public List<ReplicaClient> sharedOrder(List<Key> keys, Consistency level) {
-        if (!homeOrder.isEmpty()
-                || keys.isEmpty()
-                || !hasHomes(level)) { return homeOrder(level);
+        if (!homeOrder.isEmpty() || keys.isEmpty() || !hasHomes(level)) {
+            return homeOrder(level);
         }
         List<ReplicaClient> first = ranked(partitionOf(keys.getFirst()), level);
         return keys.stream().allMatch(key -> ranked(partitionOf(key), level).equals(first)) ? first : List.of();

@@ -6,7 +6,6 @@ import com.google.common.collect.Iterables;
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
-import io.dotkv.commands.ConfirmRequest;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.Reply;
@@ -304,8 +303,6 @@ class CommandCoordinationTest {
         down.add(B);
         assertThat(endings(of(1, stagedAt(B), "get a").proceed(targets, 0))).isEqualTo("NotApplied");
     }
-
-    
 
     private static StagedWrites stagedAt(NodeId node) {
         StagedWrites staged = new StagedWrites(false);

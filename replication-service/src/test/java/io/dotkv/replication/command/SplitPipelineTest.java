@@ -1,5 +1,4 @@
 package io.dotkv.replication.command;
-import io.dotkv.storage.shard.Shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -82,7 +81,8 @@ class SplitPipelineTest {
 
     private List<String> run(String... lines) {
         RunCommands operation = CommandCoordinationTest.operation(null, lines);
-        List<NodeId> homes = operation.requests().stream().map(command -> new NodeId(keyOf(command).substring(0, 1)))
+        List<NodeId> homes = operation.requests().stream()
+                .map(command -> new NodeId(keyOf(command).substring(0, 1)))
                 .toList();
         return new SplitPipeline(operation, homes, this::answer, time)
                 .start().toCompletableFuture().join().orElseThrow().stream()

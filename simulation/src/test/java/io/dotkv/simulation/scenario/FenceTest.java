@@ -293,6 +293,19 @@ class FenceTest {
     }
 
     @Test
+    void aPopAtAHomeThatHangsEndsWithTheTakeoverAndIsNotRepeated() {
+        start(3);
+        run("n2", "rpush a b");
+        c.node("n1").pause(6 * SECOND);
+        long beganNanos = c.nowNanos();
+
+        assertThat(run("n2", "lpop")).asString().contains("Unknown", "was replaced");
+        assertThat(c.nowNanos() - beganNanos).isLessThan(2 * SECOND);
+        c.pass(6 * SECOND);
+        assertThat(run("n2", "llen")).isEqualTo(Reply.of(2));
+    }
+
+    @Test
     void aReplicaConfirmsNoDeltaOfAHomeThatWasReplaced() {
         start(3);
         run("n1", "incr");
@@ -532,7 +545,7 @@ class FenceTest {
     private String homeOfKey() {
         replies.add(run("n1", "incr"));
         int number = deltas.reversed().stream()
-                .filter(each -> !each.requestId().isEmpty())
+                .filter(each -> !each.requestId().isEmpty() || !each.epoch().isNone())
                 .findFirst()
                 .orElseThrow()
                 .delta()

@@ -1,5 +1,4 @@
 package io.dotkv.simulation.scenario;
-import java.util.stream.IntStream;
 
 import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
@@ -40,6 +39,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -104,7 +104,12 @@ class ProgramsTest {
     }
 
     @Test
-    void aTransactionWhoseReplicaDiesBeforeTheCommitRunsAgain() { assertThat(incrementAllAnd(Bytes.EMPTY, () -> { c.node("n3").kill(); c.pass(10 * MILLI); })).isEqualTo(Reply.of(1));
+    void aTransactionWhoseReplicaDiesBeforeTheCommitRunsAgain() {
+        assertThat(incrementAllAnd(Bytes.EMPTY, () -> {
+                    c.node("n3").kill();
+                    c.pass(10 * MILLI);
+                }))
+                .isEqualTo(Reply.of(1));
         c.node("n3").start();
         c.pass(40 * SECOND);
 
@@ -128,11 +133,13 @@ class ProgramsTest {
 
     @Test
     void aScriptWhoseLatchesHaveExpiredInAPauseOfItsNodeRunsAgain() {
-        CompletableFuture<Void> resumed = new CompletableFuture<>(); AtomicInteger runs = new AtomicInteger();
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        AtomicInteger runs = new AtomicInteger();
         CompletionStage<Reply> script = first.script(
                 KEYS,
                 keyspace -> each(keyspace, "get", KEYS)
-                        .thenRun(runs::incrementAndGet).thenCompose(_ -> resumed)
+                        .thenRun(runs::incrementAndGet)
+                        .thenCompose(_ -> resumed)
                         .thenCompose(_ -> each(keyspace, "incr", KEYS)));
         c.pass(300 * MILLI);
         c.node("n1").pause(3 * SECOND);
@@ -140,7 +147,9 @@ class ProgramsTest {
 
         resumed.complete(null);
 
-        assertThat(c.await(script)).isEqualTo(Reply.of(1)); assertThat(runs).hasValue(2); assertThat(c.await(first.pipeline("get", KEYS))).containsOnly(Reply.text("1"));
+        assertThat(c.await(script)).isEqualTo(Reply.of(1));
+        assertThat(runs).hasValue(2);
+        assertThat(c.await(first.pipeline("get", KEYS))).containsOnly(Reply.text("1"));
     }
 
     @Test
@@ -220,7 +229,8 @@ class ProgramsTest {
                     return each(keyspace, "rpush", KEYS, "job");
                 })));
 
-        assertThat(reply).asString().contains("TRYAGAIN"); assertThat(c.await(clients.getLast().pipeline("llen", list))).containsExactly(Reply.of(1));
+        assertThat(reply).asString().contains("TRYAGAIN");
+        assertThat(c.await(clients.getLast().pipeline("llen", list))).containsExactly(Reply.of(1));
     }
 
     @Test
@@ -323,26 +333,41 @@ class ProgramsTest {
     }
 
     @Test
-    void ofTwoWritersInADeadlockOneIsUndoneAndRunsAgain() { assertThat(crossing(1, "incr")).containsExactlyInAnyOrder(Reply.of(2), Reply.of(4)); }
+    void ofTwoWritersInADeadlockOneIsUndoneAndRunsAgain() {
+        assertThat(crossing(1, "incr")).containsExactlyInAnyOrder(Reply.of(2), Reply.of(4));
+    }
 
-@Test
-void aScriptWhoseNodeDiesBeforeTheCommitLeavesNothingAtAnyHome() {
-var _ = first.script(KEYS, keyspace -> each(keyspace, "incr", KEYS).thenCompose(_ -> new CompletableFuture<>()));
-c.pass(SECOND); c.node("n1").kill(); c.node("n1").start(); c.pass(20 * SECOND);
+    @Test
+    void aScriptWhoseNodeDiesBeforeTheCommitLeavesNothingAtAnyHome() {
+        var _ = first.script(
+                KEYS, keyspace -> each(keyspace, "incr", KEYS).thenCompose(_ -> new CompletableFuture<>()));
+        c.pass(SECOND);
+        c.node("n1").kill();
+        c.node("n1").start();
+        c.pass(20 * SECOND);
 
-assertThat(c.await(clients.getLast().pipeline("get", KEYS))).containsOnly(Reply.NIL); }
+        assertThat(c.await(clients.getLast().pipeline("get", KEYS))).containsOnly(Reply.NIL);
+    }
 
-@Test
-void aTransactionWithAThousandKeysAtAllHomesIsNeverSeenInPart() {
-List<String> keys = IntStream.range(0, 1_000).mapToObj(number -> "k" + number).toList();
-CompletableFuture<Reply> writer = first.script(Bytes.EMPTY, keys,
- keyspace -> keyspace.require(commands("append", keys.subList(0, 500), "v")).thenCompose(_ -> keyspace.require(commands("append", keys.subList(500, 1_000), "v"))).thenApply(_ -> Reply.OK)).toCompletableFuture();
-do {
-assertThat(c.await(clients.getLast().pipeline("strlen", List.of("k0", "k999")))).isNotEqualTo(List.of(Reply.of(1), Reply.of(0)));
-c.pass(MILLI);
-} while (!writer.isDone());
+    @Test
+    void aTransactionWithAThousandKeysAtAllHomesIsNeverSeenInPart() {
+        List<String> keys =
+                IntStream.range(0, 1_000).mapToObj(number -> "k" + number).toList();
+        CompletableFuture<Reply> writer = first.script(
+                        Bytes.EMPTY,
+                        keys,
+                        keyspace -> keyspace.require(commands("append", keys.subList(0, 500), "v"))
+                                .thenCompose(_ -> keyspace.require(commands("append", keys.subList(500, 1_000), "v")))
+                                .thenApply(_ -> Reply.OK))
+                .toCompletableFuture();
+        do {
+            assertThat(c.await(clients.getLast().pipeline("strlen", List.of("k0", "k999"))))
+                    .isNotEqualTo(List.of(Reply.of(1), Reply.of(0)));
+            c.pass(MILLI);
+        } while (!writer.isDone());
 
-assertThat(writer).isCompletedWithValue(Reply.OK); }
+        assertThat(writer).isCompletedWithValue(Reply.OK);
+    }
 
     /** Two scripts go through the keys in opposite orders, first with this verb and then with increments. */
     private List<Reply> crossing(int declared, String verb) {

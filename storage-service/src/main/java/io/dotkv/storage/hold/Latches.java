@@ -54,6 +54,7 @@ public final class Latches {
     }
 
     private final LinkedHashMap<Key, Latch> held = new LinkedHashMap<>();
+    private boolean isClosed;
     private volatile boolean isAnyHeld;
     private volatile long taken;
     private final AtomicInteger waiters = new AtomicInteger();
@@ -77,7 +78,9 @@ public final class Latches {
     public synchronized boolean take(Key key, long holder, long nowNanos) {
         Latch latch = held.get(key);
         if (latch == null) {
-            if (held.size() >= MAX_LATCHES) {
+            if (isClosed) {
+                throw new NotServedException(Refusal.Reason.NOT_A_REPLICA, "the partition has moved away");
+            } else if (held.size() >= MAX_LATCHES) {
                 throw new NotServedException(Refusal.Reason.OVERLOADED, "transactions hold too many keys");
             }
             latch = new Latch(holder, nowNanos);
@@ -216,7 +219,11 @@ public final class Latches {
         end(latch -> nowNanos - latch.untilNanos >= 0);
     }
 
+    /** Grants no latch from now on, because no timer would end it, and its waiters would never be woken. */
     void endAll() {
+        synchronized (this) {
+            isClosed = true;
+        }
         end(_ -> true);
     }
 

@@ -1,22 +1,23 @@
 package io.dotkv.cluster.api.layout;
-import java.util.List;
-import java.util.ArrayDeque;
-import java.util.Map;
-import java.util.stream.IntStream;
-import java.util.Arrays;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.Deque;
+
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.TreeMultimap;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Chooses a home for each partition of a region, so that no member has more than its share. A member's share is a third
  * of its partitions if each has three replicas, rounded up.
  *
- * <p>Each partition begins with a home that depends only on its own replicas. A member with too many then passes one on,
- * along a shortest path to a member with too few. So a change of the layout changes few other homes. The choice follows
- * the replicas to which the partitions move, and so stays the same during all steps of a move.
+ * <p>Each partition begins with a home that depends only on its own replicas. A member with too many then passes one
+ * on, along a shortest path to a member with too few. So a change of the layout changes few other homes. The choice
+ * follows the replicas to which the partitions move, and so stays the same during all steps of a move.
  */
 public final class HomeSpread {
     private static final double ROUNDING_ERROR = 1e-6;

@@ -234,6 +234,7 @@ public final class UnconfirmedPops {
                                         again -> again.isEmpty()
                                                 ? CompletableFuture.completedFuture(Reply.NIL)
                                                 : keyspace.require(record.undo())
+                                                        .thenCompose(_ -> keyspace.commitSoFar())
                                                         .thenCompose(_ -> keyspace.isTentative()
                                                                 ? CompletableFuture.completedFuture(null)
                                                                 : delete(row.key, found.context()))

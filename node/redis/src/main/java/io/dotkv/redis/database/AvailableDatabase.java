@@ -91,7 +91,10 @@ final class AvailableDatabase implements Database {
                 return CompletableFuture.completedFuture(reply);
             }
             // After a move, keys that prefer one home can have different ones for some seconds.
-            if (run.hasLeftItsHome() || (path.reach() == ProgramPath.Reach.ONE_FOR_NAMED && run.wasGivenUp() && runsLeft < MAX_RUNS - 2)) {
+            if (run.hasLeftItsHome()
+                    || (path.reach() == ProgramPath.Reach.ONE_FOR_NAMED
+                            && run.wasGivenUp()
+                            && runsLeft < MAX_RUNS - 2)) {
                 return runLatched(
                         caller,
                         new ProgramPath(path.scope(), ProgramPath.Reach.SEVERAL),
@@ -103,7 +106,8 @@ final class AvailableDatabase implements Database {
             ProgramPath next = path.hasHome() ? pathOf(path.scope()) : path;
             SortedMap<Bytes, Bytes> more = new TreeMap<>(groups);
             run.keys().forEach(key -> more.putIfAbsent(KeySpace.groupOf(key.bytes()), key.bytes()));
-            return runLatched(caller, next, more.size() > ProgramPath.MAX_LATCHED_GROUPS ? groups : more, program, runsLeft - 1);
+            return runLatched(
+                    caller, next, more.size() > ProgramPath.MAX_LATCHED_GROUPS ? groups : more, program, runsLeft - 1);
         });
     }
 

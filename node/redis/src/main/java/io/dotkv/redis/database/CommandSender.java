@@ -70,14 +70,15 @@ record CommandSender(
     }
 
     /**
-     * Commits staged changes, and passes the result to {@code onEnd} on any thread. 
+     * Commits staged changes, and passes the result to {@code onEnd} on any thread.
      */
     void commit(StagedWrites staged, Consumer<Result<Integer>> onEnd) {
         caller.start(
                 new CommitCommands(
                         staged,
                         databases.settings().level(),
-                        holder, databases.deadlineNanos(),
+                        holder,
+                        databases.deadlineNanos(),
                         Objects.requireNonNull(epochs)),
                 onEnd);
     }

@@ -73,7 +73,8 @@ final class LatchedRun {
         this.deadlocks = deadlocks;
         this.run = new ProgramRun(
                 new RunTerms(
-                        path.hasHome(), path.scope().form() == Scope.Form.SCRIPT,
+                        path.hasHome(),
+                        path.scope().form() == Scope.Form.SCRIPT,
                         path.takesCommonLatch(deadlocks, beganNanos),
                         deadlocks.hasRecentDeadlock(beganNanos),
                         path.scope().instantMillis()),
@@ -124,9 +125,11 @@ final class LatchedRun {
                 || (epochs.isBroken() && (run.isUndoable() || !path.scope().writes()));
     }
 
-    synchronized boolean wasGivenUp() { return run.wasGivenUp(); }
+    synchronized boolean wasGivenUp() {
+        return run.wasGivenUp();
+    }
 
-synchronized boolean hasLeftItsHome() {
+    synchronized boolean hasLeftItsHome() {
         return run.hasLeftItsHome();
     }
 
@@ -218,9 +221,8 @@ synchronized boolean hasLeftItsHome() {
             }
             case ProgramEffect.Commit commit ->
                 sender.commit(
-                        commit.staged(),
-                        
-                        copies -> decide(nowNanos -> run.committed(Errors.orThrow(copies), nowNanos)));
+                        commit.staged(), copies -> decide(nowNanos -> run.committed(Errors.orThrow(copies), nowNanos)));
+
             case ProgramEffect.Announce announce -> announce(announce);
             case ProgramEffect.AcquireCommonLatch(LatchRequest acquire) ->
                 sender.start(List.of(acquire), 0, null, _ -> decide(run::commonLatchAcquired));
@@ -293,14 +295,15 @@ synchronized boolean hasLeftItsHome() {
         }
 
         @Override
-        public boolean areAtHome(List<Command> commands) { if (path.reach() != ProgramPath.Reach.ONE_FOR_NAMED) { return true;
+        public boolean areAtHome(List<Command> commands) {
+            if (path.reach() != ProgramPath.Reach.ONE_FOR_NAMED) {
+                return true;
             }
             List<Bytes> keys = Stream.concat(
                             Stream.of(path.scope().keys().getFirst()),
                             commands.stream().map(command -> command.key().bytes()))
                     .toList();
-            return sender.databases().hasHome(sender.database(), keys)
-                    ;
+            return sender.databases().hasHome(sender.database(), keys);
         }
 
         @Override

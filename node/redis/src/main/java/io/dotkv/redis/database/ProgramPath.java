@@ -20,10 +20,10 @@ record ProgramPath(Scope scope, Reach reach) {
     }
 
     /**
-     * The most groups of keys (keys with the same hash tag, the part of a key in braces) that a program latches. A program
-     * with more groups runs without isolation.
+     * The most groups of keys (keys with the same hash tag, the part of a key in braces) that a program latches. A
+     * program with more groups runs without isolation.
      */
-static final int MAX_LATCHED_GROUPS = StagedWrites.MAX_ATOMIC_WRITES;
+    static final int MAX_LATCHED_GROUPS = StagedWrites.MAX_ATOMIC_WRITES;
 
     /**
      * Whether a program with this number of groups acquires latches. If not, it is not isolated as a whole. A program
@@ -34,12 +34,10 @@ static final int MAX_LATCHED_GROUPS = StagedWrites.MAX_ATOMIC_WRITES;
         return scope.isSeparable() ? groups <= 1 && scope.keys().size() != 1 : groups <= MAX_LATCHED_GROUPS;
     }
 
-    
-
     /**
      * Whether a program first acquires the common latch. A script or transaction that writes does so if it may deadlock
      * over keys that it does not name. That is assumed if it names no keys at all, or if the same script has lately
-     * risked a deadlock. 
+     * risked a deadlock.
      */
     boolean takesCommonLatch(DeadlockHistory deadlocks, long nowNanos) {
         return scope.form() != Scope.Form.COMMAND

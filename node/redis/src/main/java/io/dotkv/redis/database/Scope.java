@@ -21,10 +21,12 @@ import java.util.TreeMap;
  */
 public record Scope(
         List<Bytes> keys, boolean isSeparable, boolean writes, long instantMillis, Form form, Bytes script) {
-/** A transaction of commands on single keys counts as a {@code COMMAND}, because it names all its keys. */
-public enum Form { COMMAND, TRANSACTION, SCRIPT }
-
-
+    /** A transaction of commands on single keys counts as a {@code COMMAND}, because it names all its keys. */
+    public enum Form {
+        COMMAND,
+        TRANSACTION,
+        SCRIPT
+    }
 
     /** Leaves out invalid key names, since no key with such a name exists that would have to be isolated. */
     public Scope {

@@ -12,7 +12,6 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.RunCommands;
-import io.dotkv.storage.api.strict.KeySpace;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -125,13 +124,18 @@ final class HeldLatches {
     }
 
     /** Adds the keys of commands that are about to run. A command latches its key as it runs. */
-void addKeys(List<Command> commands, long nowNanos) { requireHeld(); commands.forEach(command -> add(command.key(), nowNanos));
+    void addKeys(List<Command> commands, long nowNanos) {
+        requireHeld();
+        commands.forEach(command -> add(command.key(), nowNanos));
         CommandException.unless(
                 heldBytes <= MAX_BYTES,
                 "ERR the script or transaction uses too many keys, and was ended part way; give it fewer at once");
     }
 
-    private void add(Key key, long nowNanos) { if (!key.equals(groups.get(key.bytes())) && keys.add(key)) { heldBytes += KEY_OVERHEAD_BYTES + limitReader(key, nowNanos).bytes().length(); }
+    private void add(Key key, long nowNanos) {
+        if (!key.equals(groups.get(key.bytes())) && keys.add(key)) {
+            heldBytes += KEY_OVERHEAD_BYTES + limitReader(key, nowNanos).bytes().length();
+        }
     }
 
     private Key limitReader(Key key, long nowNanos) {
@@ -176,10 +180,6 @@ void addKeys(List<Command> commands, long nowNanos) { requireHeld(); commands.fo
             limitNanos = nanos;
             limitError = error;
         }
-    }
-
-    boolean isReleased() {
-        return whyReleased != null;
     }
 
     /** If the latches have been released, throws an error that says why. */

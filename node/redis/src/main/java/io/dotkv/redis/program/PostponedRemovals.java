@@ -46,8 +46,6 @@ final class PostponedRemovals {
         bytes += removal.on(key).sizeBytes();
     }
 
-    
-
     /** Takes out the removals that must be carried out before these commands. {@link #due} then returns them. */
     List<Command> takeBefore(List<Command> commands) {
         taken = byKey.isEmpty() ? List.of() : new ArrayList<>();

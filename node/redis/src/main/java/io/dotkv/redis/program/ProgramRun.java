@@ -14,15 +14,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a program in an available database, under its {@link HeldLatches}. Its commands only stage their
- * changes. The run waits for disks and other replicas once, at its end, and keeps its latches until then. After a fault,
- * all further steps fail and the run ends without a commit, so its changes are undone. Until it commits, it can therefore
+ * One run of a program in an available database, under its {@link HeldLatches}. Its commands only stage their changes.
+ * The run waits for disks and other replicas once, at its end, and keeps its latches until then. After a fault, all
+ * further steps fail and the run ends without a commit, so its changes are undone. Until it commits, it can therefore
  * give way in a deadlock.
  *
  * <p>An <i>atomic</i> run has one home. Any other run has a part at each home, and a fault during its commit can leave
- * only some parts. Such a script's removals of elements, as by {@code LPOP}, are {@linkplain PostponedRemovals postponed}:
- * the script gets the reply at once, but the elements are removed after its other changes, with a second commit. So if it
- * moves an element to another key, a fault can leave the element in both keys, but cannot lose it.
+ * only some parts. Such a script's removals of elements, as by {@code LPOP}, are
+ * {@linkplain PostponedRemovals postponed}: the script gets the reply at once, but the elements are removed after its
+ * other changes, with a second commit. So if it moves an element to another key, a fault can leave the element in both
+ * keys, but cannot lose it.
  *
  * <p>The run takes one {@link ProgramStep} at a time, and turns it into an agenda of tasks. It does the tasks in order
  * until a task has a {@link ProgramEffect}, which is something that the caller must do, such as to send commands. The
@@ -67,7 +68,8 @@ public final class ProgramRun {
         /** Stages the postponed removals that were picked to be carried out now. */
         REMOVE,
         COMMIT,
-        ANNOUNCE
+        ANNOUNCE,
+        FAIL
     }
 
     private final RunTerms terms;
@@ -89,7 +91,6 @@ public final class ProgramRun {
     /** The error of a failed step. It fails all later steps, even if the script catches it. */
     private Reply.@Nullable Failed fatalError;
 
-    
     private boolean hasLeftItsHome;
 
     /**
@@ -114,10 +115,12 @@ public final class ProgramRun {
         List<ProgramEffect> before =
                 next instanceof ProgramStep.Finish && commonLatch != null ? commonLatch.end() : List.of();
         try {
-            if (fatalError != null) {
-                throw new CommandException(fatalError);
+            if (fatalError == null) {
+                fillAgenda(next);
+            } else {
+                uncommitted.undo();
+                doNext(Task.ANNOUNCE, Task.FAIL);
             }
-            fillAgenda(next);
         } catch (CommandException e) {
             return both(before, failed(e));
         }
@@ -157,9 +160,15 @@ public final class ProgramRun {
         removeNext(removals.takeAll());
     }
 
-    private void finish(Reply reply) { if (!latches.hasGivenWay() && !Reply.isFault(reply)) { doNext(Task.COMMIT, Task.ANNOUNCE); removeNext(removals.takeAll()); } }
+    private void finish(Reply reply) {
+        if (!latches.hasGivenWay() && !Reply.isFault(reply)) {
+            doNext(Task.COMMIT, Task.ANNOUNCE);
+            removeNext(removals.takeAll());
+        }
+    }
 
-private boolean isAtomic() { return uncommitted.staged().isAtomic();
+    private boolean isAtomic() {
+        return uncommitted.staged().isAtomic();
     }
 
     /**
@@ -227,6 +236,7 @@ private boolean isAtomic() { return uncommitted.staged().isAtomic();
                 yield commit;
             }
             case ANNOUNCE -> uncommitted.announce();
+            case FAIL -> throw new CommandException(Objects.requireNonNull(fatalError));
         };
     }
 
@@ -256,7 +266,13 @@ private boolean isAtomic() { return uncommitted.staged().isAtomic();
 
     /** A run that has written begins again if it can, so that its removals come last. */
     private void checkHome() {
-        if (!isAtomic() || facts.areAtHome(run().commands())) { return; } else if (uncommitted.staged().isEmpty()) { uncommitted.allowParts(); } else if (hasCommitted) { doNext(Task.COMMIT, Task.CHECK_HOME); } else {
+        if (!isAtomic() || facts.areAtHome(run().commands())) {
+            return;
+        } else if (uncommitted.staged().isEmpty()) {
+            uncommitted.allowParts();
+        } else if (hasCommitted) {
+            doNext(Task.COMMIT, Task.CHECK_HOME);
+        } else {
             hasLeftItsHome = true;
             throw new CommandException(Reply.Failed.notApplied("The script has reached a key at another node."));
         }
@@ -271,14 +287,14 @@ private boolean isAtomic() { return uncommitted.staged().isAtomic();
     }
 
     private void addKeys(List<Command> commands, long nowNanos) {
-        latches.addKeys(commands, nowNanos); doNext( commands.size() == 1 && postpones(commands.getFirst()) ? Task.PLAN : Task.SEND);
+        latches.addKeys(commands, nowNanos);
+        doNext(commands.size() == 1 && postpones(commands.getFirst()) ? Task.PLAN : Task.SEND);
     }
-
-    
 
     /** Whether this command is a removal that would be {@linkplain PostponedRemovals postponed}. */
     public boolean postpones(Command command) {
-        return terms.isScript() && !isAtomic()
+        return terms.isScript()
+                && !isAtomic()
                 && Removal.canPlan(command)
                 && removals.hasRoom()
                 && facts.mayPlanRemoval(command.key());
@@ -288,12 +304,12 @@ private boolean isAtomic() { return uncommitted.staged().isAtomic();
      * Sends commands. All commands of a program run at one wall time. If possible, that time comes from the replica's
      * clock, because commands outside of programs use that clock too.
      */
-    private ProgramEffect stage(List<Command> commands) { latches.requireHeld();
+    private ProgramEffect stage(List<Command> commands) {
+        latches.requireHeld();
         if (instantMillis == 0) {
             instantMillis = latches.takenAtMillis() != 0 ? latches.takenAtMillis() : facts.wallMillis();
         }
-        return awaited(new ProgramEffect.Send(
-                commands, instantMillis,  uncommitted.staged()));
+        return awaited(new ProgramEffect.Send(commands, instantMillis, uncommitted.staged()));
     }
 
     private ProgramEffect awaited(ProgramEffect.Send send) {
@@ -330,9 +346,15 @@ private boolean isAtomic() { return uncommitted.staged().isAtomic();
         results = removals.corrected(run.commands(), some);
         for (int at = 0; at < results.size(); at++) {
             uncommitted.executed(run.commands().get(at), results.get(at), run.origin());
-            requireNoFault(results.get(at).reply()); } }
+            requireNoFault(results.get(at).reply());
+        }
+    }
 
-private static void requireNoFault(Reply reply) { if (Reply.isFault(reply)) { throw new CommandException(undone((Reply.Failed) reply)); } }
+    private static void requireNoFault(Reply reply) {
+        if (Reply.isFault(reply)) {
+            throw new CommandException(undone((Reply.Failed) reply));
+        }
+    }
 
     /**
      * The error of a run that has met a fault. A write with an unknown outcome is undone with the others, so
@@ -440,12 +462,13 @@ private static void requireNoFault(Reply reply) { if (Reply.isFault(reply)) { th
 
     /** Whether the program can run again, since a deadlock or a replica's failure has ended it without a change. */
     public boolean hasGivenWay() {
-        return hasLeftItsHome
-                || latches.hasGivenWay()
-                || wasGivenUp(); }
+        return hasLeftItsHome || latches.hasGivenWay() || wasGivenUp();
+    }
 
-/** Whether the run has given way because a node with its writes could not run its next command. */
-public boolean wasGivenUp() { return !hasCommitted && uncommitted.staged().givenUpAt() != null; }
+    /** Whether the run has given way because a node with its writes could not run its next command. */
+    public boolean wasGivenUp() {
+        return !hasCommitted && uncommitted.staged().givenUpAt() != null;
+    }
 
     /** Whether the run has given way because it cannot be atomic. */
     public boolean hasLeftItsHome() {

@@ -3,7 +3,6 @@ package io.dotkv.redis.program;
 import io.dotkv.commands.Command;
 import io.dotkv.kernel.Key;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** What a {@link ProgramRun} asks about its user and its node. No method has a side effect or waits. */
 public interface RunFacts {
@@ -17,7 +16,7 @@ public interface RunFacts {
     boolean mayPlanRemoval(Key key);
 
     /** Whether these commands have the home of an atomic run. */
-boolean areAtHome(List<Command> commands);
+    boolean areAtHome(List<Command> commands);
 
     long wallMillis();
 

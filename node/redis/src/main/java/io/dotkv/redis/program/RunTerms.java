@@ -1,6 +1,5 @@
 package io.dotkv.redis.program;
 
-
 /**
  * How a program runs.
  *
@@ -11,4 +10,5 @@ package io.dotkv.redis.program;
  * @param instantMillis the wall time at which all commands take place, if the program runs inside a transaction that
  *     has fixed this time; otherwise 0
  */
-public record RunTerms(boolean isAtomic, boolean isScript, boolean takesCommonLatch, boolean expectsDeadlock, long instantMillis) {}
+public record RunTerms(
+        boolean isAtomic, boolean isScript, boolean takesCommonLatch, boolean expectsDeadlock, long instantMillis) {}

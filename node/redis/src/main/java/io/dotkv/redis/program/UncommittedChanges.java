@@ -18,21 +18,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class UncommittedChanges {
 
-    
-
     /** The keys with staged changes other than postponed removals. */
     private final Set<Key> written = new HashSet<>();
 
-    
+    /** The announcements of the changes that were made, of which the first {@link #committedChanges} are durable. */
+    private final List<Announcement> changes = new ArrayList<>();
+
+    private int committedChanges;
     private List<Announcement> announcements = new ArrayList<>();
     private StagedWrites staged;
     private long heldBytes;
     private int copies = Integer.MAX_VALUE;
 
-    UncommittedChanges(boolean isAtomic) { this.staged = new StagedWrites(isAtomic); }
+    UncommittedChanges(boolean isAtomic) {
+        this.staged = new StagedWrites(isAtomic);
+    }
 
-/** Lets the program have several parts from now on. No change may be staged. */
-void allowParts() { staged = new StagedWrites(false); }
+    /** Lets the program have several parts from now on. No change may be staged. */
+    void allowParts() {
+        staged = new StagedWrites(false);
+    }
 
     StagedWrites staged() {
         return staged;
@@ -65,13 +70,14 @@ void allowParts() { staged = new StagedWrites(false); }
     void executed(Command command, Executed executed, @Nullable String origin) {
         if (executed.effect() != Executed.Effect.NONE) {
             written.add(command.key());
-            
+
             holdBack(command, executed, origin);
+            changes.add(announcements.getLast());
         }
     }
 
     void planned(Command command, Removal removal, @Nullable String origin) {
-        
+
         holdBack(command, removal.executed(), origin);
     }
 
@@ -97,7 +103,13 @@ void allowParts() { staged = new StagedWrites(false); }
     }
 
     void committed(int confirmedCopies) {
+        committedChanges = changes.size();
         copies = Math.min(copies, confirmedCopies);
+    }
+
+    /** Keeps only the announcements of committed changes, because the others are undone. */
+    void undo() {
+        announcements = new ArrayList<>(changes.subList(0, committedChanges));
     }
 
     /**
@@ -106,8 +118,10 @@ void allowParts() { staged = new StagedWrites(false); }
     @Nullable
     ProgramEffect announce() {
         ProgramEffect announce = announcements.isEmpty() ? null : new ProgramEffect.Announce(announcements, copies);
-        
+
         announcements = new ArrayList<>();
+        changes.clear();
+        committedChanges = 0;
         heldBytes = 0;
         copies = Integer.MAX_VALUE;
         return announce;

@@ -30,9 +30,9 @@ import java.util.stream.Stream;
  */
 final class TransactionRun {
     /** A user who may only read holds latches for a limited time, which more keys could exceed. */
-private static final int MAX_READ_GROUPS = 1_024;
+    private static final int MAX_READ_GROUPS = 1_024;
 
-private static final String DISCARDED = "EXECABORT Transaction discarded because ";
+    private static final String DISCARDED = "EXECABORT Transaction discarded because ";
 
     private final Session session;
     private final List<Queued> all;
@@ -89,7 +89,8 @@ private static final String DISCARDED = "EXECABORT Transaction discarded because
         if (used.size() > 1
                 || (!database.isStrict()
                         && watched.keys().isEmpty()
-                        && !scope.writes() && scope.groups().size() > MAX_READ_GROUPS)) {
+                        && !scope.writes()
+                        && scope.groups().size() > MAX_READ_GROUPS)) {
             session.databases().requireOpen(session.caller(), database.number());
             long millis = session.databases().clock().wallMillis();
             return inOrder(commands -> runApart(commands, millis), each -> runApart(each, millis));

@@ -3,7 +3,6 @@ package io.dotkv.redis.program;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Command;
-import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
@@ -42,7 +41,8 @@ class ProgramRunTest {
     /** A user who may write all keys but one. */
     private static final class Facts implements RunFacts {
         @Override
-        public boolean areAtHome(List<Command> commands) { return true;
+        public boolean areAtHome(List<Command> commands) {
+            return true;
         }
 
         @Override
@@ -94,10 +94,13 @@ class ProgramRunTest {
     }
 
     @Test
-    void aTransactionPostponesNoRemoval() { run = runOf(false, false); latch("a");
+    void aTransactionPostponesNoRemoval() {
+        run = runOf(false, false);
+        latch("a");
 
-assertThat(call("lpop a")).containsExactly("stage lpop a at 7000"); changed(Reply.of(1));
-assertThat(finish(Reply.OK)).containsExactly("commit lpop a");
+        assertThat(call("lpop a")).containsExactly("stage lpop a at 7000");
+        changed(Reply.of(1));
+        assertThat(finish(Reply.OK)).containsExactly("commit lpop a");
     }
 
     @Test
@@ -131,9 +134,12 @@ assertThat(finish(Reply.OK)).containsExactly("commit lpop a");
     }
 
     @Test
-    void aScriptThatAFaultEndsCommitsNothingEvenIfItCatchesTheError() { popAndPush(); call("incr b"); read(LOST);
+    void aScriptThatAFaultEndsCommitsNothingEvenIfItCatchesTheError() {
+        popAndPush();
+        call("incr b");
+        read(LOST);
 
-assertThat(finish(Reply.OK)).containsExactly("release RELEASE b, RELEASE a", "fail TRYAGAIN");
+        assertThat(finish(Reply.OK)).containsExactly("release RELEASE b, RELEASE a", "fail TRYAGAIN");
     }
 
     @Test
@@ -169,7 +175,11 @@ assertThat(finish(Reply.OK)).containsExactly("release RELEASE b, RELEASE a", "fa
     }
 
     @Test
-    void aScriptGivesWayInADeadlockBeforeItsFirstCommit() { latch("a"); call("incr a"); changed(Reply.of(1)); call("get b");
+    void aScriptGivesWayInADeadlockBeforeItsFirstCommit() {
+        latch("a");
+        call("incr a");
+        changed(Reply.of(1));
+        call("get b");
 
         assertThat(pass(40)).containsExactly("maintain RENEW a, RENEW b");
         assertThat(ownNoteReturns()).containsExactly("release RELEASE b, RELEASE a");
@@ -179,13 +189,20 @@ assertThat(finish(Reply.OK)).containsExactly("release RELEASE b, RELEASE a", "fa
     }
 
     @Test
-    void aDeadlockAfterACommitEndsTheScript() { latch("a"); call("incr a"); changed(Reply.of(1)); var _ = run.start(new ProgramStep.Barrier(), nowNanos); committed(); call("get b");
+    void aDeadlockAfterACommitEndsTheScript() {
+        latch("a");
+        call("incr a");
+        changed(Reply.of(1));
+        var _ = run.start(new ProgramStep.Barrier(), nowNanos);
+        committed();
+        call("get b");
         pass(40);
 
         assertThat(ownNoteReturns()).containsExactly("entangled", "release RELEASE b, RELEASE a");
         assertThat(read(Reply.NIL)).containsExactly("fail UNKNOWN");
         assertThat(run.hasGivenWay()).isFalse();
-        assertThat(finish(LOST)).endsWith("fail UNKNOWN");
+        assertThat(finish(LOST)).containsExactly("announce incr a with 2 copies");
+        assertThat(lines(run.announced(nowNanos))).endsWith("fail UNKNOWN");
     }
 
     @Test
@@ -272,12 +289,8 @@ assertThat(finish(Reply.OK)).containsExactly("release RELEASE b, RELEASE a", "fa
     private List<String> changed(Reply reply) {
         StagedWrites staged = Objects.requireNonNull(sent).staged();
         if (staged != null) {
-            staged.add(
-                    new StagedWrites.Write(
-                            (Command) sent.requests().getFirst(),
-                            
-                            new NodeId("n1"),
-                            Execution.unchanged(reply)));
+            staged.add(new StagedWrites.Write(
+                    (Command) sent.requests().getFirst(), new NodeId("n1"), Execution.unchanged(reply)));
         }
         return lines(
                 run.executed(List.of(new Executed(reply, Executed.Effect.CHANGED, staged == null ? 3 : 0)), nowNanos));
