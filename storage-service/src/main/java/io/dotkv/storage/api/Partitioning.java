@@ -1,4 +1,8 @@
 package io.dotkv.storage.api;
+import io.dotkv.kernel.RedisSlots;
+import io.dotkv.kernel.PartitionRule;
+import io.dotkv.kernel.PartitionRules;
+import io.dotkv.kernel.DatabaseKeys;
 
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -6,13 +10,20 @@ import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.storage.api.feed.HistoryRecord;
 
 /**
- * Assigns keys to partitions. The partition is the top bits of the first 64 bits of the 128-bit MurmurHash3 (x64
- * variant, seed 0) of the key's bytes, read as a little-endian number. Any client can compute it. The rows of a large
- * collection are in the partition of its key.
+ * Assigns keys to partitions, by the {@link PartitionRule} of their database. Any client can compute it.
+ *
+ * <ul>
+ *   <li>By key, the partition is the top bits of the first 64 bits of the 128-bit MurmurHash3 (x64 variant, seed 0) of
+ *       the stored key, read as a little-endian number. Strict keys and internal rows are always assigned like this.
+ *   <li>By slot, it is the top bits of the 14 bits of the name's hash slot.
+ *   <li>By database, it is the number of the database, modulo the number of partitions.
+ * </ul>
+ *
+ * <p>The rows of a large collection are in the partition of its key.
  *
  * @param partitions how many there are, a power of two
  */
-public record Partitioning(int partitions) {
+public record Partitioning(int partitions, PartitionRules rules) {
     public Partitioning {
         if (partitions < 1 || partitions > PartitionId.MAX_PARTITIONS || Integer.bitCount(partitions) != 1) {
             throw new IllegalArgumentException("the number of partitions is a power of two up to "
@@ -20,17 +31,47 @@ public record Partitioning(int partitions) {
         }
     }
 
+    /** With all databases partitioned by key. */
+    public Partitioning(int partitions) {
+        this(partitions, PartitionRules.BY_KEY);
+    }
+
     public PartitionId partitionOf(Key key) {
         if (partitions == 1) {
             return new PartitionId(0);
+        }
+        if (!key.isReserved()) {
+            return partitionOf(key, 0);
         }
         if (HistoryRecord.isOfHistory(key)) {
             return new PartitionId(HistoryRecord.partitionOf(key) % partitions);
         }
         ElementRows collection = ElementRows.of(key);
-        long hash = Murmur3.of(
-                        (collection == null ? key : collection.owner()).bytes().array())
-                .first();
+        Key owner = collection == null ? key : collection.owner();
+        return owner.isInternal() ? byHash(owner) : partitionOf(owner, DatabaseKeys.databaseOf(owner));
+    }
+
+    private PartitionId partitionOf(Key key, int database) {
+        return switch (rules.of(database)) {
+            case KEY -> byHash(key);
+            case SLOT ->
+                partitionOfSlot(RedisSlots.of(key.bytes().array(), database == 0 ? 0 : DatabaseKeys.PREFIX_BYTES));
+            case DATABASE -> partitionOfDatabase(database);
+        };
+    }
+
+    /** The partition of a hash slot, in all databases that are partitioned by slot. */
+    public PartitionId partitionOfSlot(int slot) {
+        return new PartitionId(slot * partitions / RedisSlots.COUNT);
+    }
+
+    /** The partition of a database that is partitioned by database. */
+    public PartitionId partitionOfDatabase(int database) {
+        return new PartitionId(database % partitions);
+    }
+
+    private PartitionId byHash(Key key) {
+        long hash = Murmur3.of(key.bytes().array()).first();
         return new PartitionId((int) (hash >>> (64 - Integer.numberOfTrailingZeros(partitions))));
     }
 }

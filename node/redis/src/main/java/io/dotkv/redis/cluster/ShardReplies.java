@@ -1,4 +1,5 @@
 package io.dotkv.redis.cluster;
+import io.dotkv.kernel.RedisSlots;
 
 import io.dotkv.commands.Reply;
 import io.dotkv.net.HostPort;
@@ -17,7 +18,7 @@ public record ShardReplies(ClusterShard shard, UnaryOperator<HostPort> shown) {
     /** The replication offset of every node. Lettuce takes a replica with the offset 0 for one that has no data yet. */
     public static final int OFFSET = 1;
 
-    private static final int LAST_SLOT = KeySlots.COUNT - 1;
+    private static final int LAST_SLOT = RedisSlots.COUNT - 1;
 
     /** {@code CLUSTER SLOTS}. */
     public Reply slots() {
@@ -81,7 +82,7 @@ public record ShardReplies(ClusterShard shard, UnaryOperator<HostPort> shown) {
 
     /** The error that sends the command for a key to the primary. */
     public Reply moved(byte[] key) {
-        return new Reply.Failed("MOVED " + KeySlots.of(key) + " " + endpointOf(shard.primary()));
+        return new Reply.Failed("MOVED " + RedisSlots.of(key) + " " + endpointOf(shard.primary()));
     }
 
     /** Redis writes an IPv6 address without brackets. */

@@ -1,4 +1,5 @@
 package io.dotkv.redis.connection;
+import io.dotkv.kernel.RedisSlots;
 
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
@@ -6,7 +7,6 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.cluster.ClusterShard;
-import io.dotkv.redis.cluster.KeySlots;
 import io.dotkv.redis.cluster.ShardReplies;
 import io.dotkv.redis.connection.LocalSentinel.Answer;
 import io.dotkv.redis.port.ClientConnection;
@@ -46,7 +46,7 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) impleme
                 "KEYSLOT <key>",
                 1,
                 1,
-                (_, words) -> Reply.of(KeySlots.of(words.getFirst().array())));
+                (_, words) -> Reply.of(RedisSlots.of(words.getFirst().array())));
         return all;
     }
 
@@ -110,14 +110,14 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) impleme
         int known = answer.candidates().isEmpty()
                 ? 1
                 : replies(client, answer).shard().members().size();
-        int served = answer.isServing() ? KeySlots.COUNT : 0;
+        int served = answer.isServing() ? RedisSlots.COUNT : 0;
         return Reply.text(String.join(
                 "\r\n",
                 "cluster_state:" + (answer.isServing() ? "ok" : "fail"),
-                "cluster_slots_assigned:" + KeySlots.COUNT,
+                "cluster_slots_assigned:" + RedisSlots.COUNT,
                 "cluster_slots_ok:" + served,
                 "cluster_slots_pfail:0",
-                "cluster_slots_fail:" + (KeySlots.COUNT - served),
+                "cluster_slots_fail:" + (RedisSlots.COUNT - served),
                 "cluster_known_nodes:" + known,
                 "cluster_size:1",
                 "cluster_current_epoch:0",

@@ -1,4 +1,5 @@
 package io.dotkv.redis.cluster;
+import io.dotkv.kernel.RedisSlots;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,7 +29,7 @@ final class ClusterShardTest {
         "foo{{bar}}zap, 4015"
     })
     void aKeyHasTheSlotThatRedisGivesIt(String key, int slot) {
-        assertThat(KeySlots.of(key.getBytes(UTF_8))).isEqualTo(slot);
+        assertThat(RedisSlots.of(key.getBytes(UTF_8))).isEqualTo(slot);
     }
 
     @Test
